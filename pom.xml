@@ -482,5 +482,48 @@
         </plugins>
       </build>
     </profile>
+    <!-- One compiler for all modules, inside Maven's JVM, which needs the options that `maven` of .ci/tools.sh gives it. The checks are the same. -->
+    <profile>
+      <id>one-compiler</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>false</fork>
+              <!-- javax.tools does not hand the option below to the part of javac that reads it -->
+              <forceLegacyJavacApi>true</forceLegacyJavacApi>
+              <compilerArgs combine.children="append">
+                <arg>-XDprocloader=KeptPlugins</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- What ./demo needs, without a check. In folders of its own, so that no other build takes these classes for checked ones. -->
+    <profile>
+      <id>demo</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/unchecked</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <compilerArgs combine.self="override"></compilerArgs>
+              <annotationProcessorPaths combine.self="override"></annotationProcessorPaths>
+              <testIncludes>
+                <include>io/regent/it/demo/*.java</include>
+              </testIncludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -154,9 +154,20 @@ provide() {
     install_packages "${missing[@]}"
 }
 
-# Maven itself on JDK 25 (the formatter needs it), in few threads and a small heap: the servers under test want the machine as well.
+# Maven itself on JDK 25 (the formatter needs it), with the compiler inside it (decision 53).
 maven() {
-    MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1" mvn -B -ntp "$@"
+    local options package
+    options="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xms512m"
+    # C2 would take more time than it saves; without it, Java has less room for machine code than all the checks need
+    options+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseTransparentHugePages -Xlog:pagesize=off"
+    # Error Prone works with the insides of javac
+    for package in api code comp file main model parser processing tree util; do
+        options+=" --add-opens=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED"
+    done
+    if [ .ci/KeptPlugins.java -nt target/compiler/KeptPlugins.class ]; then
+        "$JAVA_HOME/bin/javac" -Xlint:all -Werror -d target/compiler .ci/KeptPlugins.java || return
+    fi
+    MAVEN_OPTS="$options -Xbootclasspath/a:target/compiler" mvn -B -ntp -P one-compiler "$@"
 }
 
 BUILD_TOOLS=(mvn:maven)
@@ -179,26 +190,47 @@ CONTAINER_TOOLS=(podman:podman runc:runc netavark:netavark aardvark-dns:aardvark
 CLIENT_TOOLS=(haproxy:haproxy prometheus:prometheus patronictl:patroni python3-etcd:python3-etcd
     python3-consul:python3-consul python3-kazoo:python3-kazoo)
 
-# Whether the distribution is there, with the cache that is made last, and nothing that it is made of has changed since: after ./test it is.
-is_built() {
-    local last=target/regent/lib/regent.aot
-    [ -e "$last" ] && [ -r it-tests/target/test.classpath ] \
-        && [ -z "$(find . \( -name target -o -name .git \) -prune -o -newer "$last" -print -quit)" ]
-}
+# is_current FILE: whether it is there, and no source has changed since it was made
+is_current() { [ -e "$1" ] && [ -z "$(find . \( -name target -o -name .git \) -prune -o -newer "$1" -print -quit)" ]; }
 
-# The distribution and the programs of it-tests, without running a test.
-build() {
-    is_built && return
+# Whether the distribution is there, with the cache that is made last, and nothing that it is made of has changed since: after ./test it is.
+is_built() { [ -r it-tests/target/test.classpath ] && is_current target/regent/lib/regent.aot; }
+
+# package_with MAVEN-ARGUMENT...: names each module when it is begun; all else goes into the log
+package_with() {
     local log=target/build.log
     mkdir -p target
     say "Building (log: $log)"
-    maven -DskipTests package >"$log" 2>&1 && return
-    grep -E '^\[(ERROR|WARNING)\]' "$log" | head -n 40 >&2
+    (
+        set -o pipefail
+        maven -T 1C "$@" package 2>&1 | tee "$log" | sed -nuE 's|^\[INFO\] Building ([^ ]+) [^ ]+ +(\[[0-9]+/[0-9]+\])$|    \2 \1|p' >&2
+    ) && return
+    grep -E '^\[ERROR\]|^\[WARNING\] .*\.java' "$log" | head -n 40 >&2 || :
     die "The build broke off; all of it is in $log."
 }
+
+# The distribution and the programs of it-tests, with the checks of formatter and compiler, without running a test.
+build() { is_built || package_with -DskipTests; }
+
+# Marks a distribution that no check has seen and that has no caches. Every build begins that folder anew.
+UNCHECKED=target/regent/unchecked
+
+# As little as ./demo needs, unless all is built already.
+build_for_demo() {
+    is_built && return
+    programs=it-tests/target/unchecked
+    is_current "$UNCHECKED" && [ -r "$programs/test.classpath" ] && return
+    # Maven looks for changes in the demonstration's own files only, not in those that javac takes along
+    rm -rf "$programs/test-classes"
+    package_with -P 'demo,!format'
+    echo 'Built by ./demo, without checks and caches.' >"$UNCHECKED"
+}
+
+# Where the programs of it-tests are.
+programs=it-tests/target
 
 # run_main CLASS ARGUMENT...: becomes a program of it-tests, so that Ctrl-C reaches it and its exit code is ours; within=(COMMAND...) runs it
 run_main() {
     exec "${within[@]}" "$JAVA_HOME/bin/java" -Xmx128m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-        -cp "it-tests/target/test-classes:$(cat it-tests/target/test.classpath)" "$@"
+        -cp "$programs/test-classes:$(cat "$programs/test.classpath")" "$@"
 }

@@ -29,7 +29,7 @@ restapi:
 bootstrap:
   # The first dynamic configuration. Once the cluster exists, change it with `regentctl edit-config`.
   dcs:
-    ttl: 30
+    ttl: 30                           # 5 where all members are Regent's: see short-lease.md
     loop_wait: 10
     retry_timeout: 10
     maximum_lag_on_failover: 1048576

@@ -648,6 +648,13 @@ components:
               old_value: {type: string}
               new_value: {type: string}
         scheduled_restart: {type: object, required: [schedule]}
+        renewal_delay:
+          type: object
+          description: In GET /patroni only. How long a turn has taken at the worst from when it was due to the answer of the DCS, within the last day
+          required: [longest_ms, watched_s]
+          properties:
+            longest_ms: {type: integer}
+            watched_s: {type: integer}
         stuck: {type: string, description: Why a standby does not get on}
         problem: {type: string, description: What went wrong with the server or its settings}
         progress: {type: object, description: Of a copy, a rewind or a recovery}

@@ -50,6 +50,10 @@ replace() {
     esac
     accepts_configuration "$old" || refuse "--replace: the agent was left as it is, because this version refuses its configuration (see regent --validate-config)"
 
+    # A short lease would end before the next agent is there. This has the agent take an ordinary one at once, and two seconds later it has
+    # that, or has lost the short one anyway.
+    systemctl kill --kill-who=main --signal=SIGURG "$service"
+    sleep 2
     systemctl kill --kill-who=main --signal=SIGKILL "$service"
     waited=0
     while new=$(shown MainPID) && [ "$new" = "$old" ] || [ "${new:-0}" = 0 ] || [ "$(shown ActiveState)" != active ]; do

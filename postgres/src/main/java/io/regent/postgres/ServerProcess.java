@@ -29,6 +29,28 @@ public interface ServerProcess {
      */
     record Identity(long pid, long startTicks) {}
 
+    /**
+     * What the kernel's scheduler knows of a process.
+     *
+     * @param switches how often it has left a processor; the same as before when it has not run since
+     */
+    record Activity(Identity process, State state, long switches) {
+        /** Why it is on no processor, if it is on none. */
+        public enum State {
+            /** It runs, or would if a processor were free. */
+            RUNNABLE,
+            /** It waits for something: a client, a lock, memory, a disk. */
+            ASLEEP,
+            /** A signal or a debugger has stopped it. */
+            STOPPED
+        }
+    }
+
+    /** That of the postmaster last seen; empty when there is none, or the kernel does not tell. */
+    default Optional<Activity> activity() {
+        return Optional.empty();
+    }
+
     /** Sends the signal to the postmaster and to every other process of the server; does nothing when there is none. */
     void signal(Signal signal);
 

@@ -1,5 +1,6 @@
 package io.regent.restapi;
 
+import io.regent.restapi.status.RenewalDelay;
 import java.util.Map;
 
 /** A source that can ask the server, too. */
@@ -12,4 +13,7 @@ public interface PresentStatusSource extends StatusSource {
 
     /** The addresses of the section {@code vip} that this host has at this moment, each with the role that it is for. Returns at once. */
     Map<String, String> addresses();
+
+    /** How late this member has been for its store. Returns at once. */
+    RenewalDelay renewalDelay();
 }

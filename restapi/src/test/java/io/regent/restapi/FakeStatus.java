@@ -1,5 +1,6 @@
 package io.regent.restapi;
 
+import io.regent.restapi.status.RenewalDelay;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -20,6 +21,11 @@ public record FakeStatus(Supplier<StatusSnapshot> published, Supplier<StatusSnap
     @Override
     public StatusSnapshot present() {
         return asked.get();
+    }
+
+    @Override
+    public RenewalDelay renewalDelay() {
+        return RenewalDelay.UNKNOWN;
     }
 
     @Override

@@ -38,6 +38,7 @@ import io.regent.agent.operation.ChangeSignal;
 import io.regent.agent.operation.NodeOperations;
 import io.regent.agent.restore.RestoreOrders;
 import io.regent.agent.view.Memory;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.PatientStore;
 import io.regent.agent.waiting.TurnSchedule;
 import io.regent.agent.waiting.TurnTimer;
@@ -95,9 +96,9 @@ public class Agent implements AutoCloseable {
         this.settings = settings;
         this.clock = surroundings.clocks().monotonic();
         this.postgres = surroundings.postgres();
-        LeaseTiming timing = settings.cluster().timing();
+        LeaseTiming timing = settings.lease();
         this.store = new PatientStore(
-                surroundings.store(), clock, () -> settings.cluster().timing().loopWait(), timing.retryTimeout());
+                surroundings.store(), clock, () -> settings.lease().loopWait(), timing.retryTimeout());
         this.turnTimer = new TurnTimer(clock);
         this.components = new AgentComponents(
                 settings,
@@ -107,6 +108,7 @@ public class Agent implements AutoCloseable {
                 new BackgroundSlot(clock, turnTimer::wake, turnTimer::look),
                 new RequestInbox(),
                 turnTimer,
+                new LeaseKeeper(clock),
                 surroundings.programs(),
                 surroundings.clocks(),
                 surroundings.poolers().apply(store, turnTimer::wakeAt),
@@ -137,6 +139,12 @@ public class Agent implements AutoCloseable {
         turnTimer.wake();
     }
 
+    /** Tells the agent that it is about to be replaced by another. Any thread may call it at any time. */
+    public void makeWay() {
+        settings.leaseChoice().successorComes();
+        turnTimer.wake();
+    }
+
     /** What operators ask of this agent. */
     public RequestInbox requests() {
         return components.requests();
@@ -164,10 +172,11 @@ public class Agent implements AutoCloseable {
         var board = new PublishedStatus(settings, components.requests(), clock.nanos());
         try (var address = new SharedAddress(
                         components.addresses(), () -> settings.file().vip().leader(), clock);
-                var fence = new FenceTimer(clock, postgres::process, () -> {
-                    board.notLeading();
-                    turnTimer.wake();
-                })) {
+                var fence = new FenceTimer(
+                        clock, postgres::process, () -> settings.lease().grace(), () -> {
+                            board.notLeading();
+                            turnTimer.wake();
+                        })) {
             fence.start();
             Supervision supervisor = surroundings.supervisor().get();
             var leadership = new Leadership(
@@ -177,6 +186,7 @@ public class Agent implements AutoCloseable {
                     watchdog(),
                     address,
                     board,
+                    components.keeper(),
                     clock,
                     store::consented);
             Memory memory = surroundings.cleanShutdown().take();
@@ -200,14 +210,19 @@ public class Agent implements AutoCloseable {
         var changes = new ChangeSignal();
         var callbacks = new Callbacks(settings, surroundings.programs(), clock);
         var server = new ServerReload(settings, postgres, callbacks::reloaded);
-        var peers = new PeerPoll(clock, surroundings.members()::get);
+        var peers = new PeerPoll(clock, components.keeper(), surroundings.members()::get);
         Citus citus = surroundings.citus().get();
         var reloader = new Reloader(components, server, citus);
         var restore = new RestoreOrders(components);
         var operations = new NodeOperations(components, leadership, board, changes, peers, citus, restore, reload);
         var backups = new Backups(settings, board, postgres::archive, surroundings.clocks());
         var status = new PresentStatus(
-                clock, board, postgres::presentFacts, postgres::progress, components.addresses()::now);
+                clock,
+                board,
+                postgres::presentFacts,
+                postgres::progress,
+                components.addresses()::now,
+                turnTimer.delays()::known);
         try (callbacks;
                 backups;
                 citus;
@@ -257,7 +272,14 @@ public class Agent implements AutoCloseable {
     private ServerProbes probes(PublishedStatus board) {
         return new ServerProbes(
                 new DiskProbe(surroundings.disk(), clock),
-                new ConnectionProbe(clock, postgres::answersNewSessions, board::serverHangs),
+                new ConnectionProbe(
+                        clock,
+                        new ConnectionProbe.Server(
+                                postgres::answersNewSessions,
+                                () -> postgres.process().activity()),
+                        () -> settings.lease().ttl(),
+                        board::serverHangs,
+                        turnTimer::wake),
                 new PostmasterWatch(clock, postgres.process(), board::serverEnded, turnTimer::look),
                 new StreamProbe(clock, postgres::refusal, postgres::replayDelay));
     }

@@ -5,6 +5,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,13 +17,18 @@ import picocli.CommandLine.ParseResult;
 /**
  * What the program was called with.
  *
+ * @param options by their long names
+ * @param dsn the connection string after {@code --dsn}
  * @param file a file or a directory
  */
-record AgentArguments(ParseResult options, Optional<Path> file) {
+record AgentArguments(Set<String> options, Optional<String> dsn, Optional<Path> file) {
 
     /** What is done in place of running the agent. */
     private static final List<String> TASKS =
             List.of("--validate-config", "--generate-config", "--generate-sample-config", "raft-witness");
+
+    /** Options without a dash. */
+    private static final List<String> WORDS = List.of("help", "version", "raft-witness");
 
     /** A call that makes no sense. */
     static final class Wrong extends RuntimeException {
@@ -39,61 +46,79 @@ record AgentArguments(ParseResult options, Optional<Path> file) {
      * @throws Wrong when an argument is unknown, or does not go with the others
      */
     static AgentArguments parse(List<String> words) {
-        CommandSpec spec = CommandSpec.create()
-                .addOption(flag("--help", "-h", "help"))
-                .addOption(flag("--version", "-v", "version"))
-                .addOption(flag("--ignore-listen-port", "-i"))
-                .addOption(flag("--print", "-p"))
-                .addOption(OptionSpec.builder("--dsn").arity("1").build());
-        TASKS.forEach(task -> spec.addOption(flag(task)));
+        // An agent is started with no more than a file, and would keep picocli in its memory for ever.
+        boolean plain =
+                words.size() <= 1 && words.stream().noneMatch(word -> word.startsWith("-") || WORDS.contains(word));
+        return plain ? new AgentArguments(Set.of(), Optional.empty(), file(words)) : Options.parse(words);
+    }
+
+    boolean has(String option) {
+        return options.contains(option);
+    }
+
+    private static Optional<Path> file(List<String> words) {
         try {
-            ParseResult parsed = new CommandLine(spec)
-                    .setUnmatchedArgumentsAllowed(true)
-                    .setPosixClusteredShortOptionsAllowed(false)
-                    .setOverwrittenOptionsAllowed(true)
-                    .setAllowOptionsAsOptionParameters(true)
-                    .setExpandAtFiles(false)
-                    .parseArgs(words.toArray(String[]::new));
-            var read = new AgentArguments(parsed, file(parsed.unmatched(), spec));
-            read.goTogether();
-            return read;
-        } catch (MissingParameterException _) {
-            throw new Wrong("--dsn must be followed by a connection string");
-        } catch (ParameterException e) {
-            throw new Wrong(String.valueOf(e.getMessage()));
+            return words.stream().findFirst().map(Path::of);
         } catch (InvalidPathException e) {
             throw new Wrong("'%s' cannot be the name of a file: %s".formatted(e.getInput(), e.getReason()));
         }
     }
 
-    private static OptionSpec flag(String... names) {
-        return OptionSpec.builder(names).arity("0").build();
-    }
+    /** All that needs picocli; a class of its own, which Java loads only then. */
+    private static final class Options {
 
-    boolean has(String option) {
-        return options.hasMatchedOption(option);
-    }
-
-    /** The connection string after {@code --dsn}. */
-    Optional<String> dsn() {
-        return Optional.ofNullable(options.matchedOptionValue("--dsn", null));
-    }
-
-    private static Optional<Path> file(List<String> words, CommandSpec spec) {
-        for (String word : words) {
-            if (word.startsWith("-")) {
-                List<String> known =
-                        spec.options().stream().map(option -> option.names()[0]).toList();
-                throw new Wrong("unknown argument " + word
-                        + NearestName.to(word, known)
-                                .map(". Did you mean %s?"::formatted)
-                                .orElse(""));
+        static AgentArguments parse(List<String> words) {
+            CommandSpec spec = CommandSpec.create()
+                    .addOption(flag("--help", "-h", "help"))
+                    .addOption(flag("--version", "-v", "version"))
+                    .addOption(flag("--ignore-listen-port", "-i"))
+                    .addOption(flag("--print", "-p"))
+                    .addOption(OptionSpec.builder("--dsn").arity("1").build());
+            TASKS.forEach(task -> spec.addOption(flag(task)));
+            try {
+                ParseResult parsed = new CommandLine(spec)
+                        .setUnmatchedArgumentsAllowed(true)
+                        .setPosixClusteredShortOptionsAllowed(false)
+                        .setOverwrittenOptionsAllowed(true)
+                        .setAllowOptionsAsOptionParameters(true)
+                        .setExpandAtFiles(false)
+                        .parseArgs(words.toArray(String[]::new));
+                var read = new AgentArguments(
+                        parsed.matchedOptions().stream()
+                                .map(option -> option.names()[0])
+                                .collect(Collectors.toUnmodifiableSet()),
+                        Optional.ofNullable(parsed.matchedOptionValue("--dsn", null)),
+                        file(rest(parsed.unmatched(), spec)));
+                read.goTogether();
+                return read;
+            } catch (MissingParameterException _) {
+                throw new Wrong("--dsn must be followed by a connection string");
+            } catch (ParameterException e) {
+                throw new Wrong(String.valueOf(e.getMessage()));
             }
         }
-        if (words.size() > 1) {
-            throw new Wrong("unknown argument %s, there can be one file or directory only".formatted(words.get(1)));
+
+        private static OptionSpec flag(String... names) {
+            return OptionSpec.builder(names).arity("0").build();
         }
-        return words.stream().findFirst().map(Path::of);
+
+        private static List<String> rest(List<String> words, CommandSpec spec) {
+            for (String word : words) {
+                if (word.startsWith("-")) {
+                    List<String> known = spec.options().stream()
+                            .map(option -> option.names()[0])
+                            .toList();
+                    throw new Wrong("unknown argument " + word
+                            + NearestName.to(word, known)
+                                    .map(". Did you mean %s?"::formatted)
+                                    .orElse(""));
+                }
+            }
+            if (words.size() > 1) {
+                throw new Wrong("unknown argument %s, there can be one file or directory only".formatted(words.get(1)));
+            }
+            return words;
+        }
     }
 
     private void goTogether() {

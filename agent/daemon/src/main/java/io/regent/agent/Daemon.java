@@ -11,6 +11,7 @@ import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.fence.CleanShutdownMarker;
+import io.regent.agent.fence.ResidentMemory;
 import io.regent.agent.fence.Supervision;
 import io.regent.agent.fence.Supervisor;
 import io.regent.agent.journal.CombinedJournal;
@@ -60,6 +61,9 @@ final class Daemon {
     private final Hangup hangup;
     private final ServiceReport report;
 
+    /** Goes on while the store is opened and read. */
+    private final HeadStart<?> apiClasses = HeadStart.running("restapi classes", RestApiServer::prepare);
+
     private Daemon(LiveSettings settings, Clocks clocks, Hangup hangup, ServiceReport report) {
         this.file = settings.file();
         this.settings = settings;
@@ -106,6 +110,8 @@ final class Daemon {
         try (var agent = new Agent(settings, surroundings(dynamicFile))) {
             Signals.on("TERM", () -> stop(agent));
             Signals.on("INT", () -> stop(agent));
+            // a signal that earlier versions ignore: see regent --replace
+            Signals.on("URG", agent::makeWay);
             return agent.run(
                     TurnSchedule.ofItsOwn(),
                     new CombinedJournal(List.of(new DecisionLog(), journal)),
@@ -125,6 +131,7 @@ final class Daemon {
             Operations operations,
             Reloader reloader,
             HostAddresses addresses) {
+        apiClasses.await();
         var api = RestApiServer.start(file.restapi(), status, journal, operations, clocks.monotonic(), clocks.wall());
         members.keepFresh();
         hangup.on(() -> report.during(() -> {
@@ -134,10 +141,12 @@ final class Daemon {
         reloader.watchSecrets(api, members::refresh);
         report.describe(() -> condition(status.snapshot()));
         Optional<ReaderAddress> readers = readerAddress(status, addresses);
+        var memory = new ResidentMemory();
         return new Agent.Entrance.Open() {
             @Override
             public void turned() {
                 report.isUp();
+                memory.keep(settings.cluster().shortLease().isPresent());
                 journal.turned(status.snapshot().dcs());
                 readers.ifPresent(ReaderAddress::look);
             }
@@ -207,6 +216,7 @@ final class Daemon {
             Supervisor supervisor = Supervisor.of(
                     clocks.monotonic(),
                     postgres::process,
+                    () -> settings.lease().grace(),
                     file.postgresql().dataDir(),
                     file.postgresql().binNames().getOrDefault("postgres", "postgres"),
                     file.regent().runtimeDirectory(),

@@ -60,12 +60,7 @@ final class Loop {
                     .await(
                             began,
                             turnSchedule.after(
-                                    began,
-                                    agentComponents
-                                            .settings()
-                                            .cluster()
-                                            .timing()
-                                            .loopWait()),
+                                    began, agentComponents.settings().lease().loopWait()),
                             () -> decision.map(this::patience).orElse(Duration.ZERO));
         }
     }

@@ -11,6 +11,7 @@ import io.regent.settings.LogSettings;
 import io.regent.settings.RegentVersion;
 import io.regent.settings.WitnessSettings;
 import java.io.PrintStream;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -101,7 +102,6 @@ public final class Main {
                     "regent " + RegentVersion.own() + " (compatible with Patroni " + RegentVersion.COMPATIBLE + ")");
             return 0;
         }
-        Logging.atStart();
         if (agentArguments.has("--validate-config")) {
             return answered(() -> ValidateConfig.run(agentArguments, environment, out, err) ? 0 : FAILED, err);
         }
@@ -119,9 +119,11 @@ public final class Main {
                     .formatted(command.get()));
             return FAILED;
         }
+        HeadStart<Hangup> hangup = HeadStart.of("signals", Hangup::heard);
+        Logging.atStart();
         return agentArguments.has("raft-witness")
-                ? guarded(() -> witness(agentArguments.file(), environment), err)
-                : guarded(() -> agent(agentArguments.file(), environment), err);
+                ? guarded(() -> witness(agentArguments.file(), environment, hangup.await()), err)
+                : guarded(() -> agent(agentArguments.file(), environment, hangup.await()), err);
     }
 
     /** A single word that is no file was meant for the other program. */
@@ -133,6 +135,7 @@ public final class Main {
 
     /** Answers somebody who waits for it; whatever goes wrong is told in a line. */
     private static int answered(IntSupplier program, PrintStream err) {
+        Logging.atStart();
         try {
             return program.getAsInt();
         } catch (CannotStart e) {
@@ -144,8 +147,9 @@ public final class Main {
         }
     }
 
-    private static int agent(Optional<Path> source, Map<String, String> environment) {
-        var hangup = Hangup.heard();
+    private static int agent(Optional<Path> source, Map<String, String> environment, Hangup hangup) {
+        // Before its first use this class computes large powers of five, which takes as long as to read the settings.
+        HeadStart<BigDecimal> _ = HeadStart.of("numbers", () -> BigDecimal.ONE);
         Checked<AgentSettings> read = AgentSettings.load(source, environment);
         AgentSettings settings = read.value();
         log(settings.log(), read.warnings());
@@ -158,8 +162,7 @@ public final class Main {
         return Daemon.run(source, environment, settings, hangup);
     }
 
-    private static int witness(Optional<Path> source, Map<String, String> environment) {
-        var hangup = Hangup.heard();
+    private static int witness(Optional<Path> source, Map<String, String> environment, Hangup hangup) {
         Checked<WitnessSettings> read = WitnessSettings.load(source, environment);
         log(read.value().log(), read.warnings());
         return Witness.run(read.value(), environment, hangup);

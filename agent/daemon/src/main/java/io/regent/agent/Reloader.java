@@ -10,6 +10,7 @@ import io.regent.dcs.tls.InvalidTls;
 import io.regent.restapi.server.ListenFailed;
 import io.regent.restapi.server.RestApiServer;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,7 @@ public final class Reloader {
     private final LiveSettings settings;
     private final ServerReload server;
     private final Citus citus;
+    private final Semaphore reloads = new Semaphore(0);
 
     Reloader(AgentComponents agentComponents, ServerReload server, Citus citus) {
         this.agentComponents = agentComponents;
@@ -41,13 +43,15 @@ public final class Reloader {
         if (settings.reload()) {
             Logging.configure(settings.file().log());
             handOver(api);
+            reloads.release();
         }
         server.ask();
         agentComponents.turnTimer().wake();
     }
 
     /**
-     * Takes over secrets that change in their files from now on, and those that change at the server from which the standby here streams.
+     * Takes over secrets that change in their files from now on, and those that change at the server from which the standby here streams. Where
+     * there are none of either kind, nothing is looked at before the next reload.
      *
      * @param whenChanged called after each change
      */
@@ -55,11 +59,15 @@ public final class Reloader {
         Thread.ofVirtual().name("secrets").start(() -> {
             try {
                 while (true) {
+                    while (!settings.file().secretsMayChange()) {
+                        reloads.acquire();
+                    }
                     agentComponents.clocks().monotonic().sleep(SECRETS_READ_EVERY);
                     if (reloadSecrets(api)) {
                         whenChanged.run();
                     }
-                    if (agentComponents.postgres().passwords().areOutdated()) {
+                    if (settings.file().awaitsReplicationPassword()
+                            && agentComponents.postgres().passwords().areOutdated()) {
                         LOG.info("The standby gets another password to stream with");
                         server.adopt();
                         agentComponents.turnTimer().wake();
@@ -97,7 +105,7 @@ public final class Reloader {
 
     /** Applies what has changed, also in the dynamic document. Runs on the loop's thread; the server is left to the background. */
     void apply() {
-        agentComponents.store().deadline(settings.cluster().timing().retryTimeout());
+        agentComponents.store().deadline(settings.lease().retryTimeout());
         if (server.isDue()) {
             agentComponents.slot().chore("reload", server::run);
         }

@@ -207,11 +207,13 @@ class MainTest {
     @Test
     @Spec("CFG-184")
     void an_invalid_configuration_is_told_on_standard_error_with_its_lines() throws IOException {
-        String file = written(yaml().replace("ttl: 30", "ttl: 3"));
+        String file = written(yaml().replace("ttl: 30", "ttl: 2"));
 
         assertThat(run("--validate-config", file)).isEqualTo(1);
         assertThat(errors())
-                .contains(file + ":6: error: bootstrap.dcs.ttl: 3 is too small, the minimum 20 is used\n")
+                .contains(
+                        file
+                                + ":6: error: bootstrap.dcs.ttl: 2 is too small, the minimum 20 is used (members of Regent alone can keep 3)\n")
                 .contains(file + ":3: error: etcd3.host: '127.0.0.1:");
         assertThat(out.toString(StandardCharsets.UTF_8)).isEmpty();
     }

@@ -85,6 +85,19 @@ public record AgentSettings(
         return Optional.of(new Checked<>(settings, ofSecrets.sentences()));
     }
 
+    /**
+     * Whether a secret may become another while these settings stay as they are written: it stands in a file of its own, or the server that this
+     * one streams from is about to want the next password.
+     */
+    public boolean secretsMayChange() {
+        return configuration.namesFiles() || awaitsReplicationPassword();
+    }
+
+    /** Whether the role that standbys stream with has a next password. */
+    public boolean awaitsReplicationPassword() {
+        return postgresql.authentication().replication().nextPassword().isPresent();
+    }
+
     private static Checked<AgentSettings> from(RevealedConfiguration configuration, Problems problems) {
         configuration.tellOpenFiles(problems);
         AgentSettings settings = from(new Section("", configuration.document(), problems));

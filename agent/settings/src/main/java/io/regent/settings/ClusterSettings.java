@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 /**
  * The dynamic settings in force on this node.
  *
+ * @param timing of an ordinary lease
+ * @param shortLease what takes its place where every member can keep it
  * @param maximumLagOnFailover in bytes
  * @param checkTimeline whether a node below the cluster's timeline may not win
  * @param maxTimelinesHistory how many entries of the history are kept; 0 for all
@@ -29,6 +31,7 @@ import java.util.stream.Stream;
  */
 public record ClusterSettings(
         LeaseTiming timing,
+        Optional<ShortLease> shortLease,
         boolean paused,
         long maximumLagOnFailover,
         boolean checkTimeline,
@@ -117,8 +120,10 @@ public record ClusterSettings(
         Section postgresql = document.section("postgresql");
         checkServer(document, postgresql);
         Duration stopTimeout = renamed(document, "stop_timeout", Duration.ZERO, Section.NO_MINIMUM);
+        Optional<ShortLease> shortLease = ShortLease.from(document);
         var settings = new ClusterSettings(
-                LeaseTiming.from(document),
+                shortLease.map(ShortLease::otherwise).orElseGet(() -> LeaseTiming.from(document)),
+                shortLease,
                 document.flag("pause", false),
                 maximumLagOnFailover(document),
                 document.flag("check_timeline", false),

@@ -27,6 +27,13 @@ final class EnvironmentVariables {
             .flatMap(variable -> isSecret(variable) ? variable.withPlaces() : Stream.of(variable))
             .toList();
 
+    private static final List<SecretSetting> SECRETS = WRITTEN.stream()
+            .filter(EnvironmentVariables::isSecret)
+            .map(variable -> new SecretSetting(
+                    variable.path().subList(0, variable.path().size() - 1),
+                    variable.path().getLast()))
+            .toList();
+
     private EnvironmentVariables() {}
 
     /** All of them. Of two for one setting the later one counts. */
@@ -46,11 +53,7 @@ final class EnvironmentVariables {
 
     /** The secrets that are about no store. A new one is among them by its name. */
     static Stream<SecretSetting> secrets() {
-        return WRITTEN.stream()
-                .filter(EnvironmentVariables::isSecret)
-                .map(variable -> new SecretSetting(
-                        variable.path().subList(0, variable.path().size() - 1),
-                        variable.path().getLast()));
+        return SECRETS.stream();
     }
 
     private static boolean isSecret(EnvironmentVariable variable) {

@@ -26,6 +26,11 @@ public record FencingSettings(Duration diskProbeTimeout, int connectionFailures,
     private static final Duration DEFAULT_CRASH_WINDOW = Duration.ofMinutes(10);
     private static final Duration DEFAULT_CRASH_HOLD = Duration.ofMinutes(10);
 
+    /** Whether the operator has raised the number of connections that may fail, and so wants to wait for a postmaster that hangs, too. */
+    public boolean isMorePatientThanUsual() {
+        return connectionFailures > DEFAULT_CONNECTION_FAILURES;
+    }
+
     static FencingSettings from(Section section) {
         return new FencingSettings(
                 section.seconds("disk_probe_timeout", DEFAULT_DISK_PROBE_TIMEOUT, 0),

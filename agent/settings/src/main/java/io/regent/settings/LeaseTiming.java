@@ -1,13 +1,13 @@
 package io.regent.settings;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 
 /**
- * How long the leader's lease lasts and how often it is renewed: {@code loop_wait + 2 * retry_timeout <= ttl}.
+ * How long the leader's lease lasts and how often it is renewed. An ordinary one keeps Patroni's limits, and {@code loop_wait + 2 *
+ * retry_timeout <= ttl}; a short one is made by {@link ShortLease}.
  *
- * @param ttl at least 20 s, in whole seconds
- * @param loopWait at least 1 s
- * @param retryTimeout at least 3 s
+ * @param ttl in whole seconds
  */
 public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout) {
 
@@ -18,6 +18,46 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
     public static final Duration SHORTEST_LOOP_WAIT = Duration.ofSeconds(1);
     public static final Duration SHORTEST_RETRY_TIMEOUT = Duration.ofSeconds(3);
 
+    /** Time enough to end every process of a server on a busy machine. */
+    private static final Duration LEAST_FENCE_MARGIN = Duration.ofMillis(500);
+
+    private static final Duration LONGEST_GRACE = Duration.ofMillis(300);
+
+    private static final LeaseTiming UNHURRIED =
+            new LeaseTiming(SHORTEST_TTL, Duration.ofSeconds(5), Duration.ofSeconds(5));
+
+    /** Whether the lease is shorter than Patroni allows. */
+    public boolean isShort() {
+        return ttl.compareTo(SHORTEST_TTL) < 0;
+    }
+
+    /**
+     * For what does not get faster with a short lease: the answers of a server, and the lease of another member, which may be an ordinary
+     * one.
+     */
+    public LeaseTiming unhurried() {
+        return isShort() ? UNHURRIED : this;
+    }
+
+    /** How long before the lease's end the fence timer acts; after {@code loop_wait + retry_timeout}, when the loop demotes by itself. */
+    public Duration fenceMargin() {
+        return fenceMargin(ttl);
+    }
+
+    static Duration fenceMargin(Duration ttl) {
+        return longer(ttl.dividedBy(10), LEAST_FENCE_MARGIN);
+    }
+
+    /** How long the processes of a server that is fenced have to obey SIGQUIT, so that SIGKILL still comes before the lease's end. */
+    public Duration grace() {
+        return shorter(fenceMargin().dividedBy(5), LONGEST_GRACE);
+    }
+
+    /** A time as it is written in the settings: 10, or 1.4. */
+    public static String seconds(Duration time) {
+        return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros().toPlainString();
+    }
+
     /**
      * Keeps the lease as asked, and shortens what does not fit into it: the wait first, then the retries. Each change is warned about.
      */
@@ -25,12 +65,10 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
         Duration lease = atLeast(SHORTEST_TTL, document, "ttl", DEFAULT.ttl());
         Duration wait = atLeast(SHORTEST_LOOP_WAIT, document, "loop_wait", DEFAULT.loopWait());
         Duration retry = atLeast(SHORTEST_RETRY_TIMEOUT, document, "retry_timeout", DEFAULT.retryTimeout());
-        if (wait.plus(retry.multipliedBy(2)).compareTo(lease) <= 0) {
-            return new LeaseTiming(lease, wait, retry);
+        LeaseTiming fitting = fitted(lease, wait, retry);
+        if (fitting.equals(new LeaseTiming(lease, wait, retry))) {
+            return fitting;
         }
-        Duration fittingWait = longer(lease.minus(retry.multipliedBy(2)), SHORTEST_LOOP_WAIT);
-        Duration fittingRetry =
-                shorter(retry, wholeSeconds(lease.minus(fittingWait).dividedBy(2)));
         document.problems()
                 .correct(
                         document.at("ttl"),
@@ -39,10 +77,18 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
                                 .formatted(
                                         lease.toSeconds(),
                                         wait.toSeconds(),
-                                        fittingWait.toSeconds(),
+                                        fitting.loopWait().toSeconds(),
                                         retry.toSeconds(),
-                                        fittingRetry.toSeconds()));
-        return new LeaseTiming(lease, fittingWait, fittingRetry);
+                                        fitting.retryTimeout().toSeconds()));
+        return fitting;
+    }
+
+    static LeaseTiming fitted(Duration lease, Duration wait, Duration retry) {
+        Duration fittingWait = shorter(wait, longer(lease.minus(retry.multipliedBy(2)), SHORTEST_LOOP_WAIT));
+        return new LeaseTiming(
+                lease,
+                fittingWait,
+                shorter(retry, wholeSeconds(lease.minus(fittingWait).dividedBy(2))));
     }
 
     private static Duration atLeast(Duration minimum, Section document, String key, Duration otherwise) {
@@ -50,10 +96,14 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
         if (asked.compareTo(minimum) >= 0) {
             return asked;
         }
+        String shorterStill = key.equals("ttl")
+                ? " (members of Regent alone can keep %d)".formatted(ShortLease.SHORTEST_TTL.toSeconds())
+                : "";
         document.problems()
                 .correct(
                         document.at(key),
-                        "%d is too small, the minimum %d is used".formatted(asked.toSeconds(), minimum.toSeconds()));
+                        "%d is too small, the minimum %d is used%s"
+                                .formatted(asked.toSeconds(), minimum.toSeconds(), shorterStill));
         return minimum;
     }
 

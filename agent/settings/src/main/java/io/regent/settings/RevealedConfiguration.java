@@ -92,6 +92,11 @@ public record RevealedConfiguration(RawConfiguration written, Map<String, Object
                 .flatMap(source -> read(setting.path(), place, source, problems));
     }
 
+    /** Whether a secret stands in a file of its own, or will. */
+    boolean namesFiles() {
+        return found.values().stream().anyMatch(secret -> secret.source() instanceof StoredSecret);
+    }
+
     /** The same configuration with what is in its files now. Commands are not run again: nothing tells that they would say something else. */
     RevealedConfiguration withFilesReadAgain(Problems problems) {
         Map<String, Object> fresh = document;

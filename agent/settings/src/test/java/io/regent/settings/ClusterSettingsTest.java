@@ -26,6 +26,7 @@ class ClusterSettingsTest {
                 .isEqualTo(new InForce(
                         new ClusterSettings(
                                 LeaseTiming.DEFAULT,
+                                Optional.empty(),
                                 false,
                                 1_048_576,
                                 false,
@@ -120,6 +121,7 @@ class ClusterSettingsTest {
         assertThat(settings)
                 .isEqualTo(new ClusterSettings(
                         new LeaseTiming(Duration.ofSeconds(60), Duration.ofSeconds(5), Duration.ofSeconds(20)),
+                        Optional.empty(),
                         true,
                         2_097_152,
                         true,

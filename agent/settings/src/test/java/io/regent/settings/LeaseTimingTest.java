@@ -21,12 +21,12 @@ class LeaseTimingTest {
     @Test
     @Spec({"CFG-003", "CFG-004"})
     void values_below_their_minimum_are_raised_with_a_warning() {
-        Checked<LeaseTiming> timing = fitting(5, 0, 2);
+        Checked<LeaseTiming> timing = fitting(2, 0, 2);
 
         assertThat(timing.value()).isEqualTo(timing(20, 1, 3));
         assertThat(timing.warnings())
                 .containsExactly(
-                        "ttl: 5 is too small, the minimum 20 is used",
+                        "ttl: 2 is too small, the minimum 20 is used (members of Regent alone can keep 3)",
                         "loop_wait: 0 is too small, the minimum 1 is used",
                         "retry_timeout: 2 is too small, the minimum 3 is used");
     }

@@ -259,6 +259,19 @@ class RevealedConfigurationTest {
         assertThat(third.value().withSecretsReadAgain()).isEmpty();
     }
 
+    @Test
+    void secrets_need_watching_in_a_file_of_their_own_and_while_standbys_have_a_next_password() {
+        AgentSettings plain = GivenSettings.settings(superuser("password: one"));
+        AgentSettings stored = GivenSettings.settings(superuser("password_file: " + secret));
+        AgentSettings notYetStored =
+                GivenSettings.settings(superuser("password: one, next_password_file: " + folder.resolve("next")));
+        AgentSettings rotating = GivenSettings.settings(
+                superuser("password: one}, replication: {username: r, password: two, next_password: three"));
+
+        assertThat(plain.secretsMayChange()).isFalse();
+        assertThat(List.of(stored, notYetStored, rotating)).allMatch(AgentSettings::secretsMayChange);
+    }
+
     /** The file of the next password may be named for good: it is there during a change, and becomes that of the password. */
     @Test
     void a_next_password_comes_and_goes_with_its_file() throws IOException {

@@ -1,19 +1,34 @@
 package io.regent.ctl.doctor;
 
+import static io.regent.ctl.doctor.finding.Check.HOST_PAUSES;
+import static io.regent.ctl.doctor.finding.Check.LEASE_LONG;
 import static io.regent.ctl.doctor.finding.Check.LEASE_TIMING;
 
+import io.regent.ctl.doctor.finding.Check;
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.observation.Observations;
+import io.regent.dcs.MemberName;
+import io.regent.restapi.status.RenewalDelay;
 import io.regent.settings.LeaseTiming;
+import io.regent.settings.ShortLease;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Whether a leader can renew its lease in time. */
 final class LeaseRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(LeaseRules::timing);
+    static final List<Function<Observations, Optional<Finding>>> RULES =
+            List.of(LeaseRules::timing, LeaseRules::pauses, LeaseRules::longerThanNeeded);
+
+    /** Long enough to have seen the backup and the nightly jobs. */
+    private static final Duration A_DAY = Duration.ofDays(1);
 
     private LeaseRules() {}
 
@@ -25,13 +40,65 @@ final class LeaseRules {
         long usedWait = Math.max(wait, LeaseTiming.SHORTEST_LOOP_WAIT.toSeconds());
         long usedRetry = Math.max(retry, LeaseTiming.SHORTEST_RETRY_TIMEOUT.toSeconds());
         long needed = Math.max(usedWait + 2 * usedRetry, LeaseTiming.SHORTEST_TTL.toSeconds());
-        return ttl >= needed
+        return ttl >= needed || ShortLease.isShort(Duration.ofSeconds(ttl))
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         LEASE_TIMING,
                         "ttl is %d s; with loop_wait %d s and retry_timeout %d s it must be at least %d s"
                                 .formatted(ttl, wait, retry, needed),
                         new Remedies(seen).share(new SuggestedSetting("ttl", needed))));
+    }
+
+    private static Optional<Finding> pauses(Observations seen) {
+        Duration ttl = ttl(seen);
+        SortedMap<MemberName, RenewalDelay> delays = delays(seen);
+        Duration wanted = ShortLease.outlasting(longest(delays)).orElse(LeaseTiming.DEFAULT.ttl());
+        return ShortLease.isShort(ttl) && wanted.compareTo(ttl) > 0
+                ? Optional.of(finding(HOST_PAUSES, delays, wanted, seen))
+                : Optional.empty();
+    }
+
+    /** Members of Patroni, and earlier ones of ours, measure nothing, and could keep no short lease. Consul grants none. */
+    private static Optional<Finding> longerThanNeeded(Observations seen) {
+        SortedMap<MemberName, RenewalDelay> delays = delays(seen);
+        boolean known = delays.size() > 1
+                && delays.size() == seen.members().size()
+                && delays.values().stream().allMatch(delay -> delay.watched().compareTo(A_DAY) >= 0);
+        return ShortLease.outlasting(longest(delays))
+                .filter(_ ->
+                        known && !ShortLease.isShort(ttl(seen)) && !seen.file().has("consul"))
+                .map(least -> Collections.max(List.of(least, ShortLease.RECOMMENDED_TTL)))
+                .map(wanted -> finding(LEASE_LONG, delays, wanted, seen));
+    }
+
+    private static Finding finding(
+            Check check, SortedMap<MemberName, RenewalDelay> delays, Duration wanted, Observations seen) {
+        var evidence = new ArrayList<>(List.of("ttl is %d s".formatted(ttl(seen).toSeconds())));
+        delays.forEach((member, delay) -> evidence.add("%s was up to %d ms late for the DCS within %d minutes"
+                .formatted(member, delay.longest().toMillis(), delay.watched().toMinutes())));
+        return new Finding(
+                check, evidence, List.of(new Remedies(seen).share(new SuggestedSetting("ttl", wanted.toSeconds()))));
+    }
+
+    private static SortedMap<MemberName, RenewalDelay> delays(Observations seen) {
+        var delays = new TreeMap<MemberName, RenewalDelay>();
+        seen.members()
+                .forEach((member, status) -> status.seen()
+                        .flatMap(document -> RenewalDelay.of(
+                                document.below(RenewalDelay.FIELD).values()))
+                        .ifPresent(delay -> delays.put(member, delay)));
+        return delays;
+    }
+
+    private static Duration longest(SortedMap<MemberName, RenewalDelay> delays) {
+        return delays.values().stream()
+                .map(RenewalDelay::longest)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+    }
+
+    private static Duration ttl(Observations seen) {
+        return Duration.ofSeconds(seconds("ttl", LeaseTiming.DEFAULT.ttl(), seen));
     }
 
     private static long seconds(String setting, Duration otherwise, Observations seen) {

@@ -172,6 +172,23 @@ class DiagnosisTest {
                         ill -> ill.shared("retry_timeout", 15),
                         "with loop_wait 10 s and retry_timeout 15 s it must be at least 40 s",
                         "-s ttl=40"),
+                new Ill(
+                        Check.HOST_PAUSES,
+                        ill -> ill.shared("ttl", 3).late(PG_1, 20, 600).late(PG_2, 1_100, 600),
+                        "pg-2 was up to 1100 ms late for the DCS within 10 minutes",
+                        "-s ttl=7"),
+                new Ill(
+                        Check.HOST_PAUSES,
+                        ill -> ill.shared("ttl", 5).late(PG_1, 4_000, 600),
+                        "ttl is 5 s",
+                        "-s ttl=30"),
+                new Ill(
+                        Check.LEASE_LONG,
+                        ill -> ill.late(PG_1, 20, 86_400)
+                                .late(PG_2, 300, 86_400)
+                                .late(PG_3, 20, 86_400),
+                        "pg-2 was up to 300 ms late",
+                        "-s ttl=5"),
                 new Ill(Check.RESTART_PENDING, ill -> ill.member(PG_2, "pending_restart", true), "pg-2", "--pending"));
     }
 

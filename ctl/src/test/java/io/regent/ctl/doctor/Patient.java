@@ -188,6 +188,14 @@ final class Patient {
         return this;
     }
 
+    /** The member says how late its turns were. */
+    Patient late(MemberName name, int millis, int watchedSeconds) {
+        return status(
+                name,
+                new Sight.Seen<>(new Document(
+                        Map.of("renewal_delay", Map.of("longest_ms", millis, "watched_s", watchedSeconds)))));
+    }
+
     Patient status(MemberName name, Sight<Document> status) {
         statuses.put(name, status);
         return this;

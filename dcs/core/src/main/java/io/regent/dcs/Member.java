@@ -122,6 +122,11 @@ public record Member(MemberName name, Map<String, Object> data) {
         return isTrue("replaces_data");
     }
 
+    /** Whether it knows that the cluster's {@code ttl} is below Patroni's least, and can keep such a lease. */
+    public boolean keepsShortLease() {
+        return isTrue("short_lease");
+    }
+
     public Tags tags() {
         return data.get("tags") instanceof Map<?, ?> map ? new Tags(named(map)) : Tags.NONE;
     }

@@ -1,41 +1,50 @@
 package io.regent.it.bench;
 
 import io.regent.it.harness.Distribution;
+import io.regent.it.harness.Pid;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.Workspace;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
-/** The switchover by hand, of as many servers as the clusters have that are measured beside it. */
+/** The switchover and the start after a crash by hand, of as many servers as the clusters have that are measured beside it. */
 final class BareBench {
-
-    private static final int SWITCHOVERS = 5;
-    private static final int UNDER_LOAD = 3;
+    private static final Repetitions TIMES = Repetitions.OF_QUICK_STEPS;
+    private static final Path LOGS = Distribution.top().resolve("target/bench/by-hand");
 
     private BareBench() {}
 
-    static List<Figure> measure() throws IOException {
-        System.err.println("by hand: switchover");
-        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/by-hand"))) {
+    static List<Figure> measure() {
+        System.err.println("by hand");
+        var figures = new ArrayList<Figure>();
+        try (var workspace = new Workspace(LOGS)) {
             var servers = new BareServers(workspace);
             try (var writer = new LibpqWriter(servers.ports(), Sql.PASSWORD)) {
-                var idle = new ArrayList<Double>();
-                for (int i = 0; i < SWITCHOVERS; i++) {
-                    idle.add(switchOver(servers, writer));
-                }
-                var busy = new ArrayList<Double>();
+                figures.add(
+                        Figure.millis(ProductBench.SWITCHOVER, TIMES.switchovers(), () -> switchOver(servers, writer)));
+                figures.addAll(ProductBench.kills(Figure.repeated(TIMES.kills(), () -> {
+                    List<Pid> processes = servers.processes();
+                    LockSupport.parkNanos(ProductBench.BETWEEN_KILLS.toNanos());
+                    return writer.during(() -> servers.killAndStart(processes)).millis();
+                })));
                 Pgbench.fill(servers.primary());
-                for (int i = 0; i < UNDER_LOAD; i++) {
+                figures.add(Figure.millis(ProductBench.UNDER_LOAD, TIMES.underLoad(), () -> {
                     try (var _ = new Pgbench(servers.primary(), workspace.log("pgbench"))) {
-                        busy.add(switchOver(servers, writer));
+                        return switchOver(servers, writer);
                     }
-                }
-                return List.of(
-                        new Figure(ProductBench.SWITCHOVER, "ms", Figure.median(idle)),
-                        new Figure(ProductBench.UNDER_LOAD, "ms", Figure.median(busy)));
+                }));
             }
         }
+        try (var workspace = new Workspace(LOGS.resolve("disk"), ProductBench.DISK)) {
+            var servers = new BareServers(workspace);
+            try (var writer = new LibpqWriter(servers.ports(), Sql.PASSWORD)) {
+                figures.add(
+                        Figure.millis(ProductBench.ON_DISK, TIMES.switchovers(), () -> switchOver(servers, writer)));
+            }
+        }
+        return figures;
     }
 
     private static double switchOver(BareServers servers, LibpqWriter writer) {

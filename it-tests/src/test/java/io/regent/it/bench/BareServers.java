@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** A primary and two standbys without any tool, switched over by hand: what PostgreSQL itself needs for it. */
@@ -33,7 +34,13 @@ final class BareServers {
         this.workspace = workspace;
         Path password = workspace.write("password", Sql.PASSWORD);
         run("initdb", "-D", data(0), "-U", Sql.USER, "--auth=scram-sha-256", "--pwfile=" + password, "-k", "-N");
-        set(0, "wal_log_hints=on", "unix_socket_directories=''", "port=" + ports.getFirst());
+        set(
+                0,
+                "wal_log_hints=on",
+                "max_connections=50",
+                "shared_buffers=16MB",
+                "unix_socket_directories=''",
+                "port=" + ports.getFirst());
         start(0);
         for (int standby = 1; standby < ports.size(); standby++) {
             run(
@@ -70,12 +77,36 @@ final class BareServers {
     /** A checkpoint, a fast stop, which ends when the standbys have everything, and a promotion. */
     void switchOver() {
         query("CHECKPOINT");
-        var postmaster = new Pid(Long.parseLong(
-                lines(data(primary).resolve("postmaster.pid")).findFirst().orElseThrow()));
+        Pid postmaster = postmaster();
         Shell.run("kill", "-INT", Long.toString(postmaster.number())).orFail();
         WaitFor.until("the end of the primary", PATIENCE, () -> !postmaster.alive());
         primary = (primary + 1) % ports.size();
         run("pg_ctl", "promote", "-W", "-D", data(primary));
+    }
+
+    /** The primary's postmaster and its children. */
+    List<Pid> processes() {
+        var postmaster = ProcessHandle.of(postmaster().number()).orElseThrow();
+        return Stream.concat(Stream.of(postmaster), postmaster.children())
+                .map(process -> new Pid(process.pid()))
+                .toList();
+    }
+
+    /** SIGKILL to the first of these processes, and a start in the moment in which the last has ended. */
+    void killAndStart(List<Pid> processes) {
+        processes.getFirst().send(Pid.Signal.KILL);
+        while (processes.stream().anyMatch(Pid::alive)) {
+            LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
+        }
+        WaitFor.until("the start of the primary", PATIENCE, () -> {
+            start(primary);
+            return true;
+        });
+    }
+
+    private Pid postmaster() {
+        return new Pid(Long.parseLong(
+                lines(data(primary).resolve("postmaster.pid")).findFirst().orElseThrow()));
     }
 
     /** Has the others follow the new primary. */

@@ -4,13 +4,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Product;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
 /** Entry point of {@code ./bench}: a table on standard output, the same as JSON in {@code target/bench.json}. */
 public final class Bench {
@@ -18,6 +23,8 @@ public final class Bench {
     private static final String REPMGR = "REPMGR";
     private static final String BY_HAND = "BY_HAND";
     private static final String REQUESTS = "REQUESTS";
+    private static final String POOLER = "POOLER";
+    private static final String LOST_HOST = "LOST_HOST";
     private static final String IDLE = "IDLE";
     private static final String SCALE = "SCALE";
 
@@ -41,34 +48,91 @@ public final class Bench {
         if (List.of(arguments).contains(SCALE)) {
             return ScaleBench.measure();
         }
+        if (List.of(arguments).contains(POOLER)) {
+            return Map.of(Product.REGENT.name(), List.of(PoolerBench.measure()));
+        }
         var results = new LinkedHashMap<String, List<Figure>>();
-        boolean requestsAlone = List.of(arguments).contains(REQUESTS);
-        for (var product : Product.values()) {
-            if (product.installed() && (requestsAlone || isWanted(product.name(), arguments))) {
-                var bench = new ProductBench(product);
-                results.put(product.name(), requestsAlone ? bench.measureRequests() : bench.measure());
+        if (List.of(arguments).contains(REQUESTS)) {
+            for (var product :
+                    Stream.of(Product.values()).filter(Product::installed).toList()) {
+                try (var bench = new ProductBench(product)) {
+                    bench.measureRequests();
+                    results.put(product.name(), bench.figures());
+                }
             }
+            return results;
         }
-        if (RepmgrPair.installed() && isWanted(REPMGR, arguments)) {
-            results.put(REPMGR, RepmgrBench.measure());
-        }
+        products(arguments, results);
         if (isWanted(BY_HAND, arguments)) {
             results.put(BY_HAND, BareBench.measure());
         }
+        if (isWanted(LOST_HOST, arguments)) {
+            var figures = new ArrayList<>(results.getOrDefault(Product.REGENT.name(), List.of()));
+            figures.addAll(LostHostBench.measure(3));
+            figures.addAll(LostHostBench.measure(5));
+            results.put(Product.REGENT.name(), figures);
+        }
+        if (RepmgrPair.installed() && List.of(arguments).contains(REPMGR)) {
+            results.put(REPMGR, RepmgrBench.measure());
+        }
         return results;
+    }
+
+    /** Regent's steps are the last before those by hand, which they are compared with on a machine whose load changes. */
+    private static void products(String[] arguments, Map<String, List<Figure>> results) throws IOException {
+        List<ProductBench> benches = Stream.of(Product.values())
+                .filter(product -> product.installed() && isWanted(product.name(), arguments))
+                .map(ProductBench::new)
+                .toList();
+        try {
+            sideBySide(benches, ProductBench::measureIdle);
+            sideBySide(benches, ProductBench::measureTimeouts);
+            for (var bench : benches.reversed()) {
+                bench.measureSteps();
+                bench.close();
+            }
+        } finally {
+            benches.forEach(ProductBench::close);
+        }
+        benches.forEach(bench -> results.put(bench.product().name(), bench.figures()));
+    }
+
+    private interface Measurement {
+        void on(ProductBench bench) throws IOException;
+    }
+
+    private static void sideBySide(List<ProductBench> benches, Measurement measurement) {
+        try (var threads = Executors.newCachedThreadPool()) {
+            benches.stream()
+                    .map(bench -> CompletableFuture.runAsync(
+                            () -> {
+                                try {
+                                    measurement.on(bench);
+                                } catch (IOException e) {
+                                    throw new UncheckedIOException(e);
+                                }
+                            },
+                            threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
     }
 
     private static boolean isWanted(String name, String[] arguments) {
         return arguments.length == 0 || List.of(arguments).contains(name);
     }
 
-    /** One line for each thing that was measured, one column for each product. */
+    /** One line for each thing that was measured, one column for each product, and Regent's figure divided by the others'. */
     private static void print(Map<String, List<Figure>> results) {
         var rows = new LinkedHashMap<String, Map<String, Figure>>();
         results.forEach((product, figures) -> figures.forEach(figure ->
                 rows.computeIfAbsent(figure.name(), name -> new HashMap<>()).put(product, figure)));
         System.out.printf("%n%-66s %5s", "", "");
         results.keySet().forEach(product -> System.out.printf(" %10s", product));
+        List<String> others = Stream.of(BY_HAND, Product.PATRONI.name())
+                .filter(other -> results.containsKey(other) && results.containsKey(Product.REGENT.name()))
+                .toList();
+        others.forEach(other -> System.out.printf(" %10s", "/ " + other));
         System.out.println();
         rows.forEach((name, row) -> {
             System.out.printf("%-66s %5s", name, row.values().iterator().next().unit());
@@ -78,7 +142,16 @@ public final class Bench {
                             Optional.ofNullable(row.get(product))
                                     .map(figure -> "%.1f".formatted(figure.value()))
                                     .orElse("-")));
+            others.forEach(other -> System.out.printf(" %10s", ratio(row, other)));
             System.out.println();
         });
+    }
+
+    private static String ratio(Map<String, Figure> row, String other) {
+        Figure ours = row.get(Product.REGENT.name());
+        Figure theirs = row.get(other);
+        return ours == null || theirs == null || theirs.value() == 0 || !Double.isFinite(theirs.value())
+                ? "-"
+                : "%.2f".formatted(ours.value() / theirs.value());
     }
 }

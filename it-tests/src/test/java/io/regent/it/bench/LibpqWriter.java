@@ -117,7 +117,8 @@ final class LibpqWriter implements AutoCloseable {
         while (!closed) {
             Pointer connection = Libpq.CALLS.PQconnectdb(conninfo);
             if (Libpq.CALLS.PQstatus(connection) == CONNECTED) {
-                hasTable = hasTable || done(connection, "CREATE TABLE outage (at timestamptz DEFAULT now())");
+                hasTable = hasTable
+                        || done(connection, "CREATE TABLE IF NOT EXISTS outage (at timestamptz DEFAULT now())");
                 write(connection);
             }
             Libpq.CALLS.PQfinish(connection);

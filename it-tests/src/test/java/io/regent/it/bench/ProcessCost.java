@@ -11,6 +11,7 @@ final class ProcessCost {
     /** Linux counts processor time for other processes in hundredths of a second. */
     private static final double TICKS_PER_SECOND = 100;
 
+    private static final double NANOS_PER_SECOND = 1e9;
     private static final int USER_TIME = 11;
     private static final int SYSTEM_TIME = 12;
 
@@ -30,6 +31,20 @@ final class ProcessCost {
         var stat = Files.readString(Path.of("/proc/" + pid.number() + "/stat"));
         var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Double.parseDouble(fields[USER_TIME]) + Double.parseDouble(fields[SYSTEM_TIME])) / TICKS_PER_SECOND;
+    }
+
+    /** Processor seconds that Java's compiler has used so far; 0 for a process that has none. */
+    static double compilerSeconds(Pid pid) throws IOException {
+        double nanos = 0;
+        try (var threads = Files.list(Path.of("/proc/" + pid.number() + "/task"))) {
+            for (var thread : threads.toList()) {
+                if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                    nanos += Long.parseLong(
+                            Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
+                }
+            }
+        }
+        return nanos / NANOS_PER_SECOND;
     }
 
     /** How often its threads, as far as they live, have gone on after a wait so far. */

@@ -10,76 +10,120 @@ import io.regent.it.harness.Sql;
 import io.regent.it.harness.Workspace;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.stream.DoubleStream;
 
-/** All measurements of one product, on a cluster of three with the settings that a cluster has by default. */
-final class ProductBench {
-
+/**
+ * All measurements of one product, on a cluster of three with the settings that a cluster has by default. Those that only wait may be made side by
+ * side with another product's.
+ */
+final class ProductBench implements AutoCloseable {
     static final String SWITCHOVER = "switchover: writes stopped for";
+    static final String ON_DISK = "switchover, data on disk: writes stopped for";
     static final String UNDER_LOAD = "switchover under pgbench, 4 clients: writes stopped for";
 
-    private static final int SWITCHOVERS = 5;
-    private static final int FAILOVERS = 3;
-    private static final int STOPS = 2;
+    /** Unlike /tmp it is in memory nowhere. */
+    static final Path DISK = Path.of("/var/tmp");
+
+    /** The server has served when it is killed again. */
+    static final Duration BETWEEN_KILLS = Duration.ofSeconds(2);
+
     private static final int STARTS = 5;
-    private static final int LISTS = 10;
-    private static final Duration IDLE = Duration.ofMinutes(2);
+    private static final int LISTS = 5;
+    private static final Duration IDLE = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(1);
+    private static final Duration BETWEEN_QUERIES = Duration.ofMillis(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(45);
 
     private final Product product;
+    private final Repetitions times;
+    private final Workspace workspace;
+    private final ProcessCluster inMemory;
     private final List<Figure> figures = new ArrayList<>();
 
+    /** Starts the cluster. */
     ProductBench(Product product) {
         this.product = product;
+        this.times = Repetitions.of(product);
+        this.workspace = new Workspace(logs());
+        this.inMemory = started(workspace);
+    }
+
+    Product product() {
+        return product;
+    }
+
+    List<Figure> figures() {
+        return List.copyOf(figures);
     }
 
     /** Health checks alone. */
-    List<Figure> measureRequests() throws IOException {
-        try (var workspace = new Workspace(logs())) {
-            requests(started(workspace));
-        }
-        return List.copyOf(figures);
+    void measureRequests() throws IOException {
+        requests(inMemory);
     }
 
-    List<Figure> measure() throws IOException {
-        try (var workspace = new Workspace(logs())) {
-            var processCluster = started(workspace);
-            idle(processCluster);
-            list(processCluster);
-            requests(processCluster);
-            start(processCluster);
-            var ports = processCluster.nodes().stream().map(Node::postgresPort).toList();
-            try (var writer = new LibpqWriter(ports, Sql.PASSWORD)) {
-                switchovers(processCluster, writer);
-                switchoversUnderLoad(processCluster, writer);
-                stops(processCluster, writer);
-                failovers(processCluster, writer);
-                crash(processCluster, writer);
+    /** Only waits. */
+    void measureIdle() throws IOException {
+        idle(inMemory);
+    }
+
+    /** What wants the processors for itself. */
+    void measureSteps() throws IOException {
+        list(inMemory);
+        try (var writer = writer(inMemory)) {
+            switchovers(inMemory, writer, SWITCHOVER);
+            kills(inMemory, writer);
+            stops(inMemory, writer);
+            inMemory.configure("{\"primary_start_timeout\":0}");
+            switchoversUnderLoad(inMemory, writer);
+            failovers(writer, "server killed, primary_start_timeout 0", times.failovers(), Node::killPostgres);
+        }
+        start(inMemory);
+        try (var onDisk = new Workspace(logs().resolve("disk"), DISK)) {
+            var processCluster = started(onDisk);
+            try (var writer = writer(processCluster)) {
+                switchovers(processCluster, writer, ON_DISK);
             }
         }
-        if (product == Product.REGENT) {
-            figures.add(PoolerBench.measure());
+    }
+
+    /** Only waits, for the end of a lease and the like. */
+    void measureTimeouts() {
+        try (var writer = writer(inMemory)) {
+            failovers(writer, "agent and server killed", 1, Node::killBoth);
         }
-        return List.copyOf(figures);
+        hang();
+    }
+
+    @Override
+    public void close() {
+        workspace.close();
+    }
+
+    private static LibpqWriter writer(ProcessCluster processCluster) {
+        return new LibpqWriter(
+                processCluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD);
     }
 
     private Path logs() {
         return Distribution.top().resolve("target/bench/" + product.name().toLowerCase(Locale.ROOT));
     }
 
-    private ProcessCluster started(Workspace workspace) {
-        var processCluster =
-                ProcessCluster.start(workspace, SettingsOfCluster.DEFAULTS, Collections.nCopies(3, product));
-        processCluster.awaitSettled();
-        return processCluster;
+    private ProcessCluster started(Workspace where) {
+        progress("a new cluster");
+        return ProcessCluster.start(where, SettingsOfCluster.DEFAULTS, Collections.nCopies(3, product));
     }
 
     private void idle(ProcessCluster processCluster) throws IOException {
@@ -98,6 +142,7 @@ final class ProductBench {
 
     private void list(ProcessCluster processCluster) {
         progress("command line");
+        processCluster.awaitSettled();
         figure("command line: list", "ms", median(LISTS, () -> {
             long start = System.nanoTime();
             processCluster.ctl("list").orFail();
@@ -112,6 +157,7 @@ final class ProductBench {
 
     private void start(ProcessCluster processCluster) {
         progress("start");
+        processCluster.awaitSettled();
         var replica = processCluster.replicas().getFirst();
         figure("agent: start to first answer, server running", "ms", median(STARTS, () -> {
             replica.killAgent();
@@ -125,10 +171,10 @@ final class ProductBench {
         processCluster.awaitSettled();
     }
 
-    private void switchovers(ProcessCluster processCluster, LibpqWriter writer) {
+    private void switchovers(ProcessCluster processCluster, LibpqWriter writer, String row) {
         progress("switchover");
         var steps = new LinkedHashMap<String, List<Double>>();
-        figure(SWITCHOVER, "ms", median(SWITCHOVERS, () -> {
+        figure(row, "ms", median(times.switchovers(), () -> {
             processCluster.awaitSettled();
             Node leader = processCluster.awaitLeader();
             Node candidate = processCluster.replicas().getFirst();
@@ -140,7 +186,8 @@ final class ProductBench {
             }
             return gap.millis();
         }));
-        steps.forEach((step, times) -> figure("    " + step, "ms", Figure.median(times)));
+        String place = row.equals(ON_DISK) ? ", on disk" : "";
+        steps.forEach((step, millis) -> figure("    " + step + place, "ms", Figure.median(millis)));
     }
 
     private static void switchOver(ProcessCluster processCluster, Node leader, Node candidate) {
@@ -161,7 +208,7 @@ final class ProductBench {
         progress("switchover under pgbench");
         processCluster.awaitSettled();
         Pgbench.fill(processCluster.awaitLeader().postgresPort());
-        figure(UNDER_LOAD, "ms", median(FAILOVERS, () -> {
+        figure(UNDER_LOAD, "ms", median(times.underLoad(), () -> {
             processCluster.awaitSettled();
             Node leader = processCluster.awaitLeader();
             Node candidate = processCluster.replicas().getFirst();
@@ -176,7 +223,7 @@ final class ProductBench {
     private void stops(ProcessCluster processCluster, LibpqWriter writer) {
         progress("stop of the leader's agent");
         var stopped = new ArrayList<Node>();
-        figure("leader's agent stopped by SIGTERM: writes stopped for", "ms", median(STOPS, () -> {
+        figure("leader's agent stopped by SIGTERM: writes stopped for", "ms", median(times.stops(), () -> {
             processCluster.awaitSettled();
             Node former = processCluster.awaitLeader();
             var gap = writer.during(() -> {
@@ -190,40 +237,86 @@ final class ProductBench {
         stopped.forEach(Node::startAgent);
     }
 
-    /** Once each: who crashes again is started later and later. */
-    private void crash(ProcessCluster processCluster, LibpqWriter writer) throws IOException {
-        progress("crash");
+    /** Without a budget of crashes, over which another member would lead. */
+    private void kills(ProcessCluster processCluster, LibpqWriter writer) throws IOException {
+        progress("a row of kills");
+        processCluster.configure("{\"regent\":{\"crash_budget\":0}}");
         processCluster.awaitSettled();
-        Node leader = processCluster.awaitLeader();
-        figure(
-                "server killed, started in place: writes stopped for",
-                "ms",
-                writer.during(leader::killPostgres).millis());
-
-        processCluster.configure("{\"primary_start_timeout\":0}");
-        LockSupport.parkNanos(
-                Duration.ofSeconds(SettingsOfCluster.DEFAULTS.loopWait() + 1L).toNanos());
-        processCluster.awaitSettled();
-        Node former = processCluster.awaitLeader();
-        var gap = writer.during(() -> {
-            former.killPostgres();
-            processCluster.awaitLeaderOtherThan(former);
-        });
-        figure("server killed, primary_start_timeout 0: writes stopped for", "ms", gap.millis());
+        figures.addAll(kills(Figure.repeated(times.kills(), () -> {
+            Pid postmaster = processCluster.awaitLeader().postmaster().orElseThrow();
+            LockSupport.parkNanos(BETWEEN_KILLS.toNanos());
+            return writer.during(() -> postmaster.send(Pid.Signal.KILL)).millis();
+        })));
     }
 
-    private void failovers(ProcessCluster processCluster, LibpqWriter writer) {
-        progress("failover");
-        figure("failover after SIGKILL of agent and server: writes stopped for", "ms", median(FAILOVERS, () -> {
-            processCluster.awaitSettled();
-            Node former = processCluster.awaitLeader();
+    static List<Figure> kills(List<Double> millis) {
+        return List.of(
+                new Figure("server killed again and again, started in place: median", "ms", Figure.median(millis)),
+                new Figure("server killed again and again, started in place: longest", "ms", Collections.max(millis)));
+    }
+
+    private void failovers(LibpqWriter writer, String what, int repetitions, Consumer<Node> accident) {
+        progress(what);
+        var following = new ArrayList<Double>();
+        figure(what + ": writes stopped for", "ms", median(repetitions, () -> {
+            inMemory.awaitSettled();
+            Node former = inMemory.awaitLeader();
+            var streams = new AtomicReference<>(Instant.MAX);
             var gap = writer.during(() -> {
-                former.killBoth();
-                processCluster.awaitLeaderOtherThan(former);
+                accident.accept(former);
+                streams.set(whenFollowed(inMemory.awaitLeaderOtherThan(former), former));
             });
-            former.startAgent();
+            following.add((double)
+                    Math.max(0, Duration.between(gap.ended(), streams.get()).toMillis()));
+            if (!former.agentAlive()) {
+                former.startAgent();
+            }
             return gap.millis();
         }));
+        figure(what + ": the standby streams after", "ms", Figure.median(following));
+    }
+
+    /** When the third member streams from the new leader. One session asks, because each new one would take the processors. */
+    private static Instant whenFollowed(Node leader, Node former) {
+        Instant limit = Instant.now().plus(PATIENCE);
+        try (var session = Sql.connect(leader);
+                var query = session.prepareStatement(
+                        "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming' AND application_name <> ? AND application_name LIKE 'pg-%'")) {
+            query.setString(1, former.name());
+            while (Instant.now().isBefore(limit)) {
+                try (var rows = query.executeQuery()) {
+                    if (rows.next()) {
+                        return Instant.now();
+                    }
+                }
+                LockSupport.parkNanos(BETWEEN_QUERIES.toNanos());
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException(leader + " does not tell who streams from it", e);
+        }
+        throw new IllegalStateException("nobody streams from " + leader);
+    }
+
+    /** Sessions that are open go on, so that the writer would not notice. Infinite where nobody takes over. */
+    private void hang() {
+        progress("a postmaster hangs");
+        inMemory.awaitSettled();
+        List<Node> others = inMemory.replicas();
+        Pid postmaster = inMemory.awaitLeader().postmaster().orElseThrow();
+        long start = System.nanoTime();
+        postmaster.send(Pid.Signal.STOP);
+        boolean succeeded = false;
+        while (!succeeded && millisSince(start) < PATIENCE.toMillis()) {
+            LockSupport.parkNanos(BETWEEN_QUERIES.multipliedBy(10).toNanos());
+            succeeded = others.stream().anyMatch(Node::answersPrimary);
+        }
+        figure(
+                "postmaster hangs: another leads after (given %d s)".formatted(PATIENCE.toSeconds()),
+                "ms",
+                succeeded ? millisSince(start) : Double.POSITIVE_INFINITY);
+        if (postmaster.alive()) {
+            postmaster.send(Pid.Signal.CONT);
+        }
     }
 
     private void figure(String name, String unit, double value) {
@@ -231,7 +324,8 @@ final class ProductBench {
     }
 
     private void progress(String what) {
-        System.err.println(product.name().toLowerCase(Locale.ROOT) + ": " + what);
+        System.err.println(LocalTime.now(ZoneId.systemDefault()).withNano(0) + " "
+                + product.name().toLowerCase(Locale.ROOT) + ": " + what);
     }
 
     private static double millisSince(long start) {
@@ -239,7 +333,6 @@ final class ProductBench {
     }
 
     private static double median(int times, DoubleSupplier measurement) {
-        return Figure.median(
-                DoubleStream.generate(measurement).limit(times).boxed().toList());
+        return Figure.median(Figure.repeated(times, measurement));
     }
 }

@@ -9,37 +9,48 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
-/** How many health checks the leader's agent answers, how soon, and what they cost it. */
+/** How many health checks and requests for metrics the leader's agent answers, how soon, and what they cost it. */
 final class RequestBench {
 
-    private static final int[] CLIENTS = {1, 64, 256};
+    private static final int SOME = 64;
+    private static final int MANY = 256;
     private static final int SILENT = 1_000;
     private static final double MICROS_PER_SECOND = 1e6;
 
     private final Node leader;
+    private final String endpoint;
     private final HttpLoad load;
     private final List<Figure> figures = new ArrayList<>();
 
-    private RequestBench(Node leader) {
+    private RequestBench(Node leader, String endpoint) {
         this.leader = leader;
-        this.load = new HttpLoad(leader.restPort(), "/primary");
+        this.endpoint = endpoint;
+        this.load = new HttpLoad(leader.restPort(), endpoint);
     }
 
     static List<Figure> measure(ProcessCluster processCluster) throws IOException {
-        var bench = new RequestBench(processCluster.awaitLeader());
+        Node leader = processCluster.awaitLeader();
+        var health = new RequestBench(leader, "/primary");
+        var metrics = new RequestBench(leader, "/metrics");
         for (var connections : Connections.values()) {
-            bench.load.warmUp(CLIENTS[1], connections);
-            for (int clients : CLIENTS) {
-                bench.measure(
-                        "%d clients, %s connections"
-                                .formatted(clients, connections.name().toLowerCase(Locale.ROOT)),
-                        clients,
-                        connections);
-            }
+            health.measure(connections, 1, SOME, MANY);
+            metrics.measure(connections, MANY);
         }
-        bench.besideSilentClients();
-        return bench.figures;
+        health.besideSilentClients();
+        return Stream.concat(health.figures.stream(), metrics.figures.stream()).toList();
+    }
+
+    private void measure(Connections connections, int... crowds) throws IOException {
+        load.warmUp(SOME, connections);
+        for (int clients : crowds) {
+            measure(
+                    "%d clients, %s connections"
+                            .formatted(clients, connections.name().toLowerCase(Locale.ROOT)),
+                    clients,
+                    connections);
+        }
     }
 
     private void measure(String name, int clients, Connections connections) throws IOException {
@@ -67,6 +78,6 @@ final class RequestBench {
     }
 
     private void figure(String name, String what, String unit, double value) {
-        figures.add(new Figure("GET /primary, " + name + ": " + what, unit, value));
+        figures.add(new Figure("GET " + endpoint + ", " + name + ": " + what, unit, value));
     }
 }

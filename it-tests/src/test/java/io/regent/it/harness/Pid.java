@@ -59,6 +59,7 @@ public record Pid(long number) {
         QUIT,
         KILL,
         STOP,
-        CONT
+        CONT,
+        URG
     }
 }

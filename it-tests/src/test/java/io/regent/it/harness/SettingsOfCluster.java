@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * What a scenario may choose about its cluster.
  *
- * @param ttl seconds until the lease of a silent leader ends; the products allow no less than 20
+ * @param ttl seconds until the lease of a silent leader ends; Patroni allows no less than 20
  * @param loopWait seconds between two cycles
  * @param retryTimeout seconds that a call to the DCS or PostgreSQL may be tried for
  * @param replicates the port of another cluster's primary, for a standby cluster
@@ -30,7 +30,7 @@ public record SettingsOfCluster(
         return new SettingsOfCluster(ttl, loopWait, retryTimeout, replicates, Optional.of(otherPrograms));
     }
 
-    /** As short as the products allow, so that tests do not wait for nothing. */
+    /** As short as both products allow, so that tests do not wait for nothing. */
     public static final SettingsOfCluster QUICK = new SettingsOfCluster(20, 2, 5);
 
     /** What a cluster has when nobody says otherwise. */

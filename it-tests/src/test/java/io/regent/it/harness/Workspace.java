@@ -24,12 +24,17 @@ public final class Workspace implements AutoCloseable {
 
     /** @param logs is emptied and filled with one log file per process */
     public Workspace(Path logs) {
+        this(logs, Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    /** @param parent of the folder for the data */
+    public Workspace(Path logs, Path parent) {
         try {
             this.logs = Files.createDirectories(logs);
             try (var old = Files.list(logs)) {
                 old.filter(Files::isRegularFile).forEach(Workspace::delete);
             }
-            data = temporaryFolder();
+            data = temporaryFolder(parent);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -111,8 +116,7 @@ public final class Workspace implements AutoCloseable {
     }
 
     /** A short name: PostgreSQL allows a socket no more than 107 characters, and people read it on the screen. */
-    private static Path temporaryFolder() throws IOException {
-        var parent = Path.of(System.getProperty("java.io.tmpdir"));
+    private static Path temporaryFolder(Path parent) throws IOException {
         while (true) {
             try {
                 return Files.createDirectory(parent.resolve("regent-%04x".formatted((int) (Math.random() * 0x10000))));

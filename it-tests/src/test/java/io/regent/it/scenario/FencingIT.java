@@ -26,7 +26,7 @@ class FencingIT {
 
     private static final Duration TTL = Duration.ofSeconds(SettingsOfCluster.QUICK.ttl());
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-    /** The 40 seconds of docs/rest-api.md, and what a busy machine adds. */
+    /** The time of docs/rest-api.md, and what a busy machine adds. */
     private static final Duration TO_BE_NOTICED = Duration.ofSeconds(45);
 
     private static final Pattern SUPERVISOR_ACTED = Pattern.compile("The supervisor has acted\\. (\\S+ \\S+ \\S+): ");
@@ -135,6 +135,7 @@ class FencingIT {
     @Spec("LES-047")
     void nobody_is_sent_to_a_server_whose_postmaster_stands_still_and_such_a_leader_is_succeeded() throws IOException {
         var processCluster = clusters.shared(2);
+        processCluster.configure("{\"regent\":{\"connection_failures\":0}}");
         processCluster.awaitSettled();
         var former = processCluster.awaitLeader();
         var standby = processCluster.replicas().getFirst();
@@ -151,12 +152,11 @@ class FencingIT {
 
         ofStandby.send(Pid.Signal.CONT);
         WaitFor.until("clients to be sent to the standby again", PATIENCE, () -> standby.status("/replica") == 200);
-        Rest.patch(standby.url("/config"), "{\"regent\":{\"connection_failures\":2}}")
-                .orFail();
+        Rest.patch(standby.url("/config"), "{\"regent\":null}").orFail();
         processCluster.awaitLeaderOtherThan(former);
         assertThat(ofLeader.alive()).isFalse();
         processCluster.awaitSettled();
-        processCluster.configure("{\"regent\":null}");
+        assertThat(former.logText()).contains("The postmaster hangs");
     }
 
     @Test

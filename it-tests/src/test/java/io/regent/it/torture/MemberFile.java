@@ -12,7 +12,7 @@ final class MemberFile {
 
     private MemberFile() {}
 
-    static String yaml(Host host, List<Host> hosts, TortureStore tortureStore, Mode mode, Circumstances circumstances) {
+    static String yaml(Host host, List<Host> hosts, Setup setup, Circumstances circumstances) {
         return """
                 scope: %s
                 name: %s
@@ -20,16 +20,16 @@ final class MemberFile {
                 watchdog: {mode: 'off'}
                 vip: {interface: eth0, address: [%s/24, '%s/64'], replica: {address: %s/24}}
                 """.formatted(SCOPE, host, host.address(), Network.LEADER, Network.LEADER_IPV6, Network.STANDBY)
-                + tortureStore.section(host, hosts, circumstances)
-                + bootstrap(mode, circumstances)
+                + setup.store().section(host, hosts, circumstances)
+                + bootstrap(setup, circumstances)
                 + postgresql(host);
     }
 
-    private static String bootstrap(Mode mode, Circumstances circumstances) {
+    private static String bootstrap(Setup setup, Circumstances circumstances) {
         return """
                 bootstrap:
                   dcs:
-                    ttl: 20
+                    ttl: %d
                     loop_wait: 5
                     retry_timeout: 5
                     maximum_lag_on_failover: %d
@@ -45,8 +45,9 @@ final class MemberFile {
                       parameters: {max_connections: 60, shared_buffers: 32MB, max_wal_size: 64MB, min_wal_size: 32MB}
                   initdb: [encoding: UTF8, data-checksums, wal-segsize: '%d']
                 """.formatted(
+                        setup.ttl(),
                         MAXIMUM_LAG,
-                        mode.setting(),
+                        setup.mode().setting(),
                         circumstances.strict(),
                         circumstances.synchronousNodes(),
                         circumstances.failsafeMode(),

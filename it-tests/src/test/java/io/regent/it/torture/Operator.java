@@ -21,26 +21,28 @@ final class Operator {
     /** Until the members have read a new setting, and know that they need a restart. */
     private static final Duration TO_BE_READ = Duration.ofSeconds(6);
 
-    private static final int USUAL_TTL = 20;
-
     private final Product product;
+    private final int usualTtl;
     private final Path file;
     private final RunLog log;
     private final List<Thread> jobs = new ArrayList<>();
     private Mode mode;
     private int connections = 60;
-    private int ttl = USUAL_TTL;
+    private int ttl;
     private boolean paused;
 
     /** @param folder gets the configuration file */
-    Operator(Product product, TortureStore tortureStore, Mode mode, List<Host> hosts, Path folder, RunLog log) {
-        this.product = product;
-        this.mode = mode;
+    Operator(Setup setup, List<Host> hosts, Path folder, RunLog log) {
+        this.product = setup.product();
+        this.usualTtl = setup.ttl();
+        this.ttl = usualTtl;
+        this.mode = setup.mode();
         this.log = log;
         try {
             file = Files.writeString(
                     folder.resolve("operator.yml"),
-                    "scope: %s\nname: operator\n%s".formatted(MemberFile.SCOPE, tortureStore.section(hosts)));
+                    "scope: %s\nname: operator\n%s"
+                            .formatted(MemberFile.SCOPE, setup.store().section(hosts)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -90,12 +92,12 @@ final class Operator {
             WaitFor.until("the pause to be over", TO_RESUME, () -> succeeds("resume"));
             paused = false;
         }
-        if (ttl != USUAL_TTL) {
+        if (ttl != usualTtl) {
             WaitFor.until(
                     "the ttl to be set back",
                     TO_RESUME,
-                    () -> succeeds("edit-config", "--force", "--set", "ttl=" + USUAL_TTL));
-            ttl = USUAL_TTL;
+                    () -> succeeds("edit-config", "--force", "--set", "ttl=" + usualTtl));
+            ttl = usualTtl;
         }
     }
 

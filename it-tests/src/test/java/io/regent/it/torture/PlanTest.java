@@ -72,6 +72,6 @@ class PlanTest {
     }
 
     private static Setup asynchronous(long seed) {
-        return new Setup(Product.REGENT, TortureStore.RAFT, Mode.ASYNC, seed);
+        return new Setup(Product.REGENT, TortureStore.RAFT, Mode.ASYNC, seed, Setup.USUAL_TTL);
     }
 }

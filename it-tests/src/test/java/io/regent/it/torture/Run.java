@@ -57,7 +57,7 @@ final class Run implements AutoCloseable {
         hosts = IntStream.rangeClosed(1, 3)
                 .mapToObj(number -> new Host(number, network, addresses, folder, logs))
                 .toList();
-        var operator = new Operator(setup.product(), setup.store(), setup.mode(), hosts, logs, log);
+        var operator = new Operator(setup, hosts, logs, log);
         scene = new Scene(hosts, setup.store(), operator, ledger);
         clients = new Clients(hosts, ledger, log);
         clusterHealth = new ClusterHealth(hosts, ledger, log, addressesMove());
@@ -95,7 +95,7 @@ final class Run implements AutoCloseable {
         if (setup.store() == TortureStore.ETCD3) {
             services.add(new Service(host, "etcd", TortureStore.etcd(host, hosts), RESTART, log));
         }
-        var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup.store(), setup.mode(), circumstances));
+        var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup, circumstances));
         services.add(
                 new Service(host, "agent", List.of(setup.product().agent().toString(), file.toString()), RESTART, log));
         return services;

@@ -6,8 +6,15 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 
-/** Which cluster is tortured. */
-record Setup(Product product, TortureStore store, Mode mode, long seed) {
+/**
+ * Which cluster is tortured.
+ *
+ * @param ttl in seconds
+ */
+record Setup(Product product, TortureStore store, Mode mode, long seed, int ttl) {
+
+    /** The least that both products keep. */
+    static final int USUAL_TTL = 20;
 
     /** The same chances for the same seed, whichever agent is tortured. */
     Random chance() {

@@ -66,6 +66,9 @@ public final class Torture implements Callable<Integer> {
     @Option(names = "--agent", paramLabel = "AGENT", description = "regent or patroni, Debian's (${DEFAULT-VALUE})")
     private Product product = Product.REGENT;
 
+    @Option(names = "--ttl", paramLabel = "SECONDS", description = "of the clusters, from 3 on (${DEFAULT-VALUE})")
+    private int ttl = Setup.USUAL_TTL;
+
     @Option(names = "--go-on", description = "goes on with the next round after a broken promise")
     private boolean goOn;
 
@@ -119,7 +122,7 @@ public final class Torture implements Callable<Integer> {
         try (var _ = new DiskGuard(HOSTS)) {
             for (TortureStore tortureStore : stores) {
                 for (Mode mode : modes) {
-                    verdicts.add(run(new Setup(product, tortureStore, mode, seed), network));
+                    verdicts.add(run(new Setup(product, tortureStore, mode, seed, ttl), network));
                 }
             }
         }
@@ -131,6 +134,9 @@ public final class Torture implements Callable<Integer> {
     private void check() {
         if (minutes < 0 || minutes > LONGEST) {
             refuse("--minutes: %d is not allowed, it must be a whole number up to %d".formatted(minutes, LONGEST));
+        }
+        if (ttl < 3 || ttl > Run.LIMIT) {
+            refuse("--ttl: %d is not allowed, it must be a whole number from 3 to %d".formatted(ttl, Run.LIMIT));
         }
         if (product == Product.PATRONI && stores.contains(TortureStore.RAFT)) {
             refuse("--agent patroni: it does not know the store raft; add --store etcd3");

@@ -17,7 +17,7 @@ import java.util.Collections;
 import java.util.Map;
 
 /**
- * Lets an agent copy a server, take over from another, lead, hand back and end, and has Java list the classes that it took:
+ * Lets an agent find its server running, take over from another, lead, hand back and end, and has Java list the classes that it took:
  * {@code AgentTraining LIST}. Without a cache made from it an agent loads some four thousand classes when it starts, and hundreds more in the
  * middle of its first failover, which takes it a second longer.
  */
@@ -36,8 +36,14 @@ public final class AgentTraining {
             var pupil = processCluster.nodes().getLast();
             teacher.startAgent();
             processCluster.awaitLeader(teacher);
+            // To copy a server takes long anyway, and every class in the cache takes memory for as long as the agent
+            // runs.
+            pupil.startAgent();
+            processCluster.awaitSettled();
+            pupil.killAgent();
             var made = workspace.path("agent.classes").normalize();
             pupil.startAgent(Map.of("REGENT_JAVA_OPTS", "-XX:DumpLoadedClassList=" + made));
+            WaitFor.until("the agent of the standby", PATIENCE, () -> pupil.status("/replica") == 200);
             processCluster.awaitSettled();
             handOver(processCluster, teacher, pupil);
             handOver(processCluster, pupil, teacher);

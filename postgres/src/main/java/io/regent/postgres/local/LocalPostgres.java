@@ -36,6 +36,7 @@ import io.regent.postgres.progress.ReplayTitle;
 import io.regent.postgres.rewind.Rewinder;
 import io.regent.postgres.rewind.SingleUserRecovery;
 import io.regent.postgres.server.LinuxServerProcess;
+import io.regent.postgres.server.ReceiverWakeup;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.FileFaults;
 import io.regent.postgres.sql.LeaderProbe;
@@ -183,7 +184,11 @@ public final class LocalPostgres implements Postgres {
                 return restartPrepared(new StartAs.Standby(upstream));
             }
             roleConfiguration.follow(upstream);
-            return roleConfiguration.writeAndReload(settings);
+            Outcome told = roleConfiguration.writeAndReload(settings);
+            if (told instanceof Outcome.Done && upstream.isPresent()) {
+                new ReceiverWakeup(process).untilItReceives();
+            }
+            return told;
         });
     }
 

@@ -16,6 +16,7 @@ import java.time.Duration;
  */
 final class Kernel {
 
+    static final int HUP = 1;
     static final int INT = 2;
     static final int QUIT = 3;
     static final int KILL = 9;

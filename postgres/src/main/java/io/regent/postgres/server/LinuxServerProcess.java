@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -87,6 +88,11 @@ public final class LinuxServerProcess implements ServerProcess {
     }
 
     @Override
+    public Optional<Activity> activity() {
+        return postmaster().flatMap(ProcessTable::activity);
+    }
+
+    @Override
     public void awaitEnd(Duration limit) throws InterruptedException {
         Optional<Identity> known = postmaster();
         if (known.isEmpty() || !Kernel.awaitEnd(known.get().pid(), limit)) {
@@ -139,6 +145,14 @@ public final class LinuxServerProcess implements ServerProcess {
                 .map(entry -> ProcessTable.title(entry.pid()))
                 .filter(title -> title.startsWith(BACKEND))
                 .map(title -> title.substring(BACKEND.length()))
+                .toList();
+    }
+
+    /** The server's processes whose titles are of a kind. */
+    List<Long> titled(Predicate<String> kind) {
+        return living().stream()
+                .map(ProcessTable.Entry::pid)
+                .filter(pid -> kind.test(ProcessTable.title(pid)))
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package io.regent.postgres.server;
 
+import io.regent.postgres.ServerProcess.Activity;
+import io.regent.postgres.ServerProcess.Identity;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -116,6 +118,35 @@ final class ProcessTable {
                         Long.parseLong(fields[1]),
                         stat.substring(open + 1, close),
                         Long.parseLong(fields[19])));
+        };
+    }
+
+    /** What {@code /proc/PID/status} says of it; empty when it is gone, and under a kernel that counts no switches, as a sandbox's. */
+    static Optional<Activity> activity(Identity process) {
+        String status;
+        try {
+            status = read(process.pid(), "status");
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+        Activity.State state = Activity.State.RUNNABLE;
+        long switches = 0;
+        for (String line : status.split("\n", -1)) {
+            String value = line.substring(line.indexOf(':') + 1).strip();
+            if (line.startsWith("State:")) {
+                state = state(value.charAt(0));
+            } else if (line.contains("voluntary_ctxt_switches:")) {
+                switches += Long.parseLong(value);
+            }
+        }
+        return switches == 0 ? Optional.empty() : Optional.of(new Activity(process, state, switches));
+    }
+
+    private static Activity.State state(char letter) {
+        return switch (letter) {
+            case 'T', 't' -> Activity.State.STOPPED;
+            case 'S', 'D' -> Activity.State.ASLEEP;
+            default -> Activity.State.RUNNABLE;
         };
     }
 

@@ -25,6 +25,8 @@ final class ProcessTitle {
                     "slotsync worker( .*)?",
                     "io worker [0-9]+")));
 
+    private static final Pattern STARTUP = Pattern.compile("startup( .*)?");
+    private static final Pattern RECEIVER = Pattern.compile("wal ?receiver( .*)?");
     private static final Pattern PREFIX = Pattern.compile("^postgres: (bgworker: )?");
 
     private ProcessTitle() {}
@@ -35,10 +37,23 @@ final class ProcessTitle {
      * @param title {@code postgres: NAME}, or {@code postgres: CLUSTER: NAME} where the server has a name of its own
      */
     static boolean isAuxiliary(String title) {
+        return matches(AUXILIARY, title);
+    }
+
+    /** Whether it is the process that replays the log, and starts a receiver when it wants more. */
+    static boolean isStartup(String title) {
+        return matches(STARTUP, title);
+    }
+
+    /** Whether it is the process that fetches the log from another server. */
+    static boolean isReceiver(String title) {
+        return matches(RECEIVER, title);
+    }
+
+    private static boolean matches(Pattern kind, String title) {
         String what = PREFIX.matcher(title.strip()).replaceFirst("");
         int cluster = what.indexOf(": ");
-        return AUXILIARY.matcher(what).matches()
-                || (cluster >= 0
-                        && AUXILIARY.matcher(what.substring(cluster + 2)).matches());
+        return kind.matcher(what).matches()
+                || (cluster >= 0 && kind.matcher(what.substring(cluster + 2)).matches());
     }
 }

@@ -27,6 +27,9 @@ import io.regent.postgres.StopMode;
 import io.regent.postgres.SyncFacts;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.server.ConditionWait;
+import io.regent.postgres.server.LinuxServerProcess;
+import io.regent.postgres.server.ReceiverWakeup;
 import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
@@ -84,6 +87,8 @@ final class TwoServers {
         said("settings");
         changeSettings();
         startWithWhatTheControlFileSays();
+        said("receiver");
+        wakeAStandbyThatCameBeforeItsSlot();
         said("replay");
         resumeReplayThatPostgresStopped();
         said("switch over");
@@ -196,6 +201,33 @@ final class TwoServers {
                 b,
                 running -> running.pendingRestart().isEmpty()
                         && running.replicationState().equals(Optional.of("streaming")));
+    }
+
+    /** By itself it would try again in an hour. */
+    private void wakeAStandbyThatCameBeforeItsSlot() throws SQLException, InterruptedException {
+        run(settingsOfB, "ALTER SYSTEM SET wal_retrieve_retry_interval = '1h'");
+        done(b.follow(Optional.of(to(settingsOfA, "late"))));
+        await(b, running -> !running.replay().orElseThrow().streaming());
+        run(settingsOfA, "SELECT pg_create_physical_replication_slot('late')");
+
+        var wakeup = new ReceiverWakeup((LinuxServerProcess) b.process());
+        ConditionWait patience = ConditionWait.of(LIMIT);
+        while (!await(b, running -> true).replay().orElseThrow().streaming()) {
+            assertThat(patience.isOver()).as("the standby sleeps on").isFalse();
+            wakeup.untilItReceives();
+        }
+
+        run(settingsOfB, "ALTER SYSTEM RESET wal_retrieve_retry_interval");
+        done(b.follow(Optional.of(to(settingsOfA, "b"))));
+        await(
+                a,
+                running -> running.slots().stream()
+                        .anyMatch(slot -> slot.name().equals("b") && slot.has(ReplicationSlot.Trait.ACTIVE)));
+        await(
+                a,
+                running -> running.slots().stream()
+                        .noneMatch(slot -> slot.name().equals("late") && slot.has(ReplicationSlot.Trait.ACTIVE)));
+        run(settingsOfA, "SELECT pg_drop_replication_slot('late')");
     }
 
     /** What somebody paused by hand stays paused; what a parameter stopped ends the server, which then starts with more. */

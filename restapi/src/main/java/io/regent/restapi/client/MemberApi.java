@@ -15,6 +15,15 @@ public interface MemberApi {
     PeerStatus ask(String apiUrl, Duration timeout);
 
     /**
+     * Whether the host of a member accepts a connection for it. Nothing is said on that.
+     *
+     * @param apiUrl as the member published it
+     * @param promptly how long the host may take, when its address is known
+     * @param timeout for the look-up of its name
+     */
+    boolean accepts(String apiUrl, Duration promptly, Duration timeout);
+
+    /**
      * Sends a request of an operator.
      *
      * @param connecting for the connection alone, name look-up included; more than zero

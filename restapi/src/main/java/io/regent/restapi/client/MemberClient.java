@@ -1,5 +1,7 @@
 package io.regent.restapi.client;
 
+import io.regent.dcs.HostPort;
+import io.regent.dcs.net.Dialer;
 import io.regent.dcs.tls.InvalidTls;
 import io.regent.settings.BasicCredentials;
 import java.io.IOException;
@@ -39,6 +41,19 @@ public final class MemberClient implements MemberApi {
     @Override
     public PeerStatus ask(String apiUrl, Duration timeout) {
         return PeerStatus.of(send(MemberRequest.status(apiUrl), timeout));
+    }
+
+    @Override
+    public boolean accepts(String apiUrl, Duration promptly, Duration timeout) {
+        try {
+            MemberAddress member = MemberAddress.of(apiUrl);
+            return Dialer.isAccepted(
+                    new HostPort(member.host(), member.port()),
+                    promptly,
+                    TimeLeft.of(timeout).deadline());
+        } catch (IllegalArgumentException | IOException e) {
+            return false;
+        }
     }
 
     /**

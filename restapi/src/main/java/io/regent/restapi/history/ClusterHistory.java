@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ public final class ClusterHistory {
 
     private final Track leader = new Track();
     private final Map<String, Standby> members = new TreeMap<>();
+
+    private final AtomicLong readings = new AtomicLong();
 
     /** How long a curve is. */
     public enum Span {
@@ -86,6 +89,7 @@ public final class ClusterHistory {
 
     /** Keeps what a turn has read. */
     public synchronized void add(Cluster cluster, Instant time) {
+        readings.incrementAndGet();
         long now = time.getEpochSecond();
         Lsn end = cluster.status().optime();
         if (!end.equals(Lsn.NONE)) {
@@ -105,6 +109,11 @@ public final class ClusterHistory {
                     .map(Map.Entry::getKey)
                     .ifPresent(members::remove);
         }
+    }
+
+    /** How many readings were added; what is made of this history holds until there is another one. */
+    public long readings() {
+        return readings.get();
     }
 
     private static Optional<Lsn> position(Member member) {

@@ -1,17 +1,24 @@
 package io.regent.restapi.metrics;
 
+import io.regent.restapi.NodeIdentity;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /** Writes families, all with the same labels, and but for a few of one sample each. */
 final class Exposition {
 
-    private final StringBuilder text = new StringBuilder(8_192);
+    private static final int MILLIS_PER_SECOND = 1_000;
+
+    private final StringBuilder text;
     private final String own;
     private final String labels;
 
-    Exposition(String scope, String name) {
-        this.own = "scope=\"%s\",name=\"%s\"".formatted(escaped(scope), escaped(name));
+    /** @param characters about how long the text will be */
+    Exposition(NodeIdentity node, int characters) {
+        this.text = new StringBuilder(characters);
+        this.own = "scope=\"" + escaped(node.scope()) + "\",name=\""
+                + escaped(node.name().value()) + "\"";
         this.labels = "{" + own + "}";
     }
 
@@ -25,6 +32,13 @@ final class Exposition {
 
     void gauge(String family, String help, boolean value) {
         gauge(family, help, value ? 1 : 0);
+    }
+
+    /** In seconds, to the millisecond; 0 for a time that is over. */
+    void gauge(String family, String help, Duration time) {
+        String millis =
+                Integer.toString(MILLIS_PER_SECOND + time.toMillisPart()).substring(1);
+        gauge(family, help, time.isPositive() ? time.toSeconds() + "." + millis : "0");
     }
 
     void counter(String family, String help, long value) {

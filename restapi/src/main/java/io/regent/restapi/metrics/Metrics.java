@@ -10,7 +10,6 @@ import io.regent.postgres.WorkProgress.Amount;
 import io.regent.postgres.wal.Lsn;
 import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.DecisionTrail.SpokenRule;
-import io.regent.restapi.Heartbeat;
 import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.Takeovers;
@@ -30,12 +29,15 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The body of {@code GET /metrics}: Patroni's families under their names, and Regent's own. */
+/**
+ * The body of {@code GET /metrics}: Patroni's families under their names, and Regent's own. The clock counts here only for whether the view of the
+ * cluster and the failsafe mode have ended, so that the text can be kept; what else depends on it is in {@link HeartbeatMetrics}.
+ */
 public final class Metrics {
 
     private static final int FIRST_WITH_RECEIVER_STATE = 90_600;
     private static final List<MemberState> STATES = List.of(MemberState.values());
-    private static final double NANOS_PER_SECOND = 1e9;
+    private static final int CHARACTERS = 16_384;
 
     private final StatusSnapshot status;
     private final long nowNanos;
@@ -46,7 +48,7 @@ public final class Metrics {
     private Metrics(StatusSnapshot status, long nowNanos) {
         this.status = status;
         this.nowNanos = nowNanos;
-        this.text = new Exposition(status.node().scope(), status.node().name().value());
+        this.text = new Exposition(status.node(), CHARACTERS);
         this.facts = status.server().facts();
         this.replay = facts.flatMap(ServerFacts::replay);
     }
@@ -69,7 +71,6 @@ public final class Metrics {
         metrics.archive();
         BackupMetrics.add(status, metrics.text);
         metrics.progress();
-        metrics.heartbeat();
         metrics.takeovers();
         metrics.agent(agent);
         metrics.decisions(decisions, agent.droppedDecisions());
@@ -223,7 +224,7 @@ public final class Metrics {
         text.gauge(
                 "regent_takeover_without_writes_seconds",
                 "How long nobody could write when this node took over last, 0 if it has not.",
-                takeovers.withoutWrites().map(Metrics::left).orElse("0"));
+                takeovers.withoutWrites().orElse(Duration.ZERO));
         text.gauge(
                 "regent_last_promotion_time_seconds",
                 "Epoch seconds since the last promotion in this cluster, 0 if there is none on record.",
@@ -248,25 +249,6 @@ public final class Metrics {
                 "regent_watchdog_missing",
                 "Value is 1 if a watchdog is wanted and cannot be used, 0 otherwise.",
                 status.safeguards().watchdog() != Watchdog.IN_ORDER);
-    }
-
-    private void heartbeat() {
-        Heartbeat heartbeat = status.heartbeat();
-        text.gauge(
-                "regent_leader",
-                "Value is 1 if this node holds a lease that is still valid, 0 otherwise.",
-                heartbeat.leadsAt(nowNanos));
-        text.gauge(
-                "regent_lease_remaining_seconds",
-                "Seconds until the lease of this node ends unless it is renewed, 0 if it holds none.",
-                heartbeat
-                        .leaderUntil()
-                        .map(until -> left(until.leftAt(nowNanos)))
-                        .orElse("0"));
-        text.gauge(
-                "regent_heartbeat_remaining_seconds",
-                "Seconds until /liveness fails unless the loop runs again, 0 if it fails already.",
-                left(heartbeat.aliveUntil().leftAt(nowNanos)));
     }
 
     /** A slot that nobody reads from keeps the log until the disk is full; this is where to look. */
@@ -374,10 +356,6 @@ public final class Metrics {
 
     private boolean is(MemberRole role) {
         return status.server().hasRole(role);
-    }
-
-    private static String left(Duration left) {
-        return left.isPositive() ? String.format(Locale.ROOT, "%.3f", left.toNanos() / NANOS_PER_SECOND) : "0";
     }
 
     private static String epoch(Optional<OffsetDateTime> time) {

@@ -16,7 +16,6 @@ import io.regent.restapi.health.OrchestratorProbes;
 import io.regent.restapi.health.Query;
 import io.regent.restapi.history.ClusterHistory;
 import io.regent.restapi.metrics.AgentFacts;
-import io.regent.restapi.metrics.Metrics;
 import io.regent.restapi.operations.ApiReply;
 import io.regent.restapi.operations.ApiReply.Document;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
@@ -36,6 +35,7 @@ import io.regent.restapi.status.ClusterDocument;
 import io.regent.restapi.status.ConsoleDocument;
 import io.regent.restapi.status.DecisionsDocument;
 import io.regent.restapi.status.NodeDocument;
+import io.regent.restapi.status.RenewalDelay;
 import io.regent.restapi.status.Since;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The node behind the API: what it answers, without a word about HTTP but the status code. */
 final class ApiResponses {
@@ -81,6 +82,7 @@ final class ApiResponses {
     private final PoolerPointing poolers;
     private final PreparedDocument<ByteBuffer> prepared = new PreparedDocument<>(
             (snapshot, now) -> ByteBuffer.wrap(PatroniJson.written(NodeDocument.of(snapshot, now))));
+    private final PreparedMetrics metrics = new PreparedMetrics();
     private final PreparedDocument<WebContent> console;
     private final Instant startedAt;
     private volatile Optional<Instant> certificateEnds = Optional.empty();
@@ -189,13 +191,18 @@ final class ApiResponses {
 
     /** With what the server says now; waits for it. */
     ApiReply status() {
-        return new Document(OK, NodeDocument.of(status.present(), clock.nanos()));
+        Map<String, @Nullable Object> document = NodeDocument.of(status.present(), clock.nanos());
+        RenewalDelay delay = status.renewalDelay();
+        if (!delay.equals(RenewalDelay.UNKNOWN)) {
+            document.put(RenewalDelay.FIELD, delay.fields());
+        }
+        return new Document(OK, document);
     }
 
-    String metrics() {
+    ByteBuffer[] metrics() {
         var agent = new AgentFacts(
                 decisions.dropped(), startedAt, certificateEnds, decisions.history(), status.addresses());
-        return Metrics.of(status.snapshot(), decisions.trail(), agent, clock.nanos());
+        return metrics.of(status.snapshot(), decisions.trail(), agent, clock.nanos());
     }
 
     /** What was decided since then, or ever. */

@@ -57,7 +57,8 @@ final class ConnectionAcceptor implements ChannelListener<StreamConnection> {
                         how -> how.tls().wrapExistingConnection(connection, how.options(), false))
                 .orElse(connection);
         var source = secured.getSourceChannel();
-        var head = new RequestHead(new WithoutHost(source.getConduit()), freeForHeads);
+        var client = connections.isCrowded() ? new AfterOthers(source.getConduit()) : source.getConduit();
+        var head = new RequestHead(new WithoutHost(client), freeForHeads);
         source.setConduit(head);
         http.handleEvent(secured);
         connections.add(secured, head::forget);

@@ -2,15 +2,22 @@ package io.regent.restapi.server;
 
 import io.regent.settings.RestApiSettings;
 import io.regent.settings.values.HostAndPort;
+import io.undertow.UndertowLogger;
 import io.undertow.UndertowOptions;
+import io.undertow.server.Connectors;
 import io.undertow.server.DefaultByteBufferPool;
 import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpOpenListener;
+import io.undertow.util.Headers;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.lang.invoke.MethodHandles;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.xnio.ChannelListeners;
 import org.xnio.OptionMap;
@@ -45,23 +52,39 @@ final class Listeners implements AutoCloseable {
     private final ConnectionAcceptor connectionAcceptor;
     private final XnioWorker ioThreads;
 
+    /** Does the computing of TLS, from the first handshake on. XNIO's own pool would start Java's management to show itself there. */
+    private final ExecutorService handshakes = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("restapi task").daemon().factory());
+
     /** @param mostConnections that may be open at a time */
     Listeners(HttpHandler handler, int mostConnections) {
         var http = new HttpOpenListener(
                 new DefaultByteBufferPool(true, BUFFER_SIZE, BUFFERS_KEPT, BUFFERS_KEPT_BY_A_THREAD), HTTP);
         http.setRootHandler(handler);
         this.connectionAcceptor = new ConnectionAcceptor(http, new OpenConnections(mostConnections));
+        this.ioThreads = UnmanagedXnio.provider()
+                .createWorkerBuilder()
+                .setWorkerName("restapi")
+                .setWorkerIoThreads(IO_THREADS)
+                .setDaemon(true)
+                .setExternalExecutorService(handshakes)
+                .build();
+    }
+
+    /** Initializes those classes of the libraries that take their time for it. */
+    static void prepare() {
+        Xnio _ = UnmanagedXnio.provider();
         try {
-            this.ioThreads = Xnio.getInstance()
-                    .createWorker(OptionMap.builder()
-                            .set(Options.WORKER_NAME, "restapi")
-                            .set(Options.WORKER_IO_THREADS, IO_THREADS)
-                            .set(Options.WORKER_TASK_CORE_THREADS, 1)
-                            .set(Options.WORKER_TASK_MAX_THREADS, 1)
-                            .set(Options.THREAD_DAEMON, true)
-                            .getMap());
-        } catch (IOException e) {
-            throw new UncheckedIOException("no I/O threads for the REST API", e);
+            for (Class<?> slow : List.of(
+                    XnioWorker.class,
+                    UndertowLogger.class,
+                    Headers.class,
+                    Connectors.class,
+                    HttpServerExchange.class)) {
+                MethodHandles.lookup().ensureInitialized(slow);
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("a public class is out of reach", e);
         }
     }
 
@@ -112,5 +135,6 @@ final class Listeners implements AutoCloseable {
     @Override
     public void close() {
         ioThreads.shutdownNow();
+        handshakes.shutdownNow();
     }
 }

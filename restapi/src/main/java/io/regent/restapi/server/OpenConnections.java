@@ -43,6 +43,11 @@ final class OpenConnections {
         joined(connection).ifPresent(OpenConnections::close);
     }
 
+    /** Whether a quarter of the places is taken. */
+    synchronized boolean isCrowded() {
+        return open.size() >= most / 4;
+    }
+
     private synchronized void remove(StreamConnection connection) {
         open.remove(connection);
     }

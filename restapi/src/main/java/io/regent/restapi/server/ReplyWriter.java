@@ -126,9 +126,12 @@ record ReplyWriter(HttpServerExchange exchange, RestApiSettings settings, Reques
                 .isPresent();
     }
 
-    /** A text of lines, for machines. */
-    void text(String text) {
-        own(OK, "text/plain", text.getBytes(StandardCharsets.UTF_8));
+    /** A text of lines, for machines, in parts that are there once for all who ask, or no longer than a head. */
+    void text(ByteBuffer[] parts) {
+        extraHeaders();
+        head(OK, asksToStay());
+        exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "text/plain");
+        exchange.getResponseSender().send(parts);
     }
 
     /** What was made for this request alone, and stays in memory for as long as its client takes to read it. */

@@ -49,6 +49,11 @@ public final class RestApiServer implements AutoCloseable {
         watchCertificates();
     }
 
+    /** Has Java initialize what the start and the first request need, for a caller with a processor to spare. Opens nothing. */
+    public static void prepare() {
+        Listeners.prepare();
+    }
+
     /**
      * Begins to listen.
      *

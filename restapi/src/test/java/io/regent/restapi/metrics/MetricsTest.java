@@ -43,8 +43,7 @@ class MetricsTest {
     @Spec({"API-066", "API-067", "API-068", "API-069", "API-070", "API-072", "API-074", "API-075", "API-076"})
     void the_text_of_a_leader_is_the_reviewed_one() throws IOException {
         try (InputStream golden = Objects.requireNonNull(MetricsTest.class.getResourceAsStream("leader.prom"))) {
-            assertThat(Metrics.of(TestNode.leader().snapshot(), DecisionTrail.EMPTY, AGENT, NOW))
-                    .isEqualTo(new String(golden.readAllBytes(), StandardCharsets.UTF_8));
+            assertThat(text(TestNode.leader())).isEqualTo(new String(golden.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
 
@@ -165,10 +164,14 @@ class MetricsTest {
     }
 
     private static String[] lines(TestNode node) {
-        return Metrics.of(node.snapshot(), DecisionTrail.EMPTY, AGENT, NOW)
+        return text(node)
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.replace("{scope=\"demo\",name=\"pg-1\"}", ""))
                 .toArray(String[]::new);
+    }
+
+    private static String text(TestNode node) {
+        return Metrics.of(node.snapshot(), DecisionTrail.EMPTY, AGENT, NOW) + HeartbeatMetrics.of(node.snapshot(), NOW);
     }
 }

@@ -13,6 +13,8 @@ import io.regent.settings.StandbyClusterSettings;
 import io.regent.settings.WatchdogSettings;
 import io.regent.watchdog.WatchdogPlan;
 import io.regent.watchdog.WatchdogTiming;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -22,10 +24,10 @@ final class DecisionSettings {
 
     private DecisionSettings() {}
 
-    static Settings of(AgentSettings file, ClusterSettings cluster) {
+    static Settings of(AgentSettings file, ClusterSettings cluster, LeaseTiming timing) {
         ServerSettings.Rewind rewind = cluster.server().rewind();
         return new Settings(
-                cluster.timing(),
+                timing,
                 cluster.paused(),
                 new Settings.Failover(
                         cluster.maximumLagOnFailover(),
@@ -63,7 +65,18 @@ final class DecisionSettings {
                 wanted.mode(),
                 wanted.device(),
                 wanted.driver(),
-                WatchdogTiming.of(timing.ttl(), timing.loopWait(), wanted.safetyMargin()));
+                WatchdogTiming.of(timing.ttl(), timing.loopWait(), safetyMargin(wanted, timing)));
+    }
+
+    /** A margin that is meant for an ordinary lease would leave nothing of a short one: a fifth of that is the most. */
+    private static Optional<Duration> safetyMargin(WatchdogSettings wanted, LeaseTiming timing) {
+        if (!timing.isShort()) {
+            return wanted.safetyMargin();
+        }
+        Duration fifth = Duration.ofSeconds(timing.ttl().toSeconds() / 5);
+        return wanted.safetyMargin()
+                .filter(margin -> margin.compareTo(fifth) < 0)
+                .or(() -> Optional.of(fifth));
     }
 
     private static Stream<PermanentSlot> permanentSlots(ClusterSettings cluster) {

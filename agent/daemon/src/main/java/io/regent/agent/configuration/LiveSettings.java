@@ -10,6 +10,7 @@ import io.regent.settings.ClusterSettings;
 import io.regent.settings.EffectiveSettings;
 import io.regent.settings.Fault;
 import io.regent.settings.InvalidSettings;
+import io.regent.settings.LeaseTiming;
 import io.regent.settings.WrittenSettings;
 import io.regent.settings.WrittenSettings.Change;
 import io.regent.watchdog.WatchdogPlan;
@@ -45,6 +46,7 @@ public final class LiveSettings {
 
     private final Optional<Path> source;
     private final Map<String, String> environment;
+    private final LeaseChoice leaseChoice = new LeaseChoice();
     private volatile InForce inForce;
     private volatile boolean standbyFeedback;
     private volatile Optional<String> refusalOfServer = Optional.empty();
@@ -106,6 +108,16 @@ public final class LiveSettings {
         return inForce.cluster();
     }
 
+    /** The timing of this member's lease: a short one where that is asked for and possible. */
+    public LeaseTiming lease() {
+        return leaseChoice.timing(inForce.cluster());
+    }
+
+    /** What {@link #lease} depends on beside the settings. */
+    public LeaseChoice leaseChoice() {
+        return leaseChoice;
+    }
+
     /** The dynamic document that is in force. */
     public DynamicConfig dynamic() {
         return inForce.dynamic();
@@ -138,13 +150,14 @@ public final class LiveSettings {
 
     /** What the decision may depend on. */
     public Settings forDecision() {
-        return DecisionSettings.of(inForce.file(), inForce.cluster());
+        InForce now = inForce;
+        return DecisionSettings.of(now.file(), now.cluster(), leaseChoice.timing(now.cluster()));
     }
 
     /** What is wanted of the watchdog, with the timing of the cluster, on the first bootstrap as well. */
     public WatchdogPlan watchdog() {
         InForce now = inForce;
-        return DecisionSettings.watchdog(now.file().watchdog(), now.cluster().timing());
+        return DecisionSettings.watchdog(now.file().watchdog(), leaseChoice.timing(now.cluster()));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.regent.agent.cycle.FailsafeVoter;
 import io.regent.agent.member.RequestInbox;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.program.OperatorPrograms;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TurnTimer;
 import io.regent.dcs.DcsStore;
 import io.regent.postgres.Postgres;
@@ -17,6 +18,7 @@ import io.regent.postgres.Postgres;
  * @param store as the loop asks it
  * @param voter this node's voice when a leader goes on without the store
  * @param slot owns the server while work runs
+ * @param keeper how the loop waits for anybody but the store
  * @param poolers what stands between the clients and the primary
  * @param addresses those of this host, which clients know some of
  */
@@ -28,6 +30,7 @@ public record AgentComponents(
         BackgroundSlot slot,
         RequestInbox requests,
         TurnTimer turnTimer,
+        LeaseKeeper keeper,
         OperatorPrograms programs,
         Clocks clocks,
         Poolers poolers,

@@ -37,7 +37,8 @@ final class DueRestart {
     private void settle(View view, RestartPlan plan) {
         OffsetDateTime at = plan.restart().at();
         Duration late = Duration.between(at, view.wallClock());
-        Duration tolerated = view.settings().loopWait().multipliedBy(3).dividedBy(2);
+        Duration tolerated =
+                view.settings().unhurried().loopWait().multipliedBy(3).dividedBy(2);
         if (isOfAnEarlierServer(view, plan)) {
             drop(plan, "PostgreSQL was restarted meanwhile");
         } else if (late.isNegative()) {

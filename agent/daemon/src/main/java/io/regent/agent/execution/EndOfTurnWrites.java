@@ -7,6 +7,7 @@ import io.regent.agent.decision.turn.EndOfTurnTasks;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.Member;
@@ -25,6 +26,7 @@ import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,9 +83,7 @@ final class EndOfTurnWrites {
                 .filter(wanted -> !wanted.equals(view.cluster().status()) && leadership.isHeld())
                 .map(wanted -> publish(view, wanted))
                 .orElseGet(() -> new WriteAnswer.Done(view.cluster().revision()));
-        WriteAnswer last = status instanceof WriteAnswer.Unreachable
-                ? status
-                : store.announce(view.me(), Wire.member(record), view.settings().ttl());
+        WriteAnswer last = status instanceof WriteAnswer.Unreachable ? status : announced(view, Wire.member(record));
         if (last instanceof WriteAnswer.Unreachable(String cause)) {
             LOG.warn("This member's state was not published: {}", cause);
         }
@@ -92,7 +92,20 @@ final class EndOfTurnWrites {
 
     /** Tells the others about this member before the end of the cycle. */
     void announce(View view, Map<String, Object> record) {
-        store.announce(view.me(), Wire.member(record), view.settings().ttl());
+        announced(view, Wire.member(record));
+    }
+
+    private WriteAnswer announced(View view, String record) {
+        Supplier<WriteAnswer> announcement =
+                () -> store.announce(view.me(), record, view.settings().ttl());
+        agentComponents
+                .keeper()
+                .keep(
+                        LeaseKeeper.Kept.MEMBER_RECORD,
+                        agentComponents.clocks().monotonic().nanos(),
+                        view.settings().timing(),
+                        () -> announcement.get() instanceof WriteAnswer.Done);
+        return announcement.get();
     }
 
     /** The part that needs no store. */

@@ -11,6 +11,7 @@ import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MonotonicClock;
 import io.regent.postgres.PostgresState;
@@ -37,6 +38,7 @@ public final class Leadership {
     private final WatchdogGuard watchdog;
     private final SharedAddress address;
     private final PublishedStatus board;
+    private final LeaseKeeper keeper;
     private final MonotonicClock clock;
     private final LongConsumer whenConsented;
 
@@ -50,6 +52,7 @@ public final class Leadership {
             WatchdogGuard watchdog,
             SharedAddress address,
             PublishedStatus board,
+            LeaseKeeper keeper,
             MonotonicClock clock,
             LongConsumer whenConsented) {
         this.lease = lease;
@@ -58,6 +61,7 @@ public final class Leadership {
         this.watchdog = watchdog;
         this.address = address;
         this.board = board;
+        this.keeper = keeper;
         this.clock = clock;
         this.whenConsented = whenConsented;
     }
@@ -106,6 +110,9 @@ public final class Leadership {
     /** The end of a cycle: the watchdog rests when nothing is left that it is for, and clients find whoever serves them. */
     void settle(View view, Decision decision) {
         watchdog.settle(view, decision);
+        if (!(view.lease() instanceof Lease.Mine)) {
+            keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
+        }
         if (isHeld()) {
             if (isServing(view)) {
                 address.serves();
@@ -134,6 +141,7 @@ public final class Leadership {
     /** The store was read, and shows that the lease is another's; the health answers change at once. */
     public void forget() {
         lease.forget();
+        keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
         address.drop();
         stepDown();
     }
@@ -141,6 +149,7 @@ public final class Leadership {
     /** The store was read, and shows that nobody holds the lease; the consent of all members outlasts that. */
     public void vacant() {
         lease.vacant();
+        keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
         if (!isHeld()) {
             stepDown();
         }
@@ -180,12 +189,39 @@ public final class Leadership {
         if (until().filter(known -> known.compareTo(end) > 0).isPresent()) {
             endsAt(end, view);
         }
-        return learned(lease.renew(view.settings().ttl()), view);
+        long sent = clock.nanos();
+        return kept(learned(lease.renew(view.settings().ttl()), view), sent, view);
     }
 
     /** Takes the vacant lease. */
     Lease acquire(View view) {
-        return learned(lease.acquire(view.settings().ttl()), view);
+        long sent = clock.nanos();
+        return kept(learned(lease.acquire(view.settings().ttl()), view), sent, view);
+    }
+
+    /** What the table has had confirmed is kept while the loop waits, until a turn ends without a confirmation of its own. */
+    private Lease kept(Lease answer, long sent, View view) {
+        if (answer instanceof Lease.Mine) {
+            keeper.keep(LeaseKeeper.Kept.LEADER_KEY, sent, view.settings().timing(), () -> prolonged(view));
+        } else {
+            keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
+        }
+        return answer;
+    }
+
+    /** The view may be that of the last turn: it moves what is there, and makes nobody a leader again who has stepped down since. */
+    private boolean prolonged(View view) {
+        if (!isHeld()) {
+            return false;
+        }
+        Lease answer = lease.renew(view.settings().ttl());
+        if (!(answer instanceof Lease.Mine(Deadline until))) {
+            learned(answer, view);
+            return false;
+        }
+        board.stillLeading(until);
+        guardUntil(until, view);
+        return true;
     }
 
     /** This node leads no more, or is about to stop leading: the health answers change at once. */
@@ -195,6 +231,7 @@ public final class Leadership {
 
     /** Gives the lease up. The server cannot commit any more. While the clients' address is here nobody else may lead. */
     public void release() {
+        keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
         stepDown();
         board.noPrimaryAnyMore();
         if (address.lower()) {
@@ -237,6 +274,10 @@ public final class Leadership {
         if (!isBeingDemoted(view)) {
             board.leading(until);
         }
+        guardUntil(until, view);
+    }
+
+    private void guardUntil(Deadline until, View view) {
         fenceAt(until, view);
         if (!view.paused()) {
             watchdog.confirmed(until);

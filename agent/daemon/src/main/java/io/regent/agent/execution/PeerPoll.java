@@ -4,7 +4,9 @@ import io.regent.agent.clock.MachineClock;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.restapi.CandidateAnswer;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +36,18 @@ public final class PeerPoll {
     /** The end of the wait for answers that do not even keep their own deadline. */
     private static final Duration LIMIT = PATIENCE.plusMillis(500);
 
+    private static final PeerStatus NO_ANSWER = new PeerStatus.Silent("no answer in time");
+
+    /** Many times what a packet needs between hosts that share a short lease. */
+    private static final Duration TO_ACCEPT = Duration.ofMillis(50);
+
     private final MachineClock clock;
+    private final LeaseKeeper keeper;
     private final Supplier<MemberApi> client;
 
-    public PeerPoll(MachineClock clock, Supplier<MemberApi> client) {
+    public PeerPoll(MachineClock clock, LeaseKeeper keeper, Supplier<MemberApi> client) {
         this.clock = clock;
+        this.keeper = keeper;
         this.client = client;
     }
 
@@ -47,7 +57,7 @@ public final class PeerPoll {
         members.forEach(member -> member.apiUrl().ifPresent(url -> urls.put(member.name(), url)));
         var answers = new TreeMap<MemberName, CandidateAnswer>();
         members.forEach(member -> answers.put(member.name(), new CandidateAnswer.Silent("its address is not known")));
-        poll(urls)
+        poll(urls, Optional.empty(), question -> question.within(LIMIT, NO_ANSWER))
                 .forEach((name, status) -> answers.put(
                         name,
                         switch (status) {
@@ -88,7 +98,7 @@ public final class PeerPoll {
                 .ifPresent(url -> urls.put(name, url)));
         var answers = new TreeMap<MemberName, PeerAnswer>();
         members.forEach(name -> answers.put(name, new PeerAnswer.Unreached("its address is not known")));
-        poll(urls)
+        poll(urls, lostLeader(view), question -> keeper.await(question, LIMIT, NO_ANSWER))
                 .forEach((name, status) -> answers.put(
                         name,
                         switch (status) {
@@ -110,13 +120,38 @@ public final class PeerPoll {
         return new PeerAnswer.Unreached(cause);
     }
 
-    private SortedMap<MemberName, PeerStatus> poll(SortedMap<MemberName, String> urls) {
+    /** Who has let a short lease run out. To wait for its answer would take nearly as long as the lease did. */
+    private static Optional<MemberName> lostLeader(View view) {
+        return view.memory()
+                .leadership()
+                .lastLed()
+                .flatMap(Cluster::leader)
+                .filter(_ -> view.settings().timing().isShort())
+                .filter(name -> !view.cluster().isLedBy(name));
+    }
+
+    private SortedMap<MemberName, PeerStatus> poll(
+            SortedMap<MemberName, String> urls,
+            Optional<MemberName> perhapsGone,
+            Function<TimeLimitedCall<PeerStatus>, PeerStatus> wait) {
         MemberApi asking = client.get();
         var questions = new TreeMap<MemberName, TimeLimitedCall<PeerStatus>>();
-        urls.forEach((name, url) -> questions.put(name, TimeLimitedCall.ask(clock, () -> asking.ask(url, PATIENCE))));
+        urls.forEach((name, url) -> questions.put(
+                name,
+                TimeLimitedCall.ask(
+                        clock,
+                        () -> perhapsGone.equals(Optional.of(name))
+                                ? ifItIsThere(asking, url)
+                                : asking.ask(url, PATIENCE))));
         var answers = new TreeMap<MemberName, PeerStatus>();
-        questions.forEach((name, question) ->
-                answers.put(name, question.within(LIMIT, new PeerStatus.Silent("no answer in time"))));
+        questions.forEach((name, question) -> answers.put(name, wait.apply(question)));
         return answers;
+    }
+
+    /** A kernel accepts a connection at once however busy its host is, so that an agent which is only slow is still heard. */
+    private static PeerStatus ifItIsThere(MemberApi asking, String url) {
+        return asking.accepts(url, TO_ACCEPT, PATIENCE)
+                ? asking.ask(url, PATIENCE)
+                : new PeerStatus.Silent("its host accepts no connection");
     }
 }

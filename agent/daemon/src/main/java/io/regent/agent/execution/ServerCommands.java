@@ -13,6 +13,7 @@ import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.MemberName;
@@ -50,6 +51,7 @@ final class ServerCommands {
 
     private static final Outcome DONE = new Outcome.Done();
 
+    private final LeaseKeeper keeper;
     private final MachineClock clock;
     private final Postgres postgres;
     private final BackgroundSlot slot;
@@ -70,6 +72,7 @@ final class ServerCommands {
             ServerReload reload,
             UsableSlots usableSlots,
             Citus citus) {
+        this.keeper = agentComponents.keeper();
         this.clock = agentComponents.clocks().monotonic();
         this.postgres = agentComponents.postgres();
         this.slot = agentComponents.slot();
@@ -292,9 +295,11 @@ final class ServerCommands {
         }
         demotion = Optional.of(kind);
         boolean primary = view.isPrimary();
+        boolean hangs = view.vitals().postmasterHungFor().isPresent();
         slot.start(Task.DEMOTE, progress -> switch (kind) {
             case GRACEFUL -> after(beforeStopProgram.patiently(), () -> resting(stop.gracefully(primary, progress)));
-            case IMMEDIATE, IMMEDIATE_NOLOCK -> after(beforeStopProgram.withinTheLease(), () -> resting(stop.atOnce()));
+            case IMMEDIATE, IMMEDIATE_NOLOCK ->
+                after(beforeStopProgram.withinTheLease(), () -> resting(hangs ? stop.kill() : stop.atOnce()));
             case TO_STANDBY_CLUSTER ->
                 after(beforeStopProgram.patiently(), () -> resting(stop.withTheEndArchived(progress, reload)));
             case OFFLINE -> {
@@ -317,10 +322,13 @@ final class ServerCommands {
         return clock.limited(end, CLEARING_UP, new Outcome.StillUnderWay()).join();
     }
 
-    /** Compares the local history with the leader's, for no longer than a cycle may take. */
+    /**
+     * Compares the local history with the leader's, for no longer than a cycle may take. A standby need not wait for the checkpoint after the
+     * leader's promotion to follow it; a difference is believed only afterwards, when something can be done about it.
+     */
     Divergence examine(View view, DataSource historian) {
         Divergence silent = new Divergence.NotKnown("the comparison with " + historian.words() + " took too long");
-        boolean ready = switch (historian) {
+        boolean settled = switch (historian) {
             case DataSource.Peer(MemberName leader) ->
                 view.cluster()
                         .member(leader)
@@ -329,9 +337,12 @@ final class ServerCommands {
             case DataSource.Remote _ -> true;
         };
         return UpstreamChoice.of(historian, view)
-                .filter(upstream -> ready)
-                .map(upstream -> TimeLimitedCall.ask(clock, () -> postgres.examineDivergence(upstream))
-                        .within(view.settings().retryTimeout(), silent))
+                .filter(upstream -> settled || view.postgres() instanceof PostgresState.Running)
+                .map(upstream -> keeper.await(
+                        TimeLimitedCall.ask(clock, () -> postgres.examineDivergence(upstream)),
+                        view.settings().unhurried().retryTimeout(),
+                        silent))
+                .filter(found -> settled || found instanceof Divergence.Follows)
                 .orElseGet(() -> new Divergence.NotKnown(historian.words() + " is not ready to be compared with"));
     }
 

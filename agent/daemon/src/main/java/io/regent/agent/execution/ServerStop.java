@@ -169,7 +169,8 @@ final class ServerStop {
         };
     }
 
-    private Outcome kill() {
+    /** For a server that does not obey, or whose postmaster hangs and would not. */
+    Outcome kill() {
         ServerProcess process = postgres.process();
         Deadline limit = Deadline.after(clock.nanos(), IMMEDIATE_STOP);
         while (process.isAlive() || process.backendsAlive()) {

@@ -5,6 +5,7 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.sync.StreamingStandby;
 import io.regent.agent.view.View;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.agent.waiting.TurnTimer;
 import io.regent.dcs.Cluster;
@@ -44,6 +45,7 @@ final class SyncSteps {
     private final ClusterStore store;
     private final Postgres postgres;
     private final TurnTimer turnTimer;
+    private final LeaseKeeper keeper;
     private final MachineClock clock;
     private boolean blocked;
     private Set<MemberName> namesakes = Set.of();
@@ -52,14 +54,15 @@ final class SyncSteps {
         this.store = agentComponents.store();
         this.postgres = agentComponents.postgres();
         this.turnTimer = agentComponents.turnTimer();
+        this.keeper = agentComponents.keeper();
         this.clock = agentComponents.clocks().monotonic();
     }
 
     /** Half of the time of a cycle for the change, and half for the look at what came of it. */
     View waitFor(View view, Optional<SyncNames> names) {
-        Duration half = view.settings().retryTimeout().dividedBy(2);
-        Outcome outcome = TimeLimitedCall.ask(clock, () -> postgres.commitsWaitFor(names))
-                .within(half, new Outcome.StillUnderWay());
+        Duration half = view.settings().unhurried().retryTimeout().dividedBy(2);
+        Outcome outcome = keeper.await(
+                TimeLimitedCall.ask(clock, () -> postgres.commitsWaitFor(names)), half, new Outcome.StillUnderWay());
         if (!(outcome instanceof Outcome.Done)) {
             LOG.error("{} was not changed to {}: {}", SyncNames.PARAMETER, text(names), outcome);
             return view.with(view.answers().sync().afterFailure());
@@ -69,8 +72,10 @@ final class SyncSteps {
             return given;
         }
         LOG.info("{} is {} now", SyncNames.PARAMETER, text(names));
-        PostgresState seen = TimeLimitedCall.ask(clock, postgres::observe)
-                .within(half, new PostgresState.UnreadableData("no answer after the change"));
+        PostgresState seen = keeper.await(
+                TimeLimitedCall.ask(clock, postgres::observe),
+                half,
+                new PostgresState.UnreadableData("no answer after the change"));
         return seen instanceof PostgresState.Running
                 ? given.with(seen)
                 : given.with(given.answers().sync().afterFailure());

@@ -24,9 +24,6 @@ public final class FenceTimer implements Fence, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FenceTimer.class);
     private static final Deadline NEVER = new Deadline(Long.MAX_VALUE);
-    /** How long the processes have to obey SIGQUIT before SIGKILL. */
-    private static final Duration GRACE = Duration.ofMillis(300);
-
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
     /** How long a server that comes after its lease may be there before it is seen. Its recovery takes longer. */
     private static final Duration UNTIL_IT_COMES = Duration.ofMillis(100);
@@ -34,6 +31,7 @@ public final class FenceTimer implements Fence, AutoCloseable {
     private final MachineClock clock;
     private final Alarm alarm;
     private final Supplier<ServerProcess> server;
+    private final Supplier<Duration> grace;
     private final Runnable whenFired;
     private final AtomicReference<@Nullable Deadline> point = new AtomicReference<>();
     private final Thread thread;
@@ -41,12 +39,15 @@ public final class FenceTimer implements Fence, AutoCloseable {
 
     /**
      * @param server the processes to end
+     * @param grace how long they have to obey SIGQUIT before SIGKILL
      * @param whenFired called once the server is ended, on the fence's thread; must not block
      */
-    public FenceTimer(MachineClock clock, Supplier<ServerProcess> server, Runnable whenFired) {
+    public FenceTimer(
+            MachineClock clock, Supplier<ServerProcess> server, Supplier<Duration> grace, Runnable whenFired) {
         this.clock = clock;
         this.alarm = clock.alarm();
         this.server = server;
+        this.grace = grace;
         this.whenFired = whenFired;
         this.thread = clock.thread("fence", this::watch);
     }
@@ -114,11 +115,11 @@ public final class FenceTimer implements Fence, AutoCloseable {
     private void fire() {
         ServerProcess process = server.get();
         OptionalLong postmaster = process.pid();
-        Deadline grace = Deadline.after(clock.nanos(), GRACE);
+        Deadline obeyed = Deadline.after(clock.nanos(), grace.get());
         process.signal(Signal.QUIT);
         while (!closed && isAlive(process, postmaster)) {
             clock.park(BETWEEN_LOOKS);
-            if (grace.passedAt(clock.nanos()) && isAlive(process, postmaster)) {
+            if (obeyed.passedAt(clock.nanos()) && isAlive(process, postmaster)) {
                 process.signal(Signal.KILL);
             }
         }

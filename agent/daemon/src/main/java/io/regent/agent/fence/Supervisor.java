@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -31,11 +32,13 @@ public final class Supervisor implements Supervision {
 
     private final MachineClock clock;
     private final Supplier<ServerProcess> server;
+    private final Supplier<Duration> grace;
     private final SupervisorProcess process;
     private final Supplier<Optional<VipSettings.AddressSet>> address;
     private final long uptimeAhead;
     private Optional<Deadline> armed = Optional.empty();
     private String lastLine = "";
+    private Duration graceTold = Duration.ZERO;
     private boolean inherited = true;
     private boolean connecting;
     private boolean dismissed;
@@ -47,17 +50,20 @@ public final class Supervisor implements Supervision {
      *
      * @param clock counts as {@code CLOCK_BOOTTIME} does
      * @param server whose processes it is about
+     * @param grace how long they have to obey SIGQUIT before SIGKILL
      * @param address that clients know, with the settings of the moment; goes with the server
      * @param uptimeAhead what the supervisor's clock is ahead of ours, in nanoseconds
      */
     public Supervisor(
             MachineClock clock,
             Supplier<ServerProcess> server,
+            Supplier<Duration> grace,
             SupervisorProcess process,
             Supplier<Optional<VipSettings.AddressSet>> address,
             long uptimeAhead) {
         this.clock = clock;
         this.server = server;
+        this.grace = grace;
         this.process = process;
         this.address = address;
         this.uptimeAhead = uptimeAhead;
@@ -68,6 +74,7 @@ public final class Supervisor implements Supervision {
      *
      * @param clock counts as {@code CLOCK_BOOTTIME} does
      * @param server whose processes it is about
+     * @param grace how long they have to obey SIGQUIT before SIGKILL
      * @param program the name of the server program's file
      * @param runtimeDirectory where agent and supervisor meet; empty for the usual place
      * @param address that clients know, with the settings of the moment; goes with the server
@@ -76,6 +83,7 @@ public final class Supervisor implements Supervision {
     public static Supervisor of(
             MachineClock clock,
             Supplier<ServerProcess> server,
+            Supplier<Duration> grace,
             Path dataDirectory,
             String program,
             Optional<Path> runtimeDirectory,
@@ -84,7 +92,7 @@ public final class Supervisor implements Supervision {
         RuntimeDirectory directory = RuntimeDirectory.of(runtimeDirectory);
         Path data = dataDirectory.toAbsolutePath().normalize();
         return new Supervisor(
-                clock, server, new SupervisorScript(directory, data, program), address, uptimeAhead(clock));
+                clock, server, grace, new SupervisorScript(directory, data, program), address, uptimeAhead(clock));
     }
 
     /** Finds the supervisor that an earlier agent has left, or starts one, in the background. */
@@ -96,6 +104,7 @@ public final class Supervisor implements Supervision {
     public synchronized void arm(Deadline until) {
         armed = Optional.of(until);
         inherited = false;
+        tellGrace();
         say(line(until, server.get().postmaster().orElse(WHATEVER_RUNS)));
     }
 
@@ -125,6 +134,16 @@ public final class Supervisor implements Supervision {
     public synchronized void dismiss() {
         dismissed = true;
         say("exit");
+    }
+
+    /** On a line of its own, which the supervisor of an earlier version passes over. */
+    private void tellGrace() {
+        Duration wanted = grace.get();
+        if (pipe != null
+                && !wanted.equals(graceTold)
+                && pipe.send("grace " + wanted.toNanos() / NANOS_PER_TICK) == SupervisorProcess.Sent.YES) {
+            graceTold = wanted;
+        }
     }
 
     private String line(Deadline until, ServerProcess.Identity postmaster) {
@@ -182,6 +201,8 @@ public final class Supervisor implements Supervision {
                 "The supervisor, process {}, ends PostgreSQL when this agent does not renew the lease in time",
                 pid.stream().mapToObj(Long::toString).findFirst().orElse("unknown"));
         found.send("agent %d %d".formatted(self.pid(), self.startTicks()));
+        graceTold = Duration.ZERO;
+        tellGrace();
         if (!lastLine.isEmpty()) {
             say(lastLine);
         }

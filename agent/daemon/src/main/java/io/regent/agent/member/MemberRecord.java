@@ -68,6 +68,9 @@ public final class MemberRecord {
         record.put("role", StateNames.role(view).word());
         record.put("version", RegentVersion.COMPATIBLE);
         record.put("regent", RegentVersion.own());
+        if (settings.cluster().shortLease().isPresent()) {
+            record.put("short_lease", true);
+        }
         if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
             server(record, view, facts);
         }

@@ -8,6 +8,7 @@ import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.ServerStatus;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
+import io.regent.restapi.status.RenewalDelay;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class PresentStatus implements PresentStatusSource {
     private final Supplier<Optional<ServerFacts>> server;
     private final Supplier<Optional<WorkProgress>> work;
     private final Supplier<Map<String, String>> addresses;
+    private final Supplier<RenewalDelay> delay;
 
     /**
      * @param server asks the server; may take its time
@@ -40,12 +42,19 @@ public final class PresentStatus implements PresentStatusSource {
             StatusSource published,
             Supplier<Optional<ServerFacts>> server,
             Supplier<Optional<WorkProgress>> work,
-            Supplier<Map<String, String>> addresses) {
+            Supplier<Map<String, String>> addresses,
+            Supplier<RenewalDelay> delay) {
         this.clock = clock;
         this.published = published;
         this.server = server;
         this.work = work;
         this.addresses = addresses;
+        this.delay = delay;
+    }
+
+    @Override
+    public RenewalDelay renewalDelay() {
+        return delay.get();
     }
 
     @Override

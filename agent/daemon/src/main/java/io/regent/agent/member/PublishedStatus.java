@@ -83,6 +83,13 @@ public final class PublishedStatus implements StatusSource {
         withLease(Optional.of(until));
     }
 
+    /** The same, unless this node has stopped saying that it leads. */
+    public void stillLeading(Deadline until) {
+        published.updateAndGet(before -> before.with(new Heartbeat(
+                before.heartbeat().leaderUntil().map(_ -> until),
+                before.heartbeat().aliveUntil())));
+    }
+
     /** The lease may end earlier than was thought. */
     public void leadingAtMost(Deadline until) {
         published.updateAndGet(before -> before.heartbeat()

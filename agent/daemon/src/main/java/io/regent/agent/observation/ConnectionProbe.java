@@ -1,43 +1,71 @@
 package io.regent.agent.observation;
 
 import io.regent.agent.clock.MachineClock;
+import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.dcs.Deadline;
+import io.regent.postgres.ServerProcess.Activity;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a new session now and then, because the one of the cycle goes on when the postmaster hangs, and counts how many in a row got
- * no answer. On a thread of its own, which may wait. After the second one the health checks know, whatever the loop does.
+ * Opens a new session now and then, because the one of the cycle goes on when the postmaster hangs. While no answer comes it watches the
+ * postmaster: one that stands still hangs ({@link PostmasterStandstill}). Of one that is only slow it counts how many sessions in a row got no answer,
+ * at a pace that does not depend on the lease. On a thread of its own, which may wait. The health checks know of a hang, and of the second
+ * session without an answer, whatever the loop does.
  */
 public final class ConnectionProbe implements AutoCloseable {
-
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionProbe.class);
-    private static final Duration PAUSE = Duration.ofSeconds(10);
+
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+
+    /** A session that fails sooner was refused by the kernel, and has not woken the postmaster. */
+    private static final Duration REFUSED_WITHIN = Duration.ofSeconds(2);
 
     /** One may be due to a moment of great load. */
     private static final int HANGS_AFTER = 2;
 
-    private final BooleanSupplier isAnswered;
+    /**
+     * The server as the probe sees it.
+     *
+     * @param isAnswered opens a session; false when nothing came back
+     * @param activity of its postmaster
+     */
+    public record Server(BooleanSupplier isAnswered, Supplier<Optional<Activity>> activity) {}
+
+    private final MachineClock clock;
+    private final Server server;
+    private final Supplier<Duration> ttl;
     private final Consumer<Boolean> whenHanging;
-    private final AtomicInteger failures = new AtomicInteger();
+    private final Runnable wakeLoop;
     private final RepeatedProbe looks;
+    private volatile int failures;
+    private volatile Optional<Duration> hungFor = Optional.empty();
     private volatile boolean serverRuns;
+    private boolean toldOfHang;
+    private Optional<PostmasterStandstill> standstill = Optional.empty();
 
     /**
-     * @param isAnswered opens a session; false when nothing came back
+     * @param ttl of the lease, as it is now
      * @param whenHanging told that the server hangs, and when it does so no more
+     * @param wakeLoop called when the postmaster has stood still for too long
      */
-    public ConnectionProbe(MachineClock clock, BooleanSupplier isAnswered, Consumer<Boolean> whenHanging) {
-        this(clock, isAnswered, whenHanging, PAUSE);
-    }
-
-    ConnectionProbe(MachineClock clock, BooleanSupplier isAnswered, Consumer<Boolean> whenHanging, Duration pause) {
-        this.isAnswered = isAnswered;
+    public ConnectionProbe(
+            MachineClock clock,
+            Server server,
+            Supplier<Duration> ttl,
+            Consumer<Boolean> whenHanging,
+            Runnable wakeLoop) {
+        this.clock = clock;
+        this.server = server;
+        this.ttl = ttl;
         this.whenHanging = whenHanging;
-        this.looks = new RepeatedProbe(clock, "connection probe", pause, this::look);
+        this.wakeLoop = wakeLoop;
+        this.looks = new RepeatedProbe(clock, "connection probe", this::pause, this::look);
     }
 
     /** Begins to look. */
@@ -47,40 +75,115 @@ public final class ConnectionProbe implements AutoCloseable {
 
     /** Whether there is a server that should let sessions in. */
     void watch(boolean running) {
+        serverRuns = running;
         if (!running) {
             forgive();
         }
-        serverRuns = running;
     }
 
     /** How many sessions in a row got no answer until now. */
     int failures() {
-        return failures.get();
+        return failures;
+    }
+
+    /** For how long the postmaster has stood still; empty unless that is too long. */
+    Optional<Duration> hungFor() {
+        return hungFor;
     }
 
     @Override
     public void close() {
         looks.close();
+        serverRuns = false;
     }
 
-    private void look() {
+    /** After a failure the look itself has waited. */
+    private Duration pause() {
+        return failures > 0 ? Duration.ZERO : PostmasterStandstill.share(ttl.get());
+    }
+
+    void look() {
         if (!serverRuns) {
             return;
         }
-        if (isAnswered.getAsBoolean()) {
+        long began = clock.nanos();
+        suspect(began);
+        var session = TimeLimitedCall.ask(clock, server.isAnswered()::getAsBoolean);
+        while (!session.endsWithin(betweenGlances())) {
+            glance();
+        }
+        if (session.within(Duration.ZERO, false)) {
             forgive();
-        } else if (serverRuns) {
-            int inARow = failures.incrementAndGet();
-            LOG.warn("PostgreSQL does not answer a new session, {} in a row", inARow);
-            if (inARow == HANGS_AFTER) {
-                whenHanging.accept(true);
-            }
+        } else if (count(clock.nanos() - began < REFUSED_WITHIN.toNanos())) {
+            watchUntil(Deadline.after(clock.nanos(), AFTER_FAILURE));
         }
     }
 
-    private void forgive() {
-        if (failures.getAndSet(0) >= HANGS_AFTER) {
-            whenHanging.accept(false);
+    /** The session that it has not taken still waits for it. When it has run again, it need not wait for the next one. */
+    private void watchUntil(Deadline next) {
+        boolean hung = false;
+        while (serverRuns && !next.passedAt(clock.nanos()) && (!hung || hungFor.isPresent())) {
+            hung = hungFor.isPresent();
+            clock.park(betweenGlances());
+            glance();
+        }
+    }
+
+    private Duration betweenGlances() {
+        return PostmasterStandstill.betweenGlances(ttl.get());
+    }
+
+    /** Right before a session is opened. */
+    private synchronized void suspect(long now) {
+        Optional<Activity> activity = server.activity().get();
+        standstill = standstill
+                .flatMap(known -> known.goingOn(activity, now, ttl.get()))
+                .or(() -> PostmasterStandstill.beginning(activity, now));
+    }
+
+    /** One that has run and sleeps now may have taken the session, and have nothing more to do. */
+    private synchronized void glance() {
+        Optional<Activity> activity = serverRuns ? server.activity().get() : Optional.empty();
+        long now = clock.nanos();
+        standstill = standstill
+                .flatMap(known -> known.goingOn(activity, now, ttl.get()))
+                .or(() -> PostmasterStandstill.beginning(activity, now).filter(PostmasterStandstill::isStopped));
+        boolean hung = hungFor.isPresent();
+        hungFor = standstill.filter(known -> known.isHang(ttl.get())).map(PostmasterStandstill::time);
+        tell();
+        if (!hung && hungFor.isPresent()) {
+            LOG.warn(
+                    "The postmaster hangs: it has not run for {} ms, and a new session waits for it",
+                    hungFor.orElseThrow().toMillis());
+            wakeLoop.run();
+        }
+    }
+
+    /** @return whether the server owed an answer */
+    private synchronized boolean count(boolean refused) {
+        if (refused) {
+            standstill = standstill.filter(PostmasterStandstill::isStopped);
+        }
+        if (serverRuns) {
+            failures = failures + 1;
+            LOG.warn("PostgreSQL does not answer a new session, {} in a row", failures);
+            tell();
+        }
+        return serverRuns;
+    }
+
+    private synchronized void forgive() {
+        failures = 0;
+        standstill = Optional.empty();
+        hungFor = Optional.empty();
+        tell();
+    }
+
+    private void tell() {
+        boolean hangs = failures >= HANGS_AFTER || hungFor.isPresent();
+        if (hangs != toldOfHang) {
+            toldOfHang = hangs;
+            whenHanging.accept(hangs);
         }
     }
 }

@@ -3,18 +3,24 @@ package io.regent.agent.observation;
 import io.regent.agent.clock.MachineClock;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** A look that is taken again and again, with a pause in between, on a thread of its own that may hang with what it looks at. */
 final class RepeatedProbe implements AutoCloseable {
 
     private final MachineClock clock;
-    private final Duration pause;
+    private final Supplier<Duration> pause;
     private final Runnable look;
     private final Thread thread;
     private volatile boolean closed;
 
     /** @param name of the thread */
     RepeatedProbe(MachineClock clock, String name, Duration pause, Runnable look) {
+        this(clock, name, () -> pause, look);
+    }
+
+    /** @param pause asked after each look */
+    RepeatedProbe(MachineClock clock, String name, Supplier<Duration> pause, Runnable look) {
         this.clock = clock;
         this.pause = pause;
         this.look = look;
@@ -39,7 +45,7 @@ final class RepeatedProbe implements AutoCloseable {
     private void repeat() {
         while (!closed) {
             look.run();
-            clock.park(pause);
+            clock.park(pause.get());
         }
     }
 }

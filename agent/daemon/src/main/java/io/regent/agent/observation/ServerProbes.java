@@ -22,7 +22,12 @@ public record ServerProbes(DiskProbe disk, ConnectionProbe connections, Postmast
         connections.watch(running);
         stream.watch(seen);
         return new ServerHealth(
-                disk.silentFor(), connections.failures(), disk.spaceForLog(), stream.refusal(), stream.delay());
+                disk.silentFor(),
+                connections.failures(),
+                disk.spaceForLog(),
+                stream.refusal(),
+                stream.delay(),
+                connections.hungFor());
     }
 
     @Override

@@ -55,12 +55,11 @@ public final class ViewObserver implements Observer {
         LiveSettings settings = agentComponents.settings();
         MachineClock clock = agentComponents.clocks().monotonic();
         long began = clock.nanos();
-        Deadline limit = Deadline.after(began, server.limit(settings.cluster().timing()));
+        Deadline limit = Deadline.after(began, server.limit(settings.lease().unhurried()));
         BackgroundWork work = agentComponents.slot().look();
         TimeLimitedCall<ServerWatcher.Sight> look = isShutDown(work) ? TimeLimitedCall.notAsked(clock) : server.look();
-        ReleaseView known = ReleaseView.of(
-                        work, memory, settings.cluster().timing().ttl(), began)
-                .orElse(null);
+        ReleaseView known =
+                ReleaseView.of(work, memory, settings.lease().ttl(), began).orElse(null);
         DcsView dcs;
         Lease lease;
         if (known == null) {
@@ -72,7 +71,14 @@ public final class ViewObserver implements Observer {
             dcs = known.dcs();
             lease = known.lease();
         }
-        PostgresState postgres = server.answer(look, limit.leftAt(clock.nanos()));
+        if (dcs instanceof DcsView.Silent
+                && leadership.until().isPresent()
+                && settings.lease().isShort()) {
+            // nothing keeps the lease meanwhile
+            limit = Deadline.after(began, settings.lease().retryTimeout());
+        }
+        PostgresState postgres =
+                server.answer(look, agentComponents.keeper().waitFor(look, limit.leftAt(clock.nanos())));
         var view = new View(
                 began,
                 agentComponents.clocks().timeOfDay(),

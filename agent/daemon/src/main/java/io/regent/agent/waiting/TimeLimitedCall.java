@@ -50,6 +50,11 @@ public final class TimeLimitedCall<T> {
         return answer.isDone();
     }
 
+    /** Whether it ends within the time; if not, it goes on. */
+    public boolean endsWithin(Duration time) {
+        return clock.limited(answer.handle((_, _) -> true), time, false).join();
+    }
+
     /**
      * The answer, or the other value when the question failed or takes longer; the asking thread is interrupted then.
      *

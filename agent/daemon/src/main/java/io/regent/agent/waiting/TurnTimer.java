@@ -24,13 +24,28 @@ public final class TurnTimer {
     private final AtomicReference<Optional<Deadline>> asked = new AtomicReference<>(Optional.empty());
     private final AtomicReference<Optional<Deadline>> noticed = new AtomicReference<>(Optional.empty());
     private final Alarm alarm;
+    private final RenewalDelays delays = new RenewalDelays();
     /** Where the turns so far would end if each had taken its share. */
     private Deadline used;
+
+    /** When the turn that is under way was to begin. */
+    private Deadline wasDue;
 
     public TurnTimer(MachineClock clock) {
         this.clock = clock;
         this.alarm = clock.alarm();
         this.used = new Deadline(clock.nanos());
+        this.wasDue = used;
+    }
+
+    /** How late the turns are. */
+    public RenewalDelays delays() {
+        return delays;
+    }
+
+    /** The store has answered the first question of this turn. */
+    public void answered() {
+        delays.answered(wasDue, clock.nanos());
     }
 
     /** Has the next turn begin at once. Any thread may call it; it does not block. */
@@ -71,11 +86,14 @@ public final class TurnTimer {
         var began = new Deadline(turnBegan);
         used = Deadline.after((used.compareTo(began) < 0 ? began : used).nanos(), SHARE);
         Deadline earliest = used.minus(SHARE.multipliedBy(AT_ONCE));
-        for (Deadline due = due(earliest, next, patience);
-                !due.passedAt(clock.nanos());
-                due = due(earliest, next, patience)) {
+        var free = new Deadline(clock.nanos());
+        Deadline due = due(earliest, next, patience);
+        while (!due.passedAt(clock.nanos())) {
             alarm.sleepUntil(due);
+            due = due(earliest, next, patience);
         }
+        // what the last turn has waited for is no pause of the host
+        wasDue = due.compareTo(free) < 0 ? free : due;
         asked.set(Optional.empty());
         noticed.set(Optional.empty());
     }

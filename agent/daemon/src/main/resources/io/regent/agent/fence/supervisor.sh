@@ -8,6 +8,7 @@
 #   arm DEADLINE PID START     end this postmaster when /proc/uptime, in hundredths, reaches the deadline; 0 0 for whatever runs
 #                              on the data directory, while a server is being started. What follows is the network interface
 #                              and the addresses by which clients know the leader: they are taken away then, too
+#   grace HUNDREDTHS           how long the processes have to obey SIGQUIT
 #   disarm                     there is nothing to end
 #   exit                       not needed any more
 #
@@ -20,7 +21,7 @@ if [[ ${1:-} != 1 || $# -ne 4 ]]; then
 fi
 
 data=$2 program=$3 fifo=$4
-deadline=0 postmaster=0 started=0 agent=0 agent_started=0 heard=''
+deadline=0 postmaster=0 started=0 agent=0 agent_started=0 heard='' grace=30
 declare -A family=()
 addresses=()
 
@@ -100,11 +101,11 @@ signal_family() {
     done
 }
 
-# As the fence timer does it: SIGQUIT, SIGKILL after 0.3 s, and again until no process is left.
+# As the fence timer does it: SIGQUIT, SIGKILL when the grace is over, and again until no process is left.
 end_server() {
-    local ignored grace signal=QUIT ended=no
+    local ignored obeyed signal=QUIT ended=no
     look_at_clock
-    grace=$((now + 30))
+    obeyed=$((now + grace))
     is_alive "$postmaster" "$started" && kill -s QUIT "$postmaster" 2>/dev/null
     gather
     while ((${#family[@]} > 0)); do
@@ -112,7 +113,7 @@ end_server() {
         signal_family "$signal"
         read -r -t 0.02 -u 3 ignored
         look_at_clock
-        ((now >= grace)) && signal=KILL
+        ((now >= obeyed)) && signal=KILL
         gather
         # SIGQUIT is sent once; what follows it is a wait.
         [[ $signal == QUIT ]] && signal=0
@@ -152,6 +153,7 @@ obey() {
     case $1 in
         agent) agent=$2 agent_started=$3 ;;
         arm) deadline=$2 postmaster=$3 started=$4 addresses=("${@:5}") ;;
+        grace) grace=$2 ;;
         disarm) deadline=0 ;;
         exit) exit 0 ;;
     esac

@@ -245,10 +245,23 @@ class ActionExecutorTest extends PerformerUnderTest {
         node.member(
                 "node-2", "{\"conn_url\":\"postgres://10.0.0.12:5432/postgres\",\"checkpoint_after_promote\":false}");
         node.postgres.is(Samples.standby(1));
+        node.postgres.compares(new Divergence.Diverged("at 0/4000000"));
 
         View view = given.performer.ask(new Action.ExamineDivergence(new DataSource.Peer(OTHER)), node.view());
 
         assertThat(view.divergence().orElseThrow()).isInstanceOf(Divergence.NotKnown.class);
+    }
+
+    @Test
+    void a_standby_that_is_part_of_the_leaders_history_does_not_wait_for_that_checkpoint() {
+        node.member(
+                "node-2", "{\"conn_url\":\"postgres://10.0.0.12:5432/postgres\",\"checkpoint_after_promote\":false}");
+        node.postgres.is(Samples.standby(1));
+        node.postgres.compares(new Divergence.Follows());
+
+        View view = given.performer.ask(new Action.ExamineDivergence(new DataSource.Peer(OTHER)), node.view());
+
+        assertThat(view.divergence()).contains(new Divergence.Follows());
     }
 
     @Test

@@ -74,7 +74,7 @@ class PeerPollTest {
         var client = new MemberClient(new ClientAccess(Optional.empty(), ClientTls.DEFAULT));
         long begun = System.nanoTime();
 
-        Peers peers = new PeerPoll(node.clock, () -> client).ask(members, node.view());
+        Peers peers = new PeerPoll(node.clock, node.agentComponents.keeper(), () -> client).ask(members, node.view());
 
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .as("one after another they would take twice as long")

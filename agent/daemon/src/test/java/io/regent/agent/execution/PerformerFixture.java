@@ -44,7 +44,7 @@ final class PerformerFixture implements AutoCloseable {
                 node.agentComponents,
                 node.leadership,
                 node.board,
-                new PeerPoll(node.clock, () -> nobody),
+                new PeerPoll(node.clock, node.agentComponents.keeper(), () -> nobody),
                 new FailsafePoll(node.settings, node.postgres::listen, node.clock, () -> nobody),
                 reload,
                 new DynamicConfigFile(dataDir),

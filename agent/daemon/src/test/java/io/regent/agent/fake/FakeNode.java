@@ -21,6 +21,7 @@ import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Memory;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.View;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TurnTimer;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
@@ -70,6 +71,7 @@ public final class FakeNode implements AutoCloseable {
                 slot,
                 requests,
                 turnTimer,
+                new LeaseKeeper(clock),
                 new LocalPrograms(),
                 new Clocks(clock, clock),
                 Poolers.NONE,
@@ -89,6 +91,7 @@ public final class FakeNode implements AutoCloseable {
                 new SharedAddress(
                         agentComponents.addresses(), () -> settings.file().vip().leader(), clock),
                 board,
+                agentComponents.keeper(),
                 clock,
                 asked -> {});
         this.observer = new ViewObserver(agentComponents, leadership, seen -> ServerHealth.WELL);

@@ -9,6 +9,7 @@ import io.regent.agent.fake.ManualClock;
 import io.regent.dcs.Deadline;
 import io.regent.postgres.ServerProcess;
 import io.regent.postgres.ServerProcess.Signal;
+import io.regent.settings.LeaseTiming;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,8 @@ class FenceTimerTest {
     private final ManualClock clock = new ManualClock();
     private final FakeProcess server = new FakeProcess();
     private final AtomicInteger fired = new AtomicInteger();
-    private final FenceTimer timer = new FenceTimer(clock, () -> server, fired::incrementAndGet);
+    private final FenceTimer timer =
+            new FenceTimer(clock, () -> server, LeaseTiming.DEFAULT::grace, fired::incrementAndGet);
 
     @BeforeEach
     void run() {
@@ -147,7 +149,8 @@ class FenceTimerTest {
     @Test
     void a_failure_of_the_look_at_the_processes_does_not_end_the_watch() {
         var looks = new AtomicInteger();
-        try (var shaky = new FenceTimer(clock, () -> failingFirst(looks), fired::incrementAndGet)) {
+        try (var shaky =
+                new FenceTimer(clock, () -> failingFirst(looks), LeaseTiming.DEFAULT::grace, fired::incrementAndGet)) {
             shaky.start();
 
             shaky.arm(Deadline.after(0, TIME));

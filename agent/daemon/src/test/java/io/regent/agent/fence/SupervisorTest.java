@@ -6,6 +6,7 @@ import io.regent.Await;
 import io.regent.Spec;
 import io.regent.agent.clock.BootTimeClock;
 import io.regent.dcs.Deadline;
+import io.regent.settings.LeaseTiming;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,6 +47,7 @@ class SupervisorTest {
     Path directory;
 
     private final BootTimeClock clock = new BootTimeClock();
+    private volatile Duration grace = LeaseTiming.DEFAULT.grace();
     private MockServer server;
     private MockServer witness;
     private Supervisor supervisor;
@@ -232,6 +234,21 @@ class SupervisorTest {
         assertThat(server.isAnyAlive()).isTrue();
     }
 
+    /** A short lease asks for less time; that a longer one is heard shows without a stopwatch. */
+    @Test
+    void the_time_to_obey_is_the_agents_to_say() throws Exception {
+        grace = LATER;
+        startSupervisor();
+        String postmaster = Long.toString(server.postmaster().orElseThrow().pid());
+        new ProcessBuilder("kill", "-STOP", postmaster).start().waitFor();
+        armed(Duration.ZERO);
+        grace = LeaseTiming.DEFAULT.grace();
+
+        assertThatTheWitnessIsEndedAfter(SOON.multipliedBy(2));
+
+        assertThat(server.isAnyAlive()).isTrue();
+    }
+
     /** The script waits for a second at a time, and on a busy machine such a wait ends in the middle of a line. */
     @Test
     void a_line_that_arrives_in_two_parts_is_heard() throws IOException {
@@ -300,6 +317,7 @@ class SupervisorTest {
         return Supervisor.of(
                 clock,
                 () -> watched,
+                () -> grace,
                 watched.data(),
                 MockServer.PROGRAM,
                 java.util.Optional.of(directory.resolve("run")),

@@ -12,6 +12,7 @@ import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
 import io.regent.restapi.ServerStatus;
+import io.regent.restapi.status.RenewalDelay;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,8 @@ class PresentStatusTest {
                     return Optional.empty();
                 },
                 Optional::empty,
-                Map::of);
+                Map::of,
+                () -> RenewalDelay.UNKNOWN);
 
         assertThat(status.present()).isEqualTo(node.board.snapshot());
         assertThat(status.present().server().state()).contains(MemberState.STOPPED);
@@ -111,7 +113,8 @@ class PresentStatusTest {
                     return Optional.of(Samples.primaryFacts(1, List.of()));
                 },
                 Optional::empty,
-                Map::of);
+                Map::of,
+                () -> RenewalDelay.UNKNOWN);
 
         assertThat(status.present().server().state()).contains(MemberState.STOPPED);
         assertThat(status.present().server().facts()).isEmpty();
@@ -122,7 +125,13 @@ class PresentStatusTest {
     }
 
     private PresentStatus status() {
-        return new PresentStatus(node.clock, node.board, node.postgres::presentFacts, node.postgres::progress, Map::of);
+        return new PresentStatus(
+                node.clock,
+                node.board,
+                node.postgres::presentFacts,
+                node.postgres::progress,
+                Map::of,
+                () -> RenewalDelay.UNKNOWN);
     }
 
     private ServerStatus unknown() {

@@ -98,22 +98,6 @@ class ServerProbesTest {
     }
 
     @Test
-    void sessions_without_an_answer_are_counted_until_one_is_answered() {
-        var answered = new AtomicBoolean();
-        var hangs = new AtomicBoolean();
-        try (var probe = new ConnectionProbe(clock, answered::get, hangs::set, Duration.ofMillis(1))) {
-            probe.watch(true);
-            probe.start();
-
-            Await.until(() -> probe.failures() > 3);
-            assertThat(hangs).isTrue();
-
-            answered.set(true);
-            Await.until(() -> probe.failures() == 0 && !hangs.get());
-        }
-    }
-
-    @Test
     @Spec("LES-074")
     void a_standby_that_does_not_stream_learns_why_and_one_that_does_asks_nobody() {
         var delay = new AtomicReference<Optional<String>>(Optional.empty());
@@ -136,19 +120,6 @@ class ServerProbesTest {
             probe.watch(Samples.primary(1));
             assertThat(probe.refusal()).isEmpty();
             assertThat(probe.delay()).isEmpty();
-        }
-    }
-
-    @Test
-    void a_server_that_does_not_run_owes_no_answer() {
-        try (var probe = new ConnectionProbe(clock, () -> false, _ -> {}, Duration.ofMillis(1))) {
-            probe.watch(true);
-            probe.start();
-            Await.until(() -> probe.failures() > 0);
-
-            probe.watch(false);
-
-            Await.until(() -> probe.failures() == 0);
         }
     }
 

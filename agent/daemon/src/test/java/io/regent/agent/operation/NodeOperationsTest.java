@@ -61,7 +61,7 @@ class NodeOperationsTest {
                 node.leadership,
                 node.board,
                 changes,
-                new PeerPoll(node.clock, () -> nobody),
+                new PeerPoll(node.clock, node.agentComponents.keeper(), () -> nobody),
                 Citus.NONE,
                 new RestoreOrders(node.agentComponents),
                 reloads::incrementAndGet);

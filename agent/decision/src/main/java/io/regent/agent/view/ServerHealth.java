@@ -12,13 +12,24 @@ import java.util.Optional;
  * @param spaceForLog how many bytes are free on the disk of the log; empty when that is not known
  * @param refusal what the server says that a standby should stream from, when it does not send its log; empty when there is nothing to say
  * @param replayDelay {@code recovery_min_apply_delay}, when a standby does not stream because it waits for that; may be an empty text
+ * @param postmasterHungFor for how long the postmaster has not run although a client waits for it; empty unless that is too long
  */
 public record ServerHealth(
         Duration diskSilentFor,
         int failedConnections,
         Optional<Long> spaceForLog,
         Optional<String> refusal,
-        Optional<String> replayDelay) {
+        Optional<String> replayDelay,
+        Optional<Duration> postmasterHungFor) {
+    /** Of a server whose postmaster runs. */
+    public ServerHealth(
+            Duration diskSilentFor,
+            int failedConnections,
+            Optional<Long> spaceForLog,
+            Optional<String> refusal,
+            Optional<String> replayDelay) {
+        this(diskSilentFor, failedConnections, spaceForLog, refusal, replayDelay, Optional.empty());
+    }
 
     /** Of a server that replays its log as soon as it has it. */
     public ServerHealth(

@@ -118,6 +118,11 @@ public record Settings(
         return timing.retryTimeout();
     }
 
+    /** See {@link LeaseTiming#unhurried}. */
+    public LeaseTiming unhurried() {
+        return timing.unhurried();
+    }
+
     /** In bytes. */
     public long maximumLagOnFailover() {
         return failover.maximumLag();
@@ -152,7 +157,7 @@ public record Settings(
      * the cycle's own demotion, which begins {@code loop_wait + retry_timeout} after the last renewal at the latest.
      */
     public Duration fenceMargin() {
-        return ttl().dividedBy(10);
+        return timing.fenceMargin();
     }
 
     /** How long before the lease's end the supervisor acts: after the fence timer, which acts first when it can. */

@@ -167,7 +167,7 @@ public record View(
                 ? Optional.of(now)
                 : memory.leadership()
                         .promotionFailedAt()
-                        .filter(at -> now - at < settings.ttl().toNanos());
+                        .filter(at -> now - at < settings.unhurried().ttl().toNanos());
     }
 
     /** Where the log of the stopped server ends, when it was shut down cleanly as a primary. */

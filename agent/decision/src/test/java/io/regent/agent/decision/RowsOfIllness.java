@@ -42,7 +42,7 @@ final class RowsOfIllness {
         illnesses.put("told to stop", views -> views.with(Servers.unresponsive(Views.SYSTEM, Role.PRIMARY, true)));
         illnesses.put("stalled standby", views -> views.asStandby().with(DISK_STALLED));
         illnesses.put("crashed again", views -> crashed(views, 5));
-        illnesses.put("crashed later", views -> crashed(views, 60));
+        illnesses.put("never comes up", views -> crashed(views, 9, 8, 7, 6, 5, 4, 3, 2, 1, 0));
         illnesses.put("crashed too often", views -> crashed(views, 400, 300, 200));
         illnesses.put(
                 "gave up",

@@ -1,6 +1,7 @@
 package io.regent.settings.values;
 
 import io.regent.postgres.GucNumber;
+import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -30,6 +31,11 @@ public final class Quantity {
                 .flatMap(text -> GucNumber.real(Optional.empty(), text))
                 .map(number -> OptionalDouble.of(number.doubleValue()))
                 .orElseGet(OptionalDouble::empty);
+    }
+
+    /** A number in the base unit, with its fraction. Text may name another unit of the same kind. */
+    public static Optional<BigDecimal> real(Object value, String baseUnit) {
+        return text(value).flatMap(text -> GucNumber.real(Optional.of(baseUnit), text));
     }
 
     private static OptionalLong whole(Object value, Optional<String> baseUnit) {

@@ -311,7 +311,7 @@ class ValidationTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "ttl: 30             | ttl: 19                      | bootstrap.dcs.ttl: 19 is too small",
+                "ttl: 30             | ttl: 2                       | bootstrap.dcs.ttl: 2 is too small",
                 "ttl: 30             | loop_wait: 0                 | bootstrap.dcs.loop_wait: 0 is too small",
                 "ttl: 30             | retry_timeout: 2             | bootstrap.dcs.retry_timeout: 2 is too small",
                 "ttl: 30             | synchronous_mode: perhaps    | bootstrap.dcs.synchronous_mode: 'perhaps'",

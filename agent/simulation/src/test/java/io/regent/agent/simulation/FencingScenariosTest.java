@@ -92,7 +92,7 @@ class FencingScenariosTest {
 
     @Test
     @Spec("LES-047")
-    void a_leader_whose_postmaster_lets_nobody_in_is_succeeded() {
+    void a_leader_whose_postmaster_lets_nobody_in_is_succeeded_within_the_lease() {
         play(Wiring.whole(), stage -> {
             SimulatedNode primary = leader(stage);
             stage.happen(FREEZE_POSTMASTER, primary.name(), Duration.ofMinutes(30));
@@ -101,7 +101,7 @@ class FencingScenariosTest {
                     () -> writer(stage)
                             .filter(simulatedNode -> simulatedNode != primary)
                             .isPresent(),
-                    MINUTES);
+                    Duration.ofSeconds(30));
 
             assertThat(succeeded).describedAs(stage.story()).isTrue();
         });

@@ -99,7 +99,8 @@ record Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring) {
         List<MemberName> names = IntStream.rangeClosed(1, members)
                 .mapToObj(number -> new MemberName("pg-" + number))
                 .toList();
-        return SimulatedPlan.byChance(seed, length, names, kinds);
+        SimulatedPlan plan = SimulatedPlan.byChance(seed, length, names, kinds);
+        return wiring.ttl() < 20 ? plan.withBriefFaults() : plan;
     }
 
     private String story(long seed, SimulatedPlan simulatedPlan) {

@@ -27,7 +27,7 @@ final class SilentRules {
     private static final String NO_WATCHDOG = "these machines have no watchdog; those of WatchdogSimulationTest have";
 
     private static final String NEVER_ILL_FOR_LONG =
-            "a postmaster must stand still for two minutes, or a standby's disk for one while nobody leads"
+            "a postmaster must stand still for a third of the lease, or a standby's disk for a minute while nobody leads"
                     + " (AilingTest)";
     private static final String ASYNCHRONOUS =
             "commits of these clusters wait for nobody; those of SynchronousSimulationTest do";

@@ -19,9 +19,11 @@ class SimulationRunTest {
     private static final Duration ONE_HISTORY = Duration.ofMinutes(16);
 
     private static final int AN_HOUR = 3;
+    private static final int TTL =
+            Integer.getInteger("regent.sim.ttl", Wiring.whole().ttl());
 
     static boolean isAskedFor() {
-        return List.of("seed", "hours", "nodes").stream()
+        return List.of("seed", "hours", "nodes", "ttl").stream()
                 .anyMatch(option -> System.getProperty("regent.sim." + option) != null);
     }
 
@@ -33,6 +35,9 @@ class SimulationRunTest {
         if (hours < 1 || nodes < 1 || nodes > 7) {
             throw new IllegalArgumentException(
                     "--hours must be at least 1 and is %d, --nodes must be 1 to 7 and is %d".formatted(hours, nodes));
+        }
+        if (TTL < 3) {
+            throw new IllegalArgumentException("--ttl must be at least 3 and is " + TTL);
         }
         Long seed = Long.getLong("regent.sim.seed");
         if (seed == null) {
@@ -65,6 +70,11 @@ class SimulationRunTest {
     }
 
     private static Histories histories(int nodes, Duration length) {
-        return new Histories(nodes, length, Kind.random(), Wiring.whole());
+        return new Histories(nodes, length, Kind.random(), new Wiring() {
+            @Override
+            public int ttl() {
+                return TTL;
+            }
+        });
     }
 }

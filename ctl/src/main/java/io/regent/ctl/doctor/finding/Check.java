@@ -32,6 +32,7 @@ public enum Check {
     FAILSAFE_OFF(WARNING, "The primary stops when the DCS is away"),
     MEMORY_STOPS_SERVER(WARNING, "A shortage of memory on this host stops all of PostgreSQL"),
     LEASE_TIMING(WARNING, "The lease is too short for its renewals"),
+    HOST_PAUSES(WARNING, "A host pauses for nearly as long as its short lease bears"),
     LAG_LIMIT(WARNING, "The limit of lag rules out standbys that are as good as level"),
     WATCHDOG_ABSENT(WARNING, "No watchdog resets a leader that hangs"),
     DCS_EVEN(WARNING, "The DCS has an even number of members"),
@@ -57,6 +58,7 @@ public enum Check {
     DCS_BESIDE_POSTGRESQL(NOTICE, "The DCS runs on the same hosts as PostgreSQL"),
     LOG_NOT_ROTATED(NOTICE, "The log of PostgreSQL grows without end"),
     ARCHIVE_GAP(NOTICE, "The archive has a gap before the newest backup"),
+    LEASE_LONG(NOTICE, "A lost host keeps writes waiting for longer than it must"),
     RESTART_PENDING(NOTICE, "Settings wait for a restart of PostgreSQL"),
     NOT_EXAMINED(NOTICE, "Not everything could be looked at");
 

@@ -36,7 +36,9 @@ public record Budget(Deadline end) {
     public Duration share(int endpointsToAsk) {
         Duration left = left();
         Duration part = left.dividedBy(endpointsToAsk + 1L);
-        Duration least = LEAST_SHARE.compareTo(left) < 0 ? LEAST_SHARE : left;
+        // the whole time of a short lease is little more than one share, and a silent endpoint must not have it all
+        Duration most = endpointsToAsk > 1 && !isShort() ? left.dividedBy(2) : left;
+        Duration least = LEAST_SHARE.compareTo(most) < 0 ? LEAST_SHARE : most;
         return part.compareTo(least) < 0 ? least : part;
     }
 

@@ -23,8 +23,8 @@ public interface SessionServer extends AutoCloseable {
     LiveSession alive(MemberName me, Duration ttl, Budget budget) throws StoreUnavailable;
 
     /**
-     * The session of this agent for a key whose end nobody relies on, which the next requests keep alive; for stores in which it costs more to
-     * be sure of that.
+     * As {@link #alive}, for a key whose end nobody relies on; for stores in which it costs more to be sure from when the session's time is
+     * counted.
      */
     default LiveSession present(MemberName me, Duration ttl, Budget budget) throws StoreUnavailable {
         return alive(me, ttl, budget);

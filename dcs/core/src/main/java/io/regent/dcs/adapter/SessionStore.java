@@ -25,14 +25,12 @@ public final class SessionStore implements DcsStore {
     /** How often a key may change under our hands before we say that we do not know. */
     private static final int ROUNDS = 4;
 
-    /** For how long a session that was prolonged does for a key whose end nobody relies on. */
-    private static final Duration FRESH = Duration.ofSeconds(1);
-
     /** A session of that ttl that was prolonged then. */
     private record Proof(LiveSession session, Duration ttl, long sentNanos) {
 
         private boolean isFresh(Duration wanted) {
-            return ttl.equals(wanted) && System.nanoTime() - sentNanos < FRESH.toNanos();
+            return ttl.equals(wanted)
+                    && System.nanoTime() - sentNanos < Freshness.of(ttl).toNanos();
         }
     }
 

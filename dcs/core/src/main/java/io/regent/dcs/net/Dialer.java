@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Opens connections, trying every address of a name as long as time is left. */
@@ -33,6 +34,26 @@ public final class Dialer {
                     throw e;
                 }
             }
+        }
+    }
+
+    /**
+     * Whether one of the server's addresses takes a connection, which is closed again.
+     *
+     * @param promptly for each address; what this process needs to get to it does not count
+     * @param end of the time for the look-up of its name
+     * @throws IOException when the name is not known
+     */
+    public static boolean isAccepted(HostPort server, Duration promptly, Deadline end) throws IOException {
+        return Arrays.stream(lookUp(server.host(), end))
+                .anyMatch(address -> isAccepted(new InetSocketAddress(address, server.port()), promptly));
+    }
+
+    private static boolean isAccepted(InetSocketAddress address, Duration promptly) {
+        try (var _ = open(address, (int) promptly.toMillis())) {
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -84,7 +84,12 @@ public final class Json {
         }
     }
 
-    private static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
+    /**
+     * Writes the value in the form that the generator has.
+     *
+     * @throws IllegalArgumentException as {@link #compact}
+     */
+    public static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
         if (value instanceof Map<?, ?> map) {
             generator.writeStartObject();
             for (Map.Entry<?, ?> entry : map.entrySet()) {

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.grpc.StatusRuntimeException;
 import io.regent.dcs.adapter.Budget;
+import io.regent.dcs.adapter.Freshness;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.dcs.adapter.etcd.Ttl;
 import java.time.Duration;
@@ -31,9 +32,6 @@ final class AgentLease {
 
     private record Held(long id, Duration asked) {}
 
-    /** For how long a proof does for a key whose end nobody relies on. */
-    private static final Duration FRESH = Duration.ofSeconds(1);
-
     /** How {@code etcd grpc-proxy} ends a stream whose requests have ended, with or without an answer. */
     private static final String PROXY_ENDED = "context canceled";
 
@@ -50,7 +48,7 @@ final class AgentLease {
 
     /** The lease for a member's record: a leader has prolonged it a moment ago, and does not do so twice in a turn. */
     Proof present(Duration ttl, Budget budget) throws StoreUnavailable {
-        boolean fresh = System.nanoTime() - provedNanos < FRESH.toNanos()
+        boolean fresh = System.nanoTime() - provedNanos < Freshness.of(ttl).toNanos()
                 && held.filter(lease -> lease.asked().equals(ttl)).isPresent();
         return fresh && lastProof.isPresent() ? lastProof.get() : alive(ttl, budget);
     }

@@ -5,13 +5,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.codec.http2.Http2SecurityUtil;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ApplicationProtocolNames;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.StoreTls;
@@ -20,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
 
 /** Opens channels. All of them share one thread for the network; callbacks and name look-ups run on virtual threads. */
 final class ChannelFactory implements AutoCloseable {
@@ -67,7 +59,7 @@ final class ChannelFactory implements AutoCloseable {
                 .flowControlWindow(WINDOW_BYTES)
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_ANSWER_SECONDS, TimeUnit.SECONDS);
-        return tls.map(files -> builder.sslContext(forHttp2(files.context())))
+        return tls.map(files -> builder.sslContext(Http2Tls.of(files.context())))
                 .orElseGet(builder::usePlaintext)
                 .build();
     }
@@ -79,22 +71,6 @@ final class ChannelFactory implements AutoCloseable {
      */
     ManagedChannel openGateway(HostPort endpoint) {
         return new GatewayChannel(URI.create(scheme() + "://" + endpoint.text()), tls.map(StoreTls::context));
-    }
-
-    private static SslContext forHttp2(SSLContext context) {
-        return new JdkSslContext(
-                context,
-                true,
-                Http2SecurityUtil.CIPHERS,
-                SupportedCipherSuiteFilter.INSTANCE,
-                new ApplicationProtocolConfig(
-                        ApplicationProtocolConfig.Protocol.ALPN,
-                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                        ApplicationProtocolNames.HTTP_2),
-                ClientAuth.NONE,
-                null,
-                false);
     }
 
     @Override

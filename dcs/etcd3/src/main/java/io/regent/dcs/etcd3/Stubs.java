@@ -45,9 +45,14 @@ final class Stubs {
         return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(millis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Leases through a stream; a member without a leader does not answer on it. */
+    /**
+     * Leases through a stream; a member without a leader does not answer on it. Its observer is called on the network's thread and must not
+     * wait, which spares a thread for each part of the answer.
+     */
     LeaseGrpc.LeaseStub leaseStreams() {
-        return LeaseGrpc.newStub(with(channel, HAS_LEADER, "true")).withDeadlineAfter(millis(), TimeUnit.MILLISECONDS);
+        return LeaseGrpc.newStub(with(channel, HAS_LEADER, "true"))
+                .withExecutor(Runnable::run)
+                .withDeadlineAfter(millis(), TimeUnit.MILLISECONDS);
     }
 
     /** Watches without a deadline; a member that loses its leader ends them. */

@@ -13,6 +13,8 @@ enum ErrorCode {
     WRONG_ACCESS(-114),
     OVER_QUOTA(-125);
 
+    private static final int UNIMPLEMENTED = -6;
+
     private final int code;
 
     ErrorCode(int code) {
@@ -25,6 +27,6 @@ enum ErrorCode {
                 return errorCode;
             }
         }
-        throw new IOException("error " + code);
+        throw code == UNIMPLEMENTED ? new UnknownOperation() : new IOException("error " + code);
     }
 }

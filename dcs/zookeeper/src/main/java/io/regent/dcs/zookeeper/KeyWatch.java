@@ -28,10 +28,12 @@ final class KeyWatch {
             ClusterKey.SYNC,
             ClusterKey.HISTORY);
 
-    /** A server from which nothing was heard for so long is asked whether it is there, and has as long to answer. */
-    private static final Duration QUIET = Duration.ofSeconds(4);
+    private static final Duration TO_ANSWER = Duration.ofSeconds(4);
 
-    private static final Duration SESSION = Duration.ofSeconds(12);
+    private static final Duration SESSION = Duration.ofSeconds(30);
+
+    /** A server from which nothing was heard for this part of the session's time is asked whether it is there, which keeps the session. */
+    private static final int GREETINGS_IN_SESSION = 3;
 
     private final Ensemble ensemble;
     private final Map<String, ClusterKey> keys;
@@ -49,12 +51,13 @@ final class KeyWatch {
             return;
         }
         HostPort server = servers.get(attempt++ % servers.size());
-        try (Connection connection = ensemble.join(server, ZooKeeperSession.wanted(SESSION), Budget.of(QUIET))) {
+        try (Connection connection = ensemble.join(server, ZooKeeperSession.wanted(SESSION), Budget.of(TO_ANSWER))) {
             connection.ask(keys.keySet().stream().map(Operation::watch).toList());
             watch.tell(ClusterKey.LEADER);
+            Duration quiet = connection.session().timeout().dividedBy(GREETINGS_IN_SESSION);
             while (watch.isOpen()) {
-                Optional<String> changed = connection.nextChange(QUIET);
-                connection.limit(Budget.of(QUIET));
+                Optional<String> changed = connection.nextChange(quiet);
+                connection.limit(Budget.of(TO_ANSWER));
                 connection.ask(changed.map(Operation::watch).orElseGet(Operation::greet));
                 changed.map(keys::get).ifPresent(watch::tell);
             }

@@ -2,6 +2,7 @@ package io.regent.dcs.zookeeper;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.jute.Record;
 import org.apache.zookeeper.data.ACL;
@@ -9,7 +10,9 @@ import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.DeleteRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetChildrenRequest;
+import org.apache.zookeeper.proto.GetChildrenResponse;
 import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SyncRequest;
@@ -19,8 +22,9 @@ import org.apache.zookeeper.proto.SyncRequest;
  *
  * @param code its number in the protocol
  * @param body the records that follow the request's header
+ * @param parts the readings that it is made of, each of which gets an answer of its own
  */
-record Operation(int code, List<Record> body) {
+record Operation(int code, List<Record> body, List<Operation> parts) {
 
     private static final int CREATE = 1;
     private static final int DELETE = 2;
@@ -30,8 +34,13 @@ record Operation(int code, List<Record> body) {
     private static final int GET_CHILDREN = 8;
     private static final int SYNC = 9;
     private static final int MULTI = 14;
+    private static final int MULTI_READ = 22;
     private static final int CLOSE_SESSION = -11;
     private static final int EPHEMERAL = 1;
+
+    private Operation(int code, List<Record> body) {
+        this(code, body, List.of());
+    }
 
     /** Creates a node that stays, or one that ends with the session of the connection. */
     static Operation create(String path, String value, List<ACL> access, boolean ephemeral) {
@@ -75,12 +84,12 @@ record Operation(int code, List<Record> body) {
 
     /** All or none. */
     static Operation all(Operation... operations) {
-        Stream<Record> parts = Stream.of(operations)
-                .flatMap(operation ->
-                        Stream.concat(Stream.of(new MultiHeader(operation.code, false, -1)), operation.body.stream()));
-        return new Operation(
-                MULTI,
-                Stream.concat(parts, Stream.of(new MultiHeader(-1, true, -1))).toList());
+        return new Operation(MULTI, joined(List.of(operations)));
+    }
+
+    /** Readings and listings in one request, which servers know since version 3.6. */
+    static Operation together(List<Operation> readings) {
+        return new Operation(MULTI_READ, joined(readings), readings);
     }
 
     /**
@@ -93,6 +102,22 @@ record Operation(int code, List<Record> body) {
 
     boolean isSeveral() {
         return code == MULTI;
+    }
+
+    /** What its answer is read into, when it reads a node or lists a folder. */
+    Optional<Record> emptyAnswer() {
+        return switch (code) {
+            case GET_DATA -> Optional.of(new GetDataResponse());
+            case GET_CHILDREN -> Optional.of(new GetChildrenResponse());
+            default -> Optional.empty();
+        };
+    }
+
+    private static List<Record> joined(List<Operation> operations) {
+        Stream<Record> records = operations.stream()
+                .flatMap(operation ->
+                        Stream.concat(Stream.of(new MultiHeader(operation.code, false, -1)), operation.body.stream()));
+        return Stream.concat(records, Stream.of(new MultiHeader(-1, true, -1))).toList();
     }
 
     private static byte[] bytes(String text) {

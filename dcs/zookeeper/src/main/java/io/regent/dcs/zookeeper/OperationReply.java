@@ -1,9 +1,16 @@
 package io.regent.dcs.zookeeper;
 
+import io.regent.dcs.adapter.RequestRefused;
+import io.regent.dcs.adapter.StoreUnavailable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.proto.ErrorResponse;
+import org.apache.zookeeper.proto.GetChildrenResponse;
+import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.ReplyHeader;
 
@@ -11,9 +18,10 @@ import org.apache.zookeeper.proto.ReplyHeader;
  * The answer to one operation.
  *
  * @param zxid the newest change that the server knew of; that of the operation itself when it was one
- * @param body what was asked for, to be read once
+ * @param found the node or the listing, when one was asked for and is there
+ * @param parts the answers to readings that were asked for together, in their order
  */
-record OperationReply(ErrorCode verdict, long zxid, InputArchive body) {
+record OperationReply(ErrorCode verdict, long zxid, Optional<Record> found, List<OperationReply> parts) {
 
     private static final int FAILED = -1;
 
@@ -24,28 +32,86 @@ record OperationReply(ErrorCode verdict, long zxid, InputArchive body) {
      */
     static OperationReply to(Operation operation, ReplyHeader header, InputArchive body) throws IOException {
         int error = header.getErr() == 0 && operation.isSeveral() ? firstError(body) : header.getErr();
-        return new OperationReply(ErrorCode.of(error), header.getZxid(), body);
+        return to(operation, ErrorCode.of(error), header.getZxid(), body);
     }
 
-    /** Reads the answer into the given record. */
-    <T extends Record> T as(T record) throws IOException {
-        record.deserialize(body, "reply");
-        return record;
+    private static OperationReply to(Operation operation, ErrorCode verdict, long zxid, InputArchive body)
+            throws IOException {
+        if (verdict != ErrorCode.DONE) {
+            return new OperationReply(verdict, zxid, Optional.empty(), List.of());
+        }
+        Optional<Record> found = operation.emptyAnswer();
+        if (found.isPresent()) {
+            found.get().deserialize(body, "reply");
+        }
+        var parts = new ArrayList<OperationReply>();
+        for (Operation part : operation.parts()) {
+            parts.add(to(part, ErrorCode.of(errorOfPart(part, body)), zxid, body));
+        }
+        return new OperationReply(verdict, zxid, found, parts);
     }
 
-    /** Operations that were asked for together have all succeeded when the first has. */
+    /** Passes on an answer about the node that is no refusal; one would not become another by asking again. */
+    OperationReply allowed(String path) throws StoreUnavailable {
+        String reason = switch (verdict) {
+            case DONE, NO_NODE, NODE_EXISTS, OTHER_VERSION -> "";
+            case NOT_ALLOWED -> "it is closed to us (zookeeper.auth_data)";
+            case WRONG_ACCESS -> "it knows no such principals (zookeeper.set_acls)";
+            case HAS_CHILDREN -> "there is something below it";
+            case OVER_QUOTA -> "the quota of a node above it is reached (zkCli.sh listquota)";
+        };
+        if (!reason.isEmpty()) {
+            throw new RequestRefused("zookeeper refuses to touch " + path + ": " + reason);
+        }
+        return this;
+    }
+
+    /** The node that was read; empty when there is none. */
+    Optional<ZooKeeperNode> node(String path) throws StoreUnavailable {
+        return allowed(path).found.map(GetDataResponse.class::cast).map(ZooKeeperNode::of);
+    }
+
+    /** What is in the folder that was listed; nothing when there is none. */
+    List<String> names(String path) throws StoreUnavailable {
+        return allowed(path)
+                .found
+                .map(GetChildrenResponse.class::cast)
+                .map(GetChildrenResponse::getChildren)
+                .orElse(List.of());
+    }
+
+    /** Each reading succeeds or fails by itself. */
+    private static int errorOfPart(Operation part, InputArchive body) throws IOException {
+        MultiHeader next = next(body);
+        if (next.getDone() || (next.getType() != FAILED && next.getType() != part.code())) {
+            throw new IOException("it does not answer what it was asked");
+        }
+        return next.getType() == FAILED ? error(body) : 0;
+    }
+
+    /** Changes that were asked for together have all succeeded when the first has. */
     private static int firstError(InputArchive body) throws IOException {
         while (true) {
-            var next = new MultiHeader();
-            next.deserialize(body, "next");
+            MultiHeader next = next(body);
             if (next.getDone() || next.getType() != FAILED) {
                 return 0;
             }
-            var error = new ErrorResponse();
-            error.deserialize(body, "error");
-            if (error.getErr() != 0) {
-                return error.getErr();
+            int error = error(body);
+            if (error != 0) {
+                return error;
             }
         }
+    }
+
+    private static MultiHeader next(InputArchive body) throws IOException {
+        var next = new MultiHeader();
+        next.deserialize(body, "next");
+        return next;
+    }
+
+    private static int error(InputArchive body) throws IOException {
+        var error = new ErrorResponse();
+        error.deserialize(body, "error");
+        return error.getErr();
     }
 }

@@ -69,7 +69,7 @@ final class SessionClient implements AutoCloseable {
             Connection former = connection;
             connection = null;
             try {
-                return present(timeout, budget);
+                return session(timeout, budget, Connection::session);
             } finally {
                 if (former != null) {
                     former.close();
@@ -78,16 +78,18 @@ final class SessionClient implements AutoCloseable {
         });
     }
 
-    /** The session, joined or begun if need be; whatever is asked next is its sign of life. */
+    /** The session, joined or begun if need be, after a sign of life over the connection that stands. */
     LiveSession present(Duration timeout, Budget budget) throws StoreUnavailable {
-        return oneAtATime.take(budget, () -> {
-            if (!zooKeeperSession.asked().equals(timeout)) {
-                hangUp();
-                zooKeeperSession = ZooKeeperSession.wanted(timeout);
-            }
-            askAround(budget, Connection::session);
-            return new LiveSession(zooKeeperSession.name(), zooKeeperSession.timeout());
-        });
+        return oneAtATime.take(budget, () -> session(timeout, budget, open -> open.ask(Operation.greet())));
+    }
+
+    private LiveSession session(Duration timeout, Budget budget, Talk<?> talk) throws StoreUnavailable {
+        if (!zooKeeperSession.asked().equals(timeout)) {
+            hangUp();
+            zooKeeperSession = ZooKeeperSession.wanted(timeout);
+        }
+        askAround(budget, talk);
+        return new LiveSession(zooKeeperSession.name(), zooKeeperSession.timeout());
     }
 
     /** Ends the session, too. */

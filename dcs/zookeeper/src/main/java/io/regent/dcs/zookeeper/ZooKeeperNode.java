@@ -2,7 +2,6 @@ package io.regent.dcs.zookeeper;
 
 import io.regent.dcs.Versioned;
 import io.regent.dcs.adapter.OwnedKey;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.zookeeper.data.Stat;
@@ -14,15 +13,9 @@ import org.apache.zookeeper.proto.GetDataResponse;
  */
 record ZooKeeperNode(String value, Stat stat) {
 
-    /** The node in an answer; empty when there is none. */
-    static Optional<ZooKeeperNode> in(OperationReply operationReply) throws IOException {
-        if (operationReply.verdict() != ErrorCode.DONE) {
-            return Optional.empty();
-        }
-        GetDataResponse found = operationReply.as(new GetDataResponse());
+    static ZooKeeperNode of(GetDataResponse found) {
         byte[] data = found.getData();
-        return Optional.of(
-                new ZooKeeperNode(data == null ? "" : new String(data, StandardCharsets.UTF_8), found.getStat()));
+        return new ZooKeeperNode(data == null ? "" : new String(data, StandardCharsets.UTF_8), found.getStat());
     }
 
     OwnedKey owned() {

@@ -28,6 +28,7 @@ final class ZooKeeperServer implements SessionServer {
     private final Ensemble ensemble;
     private final ClusterPath path;
     private final ClusterNodes nodes;
+    private final ClusterReading reading;
     private final SessionClient agent;
     private final SessionClient requests;
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
@@ -36,6 +37,7 @@ final class ZooKeeperServer implements SessionServer {
         this.ensemble = ensemble;
         this.path = path;
         this.nodes = nodes;
+        this.reading = new ClusterReading(path);
         this.agent = new SessionClient(ensemble, SESSION);
         this.requests = new SessionClient(ensemble, SESSION);
     }
@@ -58,6 +60,11 @@ final class ZooKeeperServer implements SessionServer {
     }
 
     @Override
+    public Optional<OwnedKey> justSeen(ClusterKey key, long since) {
+        return reading.justSeen(key, since);
+    }
+
+    @Override
     public WriteAnswer own(ClusterKey key, String value, Precondition precondition, LiveSession owner, Budget budget)
             throws StoreUnavailable {
         return sure(agent.ask(
@@ -69,7 +76,7 @@ final class ZooKeeperServer implements SessionServer {
 
     @Override
     public Cluster read(Budget budget) throws StoreUnavailable {
-        return requests.ask(budget, nodes::read).value();
+        return requests.ask(budget, reading::read).value();
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,62 @@ class ZooKeeperServerIT {
                 done(store.write(key, "{\"leader\":\"pg-2\"}", new Precondition.Absent()));
                 assertThat(value(path)).isEqualTo("{\"leader\":\"pg-2\"}");
             }
+        }
+    }
+
+    @Test
+    void a_reading_takes_two_packets_however_many_keys_there_are_and_one_more_for_each_new_key() throws Exception {
+        try (var proxy = new CountingProxy(place(server).port(), false);
+                DcsStore writer = store("counted", Map.of());
+                DcsStore reader = store("counted", Map.of("hosts", proxy.address()))) {
+            reader.deadline(Duration.ofMinutes(1));
+            writer.write(ClusterKey.CONFIG, "{\"ttl\":20}", ANYTHING);
+            writer.write(ClusterKey.INITIALIZE, "1", ANYTHING);
+            writer.write(ClusterKey.LEADER, "pg-1", ANYTHING);
+            assertThat(seen(reader).leader()).contains(PG_1);
+            writer.write(ClusterKey.LEADER, "pg-2", ANYTHING);
+            proxy.packets();
+
+            assertThat(seen(reader).leader()).contains(new MemberName("pg-2"));
+            assertThat(proxy.packets()).isEqualTo(2);
+
+            writer.delete(ClusterKey.LEADER, ANYTHING);
+            writer.write(ClusterKey.member(PG_1), "{}", ANYTHING);
+            Cluster changed = seen(reader);
+
+            assertThat(changed.leader()).isEmpty();
+            assertThat(changed.member(PG_1)).isPresent();
+            assertThat(proxy.packets()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void a_server_that_knows_no_readings_in_one_request_is_asked_for_each_key_from_then_on() throws Exception {
+        try (var proxy = new CountingProxy(place(server).port(), true);
+                DcsStore store = store("old", Map.of("hosts", proxy.address()))) {
+            store.write(ClusterKey.LEADER, "pg-1", ANYTHING);
+
+            for (int turn = 0; turn < 4; turn++) {
+                assertThat(seen(store).leader()).contains(PG_1);
+            }
+
+            assertThat(proxy.refusals()).isOne();
+        }
+    }
+
+    @Test
+    void a_key_that_is_closed_to_us_between_two_readings_is_not_taken_for_absent() throws Exception {
+        try (DcsStore store = store("locked", Map.of())) {
+            store.write(ClusterKey.LEADER, "pg-1", ANYTHING);
+            assertThat(seen(store).leader()).contains(PG_1);
+
+            client.setACL(
+                    "/service/locked/leader", Collections.singletonList(new ACL(31, new Id("ip", "127.0.0.9"))), -1);
+
+            assertThat(store.read())
+                    .isInstanceOfSatisfying(
+                            ReadAnswer.Unreachable.class,
+                            silence -> assertThat(silence.cause()).contains("/service/locked/leader", "closed to us"));
         }
     }
 
@@ -286,6 +343,12 @@ class ZooKeeperServerIT {
     private static List<ACL> accessTo(String path) throws Exception {
         client.addAuthInfo("digest", "regent:secret".getBytes(StandardCharsets.UTF_8));
         return client.getACL(path, new Stat());
+    }
+
+    private static Cluster seen(DcsStore store) {
+        ReadAnswer answer = store.read();
+        assertThat(answer).isInstanceOf(ReadAnswer.Seen.class);
+        return ((ReadAnswer.Seen) answer).cluster();
     }
 
     private static long done(WriteAnswer answer) {

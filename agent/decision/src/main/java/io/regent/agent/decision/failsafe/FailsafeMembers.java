@@ -53,7 +53,7 @@ public final class FailsafeMembers {
     }
 
     private static boolean wasSeenLately(View view, String name) {
-        long oldest = view.now() - view.settings().ttl().toNanos();
+        long oldest = view.now() - view.settings().unhurried().ttl().toNanos();
         return Optional.ofNullable(view.memory().slots().seen().get(SlotName.of(name)))
                 .filter(at -> at >= oldest)
                 .isPresent();

@@ -82,6 +82,6 @@ public final class FailsafeRules {
         return view.settings().failsafe()
                 && !alone
                 && !FailsafeMemory.isFree(view)
-                && running < view.settings().ttl().toNanos();
+                && running < view.settings().unhurried().ttl().toNanos();
     }
 }

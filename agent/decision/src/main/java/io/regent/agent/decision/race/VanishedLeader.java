@@ -9,6 +9,8 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,6 +22,7 @@ import java.util.Optional;
 public final class VanishedLeader {
 
     private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration A_MOMENT = Duration.ofMillis(30);
 
     private VanishedLeader() {}
 
@@ -30,10 +33,16 @@ public final class VanishedLeader {
                 .flatMap(view.cluster()::member)
                 .filter(Member::isRunning)
                 .isPresent();
-        Duration left = view.settings().ttl().minus(view.leaderless());
+        Duration left = view.settings().unhurried().ttl().minus(view.leaderless());
         return mayLead && left.isPositive()
-                ? Decisions.looksAgain(left.compareTo(SOON) < 0 ? left : SOON, Rule.LEADER_VANISHED)
+                ? Decisions.looksAgain(
+                        Collections.min(List.of(left, SOON, untilTheRecordEnds(view))), Rule.LEADER_VANISHED)
                 : Decisions.nothing();
+    }
+
+    /** Where a record has a lease of its own, that ends a moment after the leader key's. Beside a short lease a second would count. */
+    private static Duration untilTheRecordEnds(View view) {
+        return view.settings().timing().isShort() ? view.leaderless().plus(A_MOMENT) : SOON;
     }
 
     /** The store names this member, which has not won the lease: it was put back, and whoever led may not know yet. */
@@ -45,7 +54,7 @@ public final class VanishedLeader {
                 .leadership()
                 .otherLeader()
                 .filter(other -> asked.of(other.name()).isEmpty())
-                .map(other -> view.settings().ttl().minusNanos(view.now() - other.seenAt()))
+                .map(other -> view.settings().unhurried().ttl().minusNanos(view.now() - other.seenAt()))
                 .filter(Duration::isPositive)
                 .flatMap(left -> Decisions.looksAgain(left.compareTo(SOON) < 0 ? left : SOON, Rule.UNEARNED_LEASE));
     }

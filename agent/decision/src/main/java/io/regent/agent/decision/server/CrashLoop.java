@@ -16,17 +16,31 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A primary that crashed is started where it is, again and again but not without end: each attempt waits longer than the one before,
- * and over the budget another member leads, while this one holds back for a time.
+ * A primary that crashed is started where it is at once, because nobody writes meanwhile. Over the budget another member leads, while this one
+ * holds back for a time. Only a server that ends as soon as it has begun, time after time, waits between its starts, and only where nobody
+ * takes over.
  */
 public final class CrashLoop {
+    /** A server that is started again within this time has served nobody. */
+    private static final Duration SHORT_LIFE = Duration.ofSeconds(2);
+
+    /** So many short lives in a row are answered without a pause. */
+    private static final int SHORT_LIVES = 10;
+
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+    /** Long enough to see the pauses grow, however short the window is in which crashes count. */
+    private static final Duration SHORTEST_MEMORY = Duration.ofMinutes(10);
 
     private CrashLoop() {}
 
     static Optional<Decision> decide(View view) {
         CrashBudget budget = view.settings().fencing().crashes();
-        int crashes = view.memory().server().crashes().startedAt().size();
-        if (budget.allowed() > 0 && crashes >= budget.allowed()) {
+        long crashes = attempts(view).stream()
+                .filter(at -> view.now() - at < budget.window().toNanos())
+                .count();
+        if (budget.allowed() > 0
+                && (crashes >= budget.allowed() || pauseLeft(view).isPositive())) {
             return switch (Takeover.possible(view)) {
                 case UNKNOWN ->
                     Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
@@ -46,26 +60,40 @@ public final class CrashLoop {
      * lease for so long the others hold back as well.
      */
     public static boolean holdsBack(View view) {
-        boolean othersRace = view.leaderless().compareTo(view.settings().ttl()) < 0;
+        boolean othersRace =
+                view.leaderless().compareTo(view.settings().unhurried().ttl()) < 0;
         return view.memory().server().crashes().gaveUpAt().isPresent()
                 && othersRace
                 && Takeover.possible(view) == Takeover.YES;
     }
 
     private static Optional<Decision> startAfterDelay(View view) {
-        return isDelayOver(view)
-                ? StartInPlace.decide(view, Rule.RESTART_CRASHED)
-                : Decisions.waits(Rule.RESTART_CRASHED_LATER);
+        Duration left = pauseLeft(view);
+        return left.isPositive()
+                ? Decisions.looksAgain(left, Rule.RESTART_CRASHED_LATER)
+                : StartInPlace.decide(view, Rule.RESTART_CRASHED);
     }
 
-    /** The first attempt is made at once; the second no sooner than a turn after it, and then twice as long each time. */
-    private static boolean isDelayOver(View view) {
-        List<Long> attempts = view.memory().server().crashes().startedAt();
+    private static Duration pauseLeft(View view) {
+        List<Long> attempts = attempts(view);
         if (attempts.isEmpty()) {
-            return true;
+            return Duration.ZERO;
         }
-        Duration pause = RetryBackoff.after(attempts.size() - 1, view);
-        return view.now() - attempts.getLast() >= pause.toNanos();
+        int inARow = 1;
+        for (int i = 1; i < attempts.size(); i++) {
+            long apart = attempts.get(i) - attempts.get(i - 1);
+            inARow = apart < pauseAfter(inARow).plus(SHORT_LIFE).toNanos() ? inARow + 1 : 1;
+        }
+        return pauseAfter(inARow).minusNanos(view.now() - attempts.getLast());
+    }
+
+    /** From one start to the next. */
+    private static Duration pauseAfter(int startsInARow) {
+        return startsInARow < SHORT_LIVES ? Duration.ZERO : RetryBackoff.after(startsInARow - SHORT_LIVES, FIRST_PAUSE);
+    }
+
+    private static List<Long> attempts(View view) {
+        return view.memory().server().crashes().startedAt();
     }
 
     /** What is known of the crashes after a turn. */
@@ -73,7 +101,7 @@ public final class CrashLoop {
         CrashBudget budget = view.settings().fencing().crashes();
         Crashes before = view.memory().server().crashes();
         Stream<Long> now = decision.action() instanceof Action.StartPrimary ? Stream.of(view.now()) : Stream.empty();
-        long oldest = view.now() - budget.window().toNanos();
+        long oldest = view.now() - Math.max(budget.window().toNanos(), SHORTEST_MEMORY.toNanos());
         Optional<Long> gaveUp = decision.rule() == Rule.CRASHES_TOO_OFTEN
                 ? Optional.of(view.now())
                 : before.gaveUpAt().filter(at -> view.now() - at < budget.hold().toNanos());

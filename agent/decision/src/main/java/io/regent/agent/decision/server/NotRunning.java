@@ -122,7 +122,8 @@ public final class NotRunning {
         if (worthRecovering && needsRecovery(view, control)) {
             return Decisions.does(new Action.RecoverCrash(), Rule.RECOVER);
         }
-        return NamedSuccessor.awaitPromotion(view).or(() -> behind(view, control, Rule.START_AS_STANDBY));
+        return NamedSuccessor.awaitPromotion(view, NamedSuccessor.TIME_TO_PROMOTE)
+                .or(() -> behind(view, control, Rule.START_AS_STANDBY));
     }
 
     /** Starts as a standby of whom it may be one, once the histories were compared if there is anybody to compare with. */

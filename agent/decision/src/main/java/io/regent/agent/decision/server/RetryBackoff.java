@@ -13,7 +13,11 @@ final class RetryBackoff {
 
     /** The first pause is one turn of the loop. */
     static Duration after(int pausesBefore, View view) {
-        Duration pause = view.settings().loopWait().multipliedBy(1L << Math.min(pausesBefore, MOST_DOUBLINGS));
+        return after(pausesBefore, view.settings().unhurried().loopWait());
+    }
+
+    static Duration after(int pausesBefore, Duration first) {
+        Duration pause = first.multipliedBy(1L << Math.min(pausesBefore, MOST_DOUBLINGS));
         return pause.compareTo(LONGEST) > 0 ? LONGEST : pause;
     }
 }

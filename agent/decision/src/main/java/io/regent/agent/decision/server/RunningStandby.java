@@ -28,7 +28,7 @@ public final class RunningStandby {
         if (FollowTarget.of(view) instanceof FollowTarget.Unknown) {
             return Decisions.waits(Rule.LEADER_UNKNOWN);
         }
-        return NamedSuccessor.awaitPromotion(view)
+        return NamedSuccessor.awaitPromotion(view, NamedSuccessor.HEAD_START)
                 .or(() -> diverged(view, facts))
                 .or(() -> redirected(view, facts))
                 .or(() -> LogicalSlots.copy(view, facts))

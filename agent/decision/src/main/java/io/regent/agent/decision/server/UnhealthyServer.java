@@ -12,6 +12,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.postgres.PostgresState;
+import io.regent.settings.FencingSettings;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -96,7 +97,9 @@ public final class UnhealthyServer {
     }
 
     private static boolean isClosed(View view) {
-        int limit = view.settings().fencing().connectionFailures();
-        return limit > 0 && view.vitals().failedConnections() >= limit;
+        FencingSettings fencing = view.settings().fencing();
+        int limit = fencing.connectionFailures();
+        boolean hung = view.vitals().postmasterHungFor().isPresent() && !fencing.isMorePatientThanUsual();
+        return limit > 0 && (hung || view.vitals().failedConnections() >= limit);
     }
 }

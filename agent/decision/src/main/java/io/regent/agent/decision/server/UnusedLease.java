@@ -68,7 +68,7 @@ public final class UnusedLease {
     /** With a limit of zero a crashed primary is given up at once, but a new one needs some time. */
     private static Duration limit(View view) {
         Duration wanted = view.settings().primaryStartTimeout();
-        return wanted.isZero() ? view.settings().ttl() : wanted;
+        return wanted.isZero() ? view.settings().unhurried().ttl() : wanted;
     }
 
     private static Optional<Decision> givenUp(View view) {
@@ -112,8 +112,8 @@ public final class UnusedLease {
         boolean forLong = view.memory()
                 .leadership()
                 .leaseUnusedSince()
-                .filter(since ->
-                        view.now() - since >= view.settings().loopWait().toNanos())
+                .filter(since -> view.now() - since
+                        >= view.settings().unhurried().loopWait().toNanos())
                 .isPresent();
         return forLong && isPromoting(view) && !acceptsWrites(view)
                 ? Optional.of(

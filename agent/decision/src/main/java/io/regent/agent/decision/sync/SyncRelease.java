@@ -32,7 +32,7 @@ public final class SyncRelease {
                 && Synchronous.recorded(view).map(SyncState::standbys).orElse(Collections.emptySortedSet()).stream()
                         .anyMatch(
                                 name -> name.value().equalsIgnoreCase(view.me().value()));
-        Duration patience = view.settings().loopWait().multipliedBy(2);
+        Duration patience = view.settings().unhurried().loopWait().multipliedBy(2);
         boolean waitedLongEnough = view.memory()
                 .sync()
                 .releaseAskedAt()

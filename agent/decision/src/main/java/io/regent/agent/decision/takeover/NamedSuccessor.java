@@ -32,6 +32,9 @@ public final class NamedSuccessor {
     /** Longer than most promotions take. */
     public static final Duration TIME_TO_PROMOTE = Duration.ofSeconds(1);
 
+    /** What a standby that runs gives of it: it takes little from the new leader, and may follow it before it is promoted. */
+    public static final Duration HEAD_START = Duration.ofMillis(300);
+
     private NamedSuccessor() {}
 
     /**
@@ -94,7 +97,7 @@ public final class NamedSuccessor {
      * A new leader is about to be promoted: nothing can be had from it before, and on its machine, or in its server, nobody should be in the way.
      * With synchronous replication its first commit waits for a standby. Empty when there is nothing to wait for.
      */
-    public static Optional<Decision> awaitPromotion(View view) {
+    public static Optional<Decision> awaitPromotion(View view, Duration atMost) {
         boolean promoted = view.cluster()
                 .leaderMember()
                 .flatMap(Member::role)
@@ -103,7 +106,7 @@ public final class NamedSuccessor {
         Optional<Long> since = view.leaderChanged()
                 ? Optional.of(view.now())
                 : view.memory().leadership().promotionAwaitedSince();
-        return since.map(begun -> TIME_TO_PROMOTE.minusNanos(view.now() - begun))
+        return since.map(begun -> atMost.minusNanos(view.now() - begun))
                 .filter(left ->
                         left.isPositive() && !promoted && !view.isStandbyCluster() && !Synchronous.commitsWait(view))
                 .flatMap(left -> standBack(view, left, Rule.AWAIT_PROMOTION));

@@ -36,7 +36,8 @@ public final class SwitchoverRequest {
         if (late.isNegative() || view.paused()) {
             return Decisions.nothing();
         }
-        Duration tolerated = view.settings().loopWait().multipliedBy(3).dividedBy(2);
+        Duration tolerated =
+                view.settings().unhurried().loopWait().multipliedBy(3).dividedBy(2);
         return late.compareTo(tolerated) > 0
                 ? Decisions.does(new Action.ClearFailover(), Rule.REQUEST_STALE)
                 : due(view, request);

@@ -5,11 +5,13 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.data.DataDirectoryRules;
+import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.decision.sync.SyncRelease;
 import io.regent.agent.decision.takeover.LeaseHandOver;
 import io.regent.agent.view.BackgroundWork.Running;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Lease;
+import io.regent.agent.view.Peers;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.postgres.PostgresState;
@@ -58,10 +60,26 @@ final class AgentShutdown {
     private static Optional<Decision> whenIdle(View view) {
         return switch (view.postgres()) {
             case PostgresState.Running _, Starting _, Unresponsive _ ->
-                SyncRelease.decide(view).or(() -> Decisions.demotes(kind(view), Rule.STOP_SERVER));
+                SyncRelease.decide(view)
+                        .or(() -> askAhead(view))
+                        .or(() -> Decisions.demotes(kind(view), Rule.STOP_SERVER));
             case NoData _, HalfDone _, UnreadableData _ -> withoutData(view);
             case Stopped _ -> leave(view);
         };
+    }
+
+    /**
+     * The first question to a member opens a connection to it, and a session at its server. As in a switchover that is done while writes go on,
+     * and not when the stopped server's successor is looked for.
+     */
+    private static Optional<Decision> askAhead(View view) {
+        boolean handsOver = view.lease() instanceof Lease.Mine
+                && view.postgres() instanceof PostgresState.Running
+                && view.isPrimary()
+                && !KnownMembers.others(view).isEmpty();
+        return handsOver && view.peers() instanceof Peers.NotAsked
+                ? Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP)
+                : Decisions.nothing();
     }
 
     private static Optional<Decision> withoutData(View view) {

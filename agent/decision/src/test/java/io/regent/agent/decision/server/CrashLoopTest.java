@@ -12,6 +12,7 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Situations;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.members.KnownMembers;
+import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.decision.turn.NextMemory;
 import io.regent.agent.view.Crashes;
 import io.regent.agent.view.Memory;
@@ -19,8 +20,10 @@ import io.regent.agent.view.View;
 import io.regent.settings.FencingSettings;
 import io.regent.settings.FencingSettings.CrashBudget;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -33,15 +36,50 @@ class CrashLoopTest {
     }
 
     @Test
-    void each_further_attempt_waits_twice_as_long_and_a_minute_at_the_most() {
-        isWait(crashed(9).whileLeaseIsMine(), Rule.RESTART_CRASHED_LATER);
-        is(crashed(10).whileLeaseIsMine(), new Action.StartPrimary(), Rule.RESTART_CRASHED);
-        isWait(crashed(300, 19).whileLeaseIsMine(), Rule.RESTART_CRASHED_LATER);
-        is(crashed(300, 20).whileLeaseIsMine(), new Action.StartPrimary(), Rule.RESTART_CRASHED);
+    void so_is_every_further_one() {
+        is(crashed(1).whileLeaseIsMine(), new Action.StartPrimary(), Rule.RESTART_CRASHED);
+        is(crashed(1, 0).whileLeaseIsMine(), new Action.StartPrimary(), Rule.RESTART_CRASHED);
+        is(alone(crashed(8, 7, 6, 5, 4, 3, 2, 1, 0)), new Action.StartPrimary(), Rule.RESTART_CRASHED);
+    }
+
+    @Test
+    void a_server_that_serves_between_its_crashes_never_waits() {
+        Integer[] everyThreeSeconds =
+                IntStream.range(0, 100).mapToObj(i -> 297 - 3 * i).toArray(Integer[]::new);
+
+        is(alone(crashed(everyThreeSeconds)), new Action.StartPrimary(), Rule.RESTART_CRASHED);
+    }
+
+    @Test
+    void one_that_ends_at_once_ten_times_waits_twice_as_long_each_time_and_a_minute_at_the_most() {
+        isPause(alone(spinning()), 1);
+        isPause(alone(spinning(1)), 2);
+        isPause(alone(spinning(1, 2, 4)), 8);
+        isPause(alone(spinning(1, 2, 4, 8, 16, 32, 60)), 60);
+    }
+
+    @Test
+    void the_pauses_are_over_once_it_has_served() {
+        is(alone(spinning(1, 2, 4, 30)), new Action.StartPrimary(), Rule.RESTART_CRASHED);
+    }
+
+    @Test
+    void nobody_waits_for_it_while_another_can_lead_unless_the_operator_wants_that() {
         is(
-                crashed(500, 400, 300, 200, 100, 60).withoutAnswers().whileLeaseIsMine(),
-                new Action.StartPrimary(),
-                Rule.RESTART_CRASHED);
+                budget(spinning(), 100, 600).withPeer("pg-1", 3, "0/3000000").whileLeaseIsMine(),
+                new Action.ReleaseLease(Optional.empty()),
+                Rule.CRASHES_TOO_OFTEN);
+        isPause(budget(spinning(), 0, 600).withPeer("pg-1", 3, "0/3000000").whileLeaseIsMine(), 1);
+    }
+
+    @Test
+    void a_short_window_spares_the_budget_and_forgets_no_pause() {
+        View view = budget(crashed(300, 200, 100), 3, 1).whileLeaseIsMine().view();
+        Decision decision = Decider.decide(view);
+
+        assertThat(decision.rule()).isEqualTo(Rule.RESTART_CRASHED);
+        assertThat(NextMemory.after(view, decision).server().crashes().startedAt())
+                .hasSize(4);
     }
 
     @Test
@@ -125,5 +163,28 @@ class CrashLoopTest {
 
     private static long ago(int seconds) {
         return Views.NOW - Duration.ofSeconds(seconds).toNanos();
+    }
+
+    /** Ten starts a second apart, and more after these seconds; the last was just now. */
+    private static Views spinning(int... apart) {
+        var secondsAgo = new ArrayList<>(List.of(9, 8, 7, 6, 5, 4, 3, 2, 1, 0));
+        for (int seconds : apart) {
+            secondsAgo.replaceAll(ago -> ago + seconds);
+            secondsAgo.add(0);
+        }
+        return crashed(secondsAgo.toArray(Integer[]::new));
+    }
+
+    private static Views alone(Views views) {
+        return views.withoutAnswers().whileLeaseIsMine();
+    }
+
+    private static Views budget(Views views, int allowed, int windowSeconds) {
+        return views.with(with -> with.fencing = new FencingSettings(
+                Duration.ZERO, 0, new CrashBudget(allowed, Duration.ofSeconds(windowSeconds), Duration.ofMinutes(10))));
+    }
+
+    private static void isPause(Views views, int seconds) {
+        is(views, new Action.LookAgain(Duration.ofSeconds(seconds)), Rule.RESTART_CRASHED_LATER);
     }
 }

@@ -85,6 +85,29 @@ class UnhealthyServerTest {
     }
 
     @Test
+    void so_is_one_whose_postmaster_hangs_unless_the_operator_has_asked_for_patience() {
+        is(hung(6), new Action.Demote(Demotion.IMMEDIATE), Rule.SERVER_HUNG);
+        is(hung(2), new Action.Demote(Demotion.IMMEDIATE), Rule.SERVER_HUNG);
+        isWait(hung(7), Rule.LEAD);
+        isWait(hung(0), Rule.LEAD);
+    }
+
+    private static Views hung(int connectionFailures) {
+        var health = new ServerHealth(
+                Duration.ZERO,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(Duration.ofSeconds(1)));
+        return leader(health)
+                .with(with ->
+                        with.fencing = new FencingSettings(Duration.ZERO, connectionFailures, with.fencing.crashes()))
+                .withPeer("pg-1", 3, "0/3000000")
+                .whileLeaseIsMine();
+    }
+
+    @Test
     void a_primary_that_nobody_leads_leaves_the_lease_to_another() {
         is(
                 leader(STALLED).withPeer("pg-1", 3, "0/3000000").whileLeaseIsVacant(),

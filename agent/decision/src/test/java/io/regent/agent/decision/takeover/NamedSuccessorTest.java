@@ -108,7 +108,7 @@ class NamedSuccessorTest {
     @Test
     void the_others_let_the_new_leader_be_promoted_before_they_turn_to_it() {
         Views standby = underNewLeader().asStandbyOf("pg-1");
-        is(standby, new Action.StandBack(Duration.ofSeconds(1)), Rule.AWAIT_PROMOTION);
+        is(standby, new Action.StandBack(Duration.ofMillis(300)), Rule.AWAIT_PROMOTION);
         is(
                 standby.withMember("pg-3", Map.of("role", "primary")),
                 new Action.ExamineDivergence(Origins.member("pg-3")),
@@ -116,15 +116,15 @@ class NamedSuccessorTest {
     }
 
     @Test
-    void they_do_so_for_a_second_whatever_wakes_them_and_turn_to_it_then() {
+    void they_do_so_for_a_moment_whatever_wakes_them_and_turn_to_it_then() {
         Views again = underNewLeader().asStandbyOf("pg-1").remembering(past -> {
             past.lastLed = ledBy("pg-3");
             past.divergenceDue = true;
-            past.promotionAwaitedFor = Optional.of(Duration.ofMillis(300));
+            past.promotionAwaitedFor = Optional.of(Duration.ofMillis(100));
         });
-        is(again, new Action.StandBack(Duration.ofMillis(700)), Rule.AWAIT_PROMOTION);
+        is(again, new Action.StandBack(Duration.ofMillis(200)), Rule.AWAIT_PROMOTION);
         is(
-                again.remembering(past -> past.promotionAwaitedFor = Optional.of(Duration.ofSeconds(1))),
+                again.remembering(past -> past.promotionAwaitedFor = Optional.of(Duration.ofMillis(300))),
                 new Action.ExamineDivergence(Origins.member("pg-3")),
                 Rule.COMPARE);
     }

@@ -11,6 +11,7 @@ import io.regent.agent.decision.Requests;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
+import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Task;
@@ -27,7 +28,14 @@ class AgentShutdownTest {
     @Spec({"D-222", "HA-075"})
     @Test
     void a_leader_stops_its_server_first() {
-        isDemotion(stopping().asPrimary().whileLeaseIsMine(), Demotion.GRACEFUL, Rule.STOP_SERVER);
+        isDemotion(stopping().asPrimary().withoutAnswers().whileLeaseIsMine(), Demotion.GRACEFUL, Rule.STOP_SERVER);
+    }
+
+    @Test
+    void it_asks_the_others_while_writes_go_on() {
+        Views leader = stopping().asPrimary().whileLeaseIsMine();
+
+        is(leader, new Action.AskPeers(KnownMembers.others(leader.view())), Rule.ASK_BEFORE_GIVING_UP);
     }
 
     @Spec({"D-222", "HA-075"})

@@ -64,7 +64,9 @@ final class OperatorFaults {
     static Optional<Runnable> changeTtl(SimulatedScene simulatedScene) {
         return SimulatedScene.until(
                 () -> simulatedScene.operator().ttl(simulatedScene.half() ? 20 : 60),
-                () -> simulatedScene.operator().ttl(30));
+                () -> simulatedScene
+                        .operator()
+                        .ttl(simulatedScene.world().wiring().ttl()));
     }
 
     static Optional<Runnable> changeSync(SimulatedScene simulatedScene) {

@@ -14,11 +14,12 @@ final class SimulatedOperator {
 
     private final World world;
     private int paused;
-    private int ttl = 30;
+    private int ttl;
     private SynchronousSettings synchronous;
 
     SimulatedOperator(World world) {
         this.world = world;
+        this.ttl = world.wiring().ttl();
         this.synchronous = world.wiring().synchronous();
     }
 

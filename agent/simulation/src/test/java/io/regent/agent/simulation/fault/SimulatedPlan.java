@@ -51,6 +51,17 @@ public record SimulatedPlan(Duration length, List<SimulatedFault> faults) {
         return new SimulatedPlan(length, others);
     }
 
+    /** The same plan for a short lease: two faults of three last a tenth of their time, which is about as long as the lease. */
+    public SimulatedPlan withBriefFaults() {
+        var brief = new ArrayList<SimulatedFault>();
+        for (SimulatedFault fault : faults) {
+            Duration lasting =
+                    brief.size() % 3 == 2 ? fault.lasting() : fault.lasting().dividedBy(10);
+            brief.add(new SimulatedFault(fault.at(), lasting, fault.kind(), fault.target(), fault.other()));
+        }
+        return with(brief);
+    }
+
     @Override
     public String toString() {
         return faults.stream()

@@ -147,6 +147,11 @@ final class Parts {
                     }
 
                     @Override
+                    public boolean accepts(String apiUrl, Duration promptly, Duration timeout) {
+                        return real.accepts(apiUrl, promptly, timeout);
+                    }
+
+                    @Override
                     public RestAnswer send(MemberRequest request, Duration connecting, Duration timeout) {
                         return real.send(request, connecting, timeout);
                     }

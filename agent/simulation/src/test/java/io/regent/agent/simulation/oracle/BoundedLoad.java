@@ -26,7 +26,7 @@ public final class BoundedLoad implements Oracle {
                 world.nodes().stream().mapToLong(SimulatedNode::storeRequests).toArray();
         Optional<String> complaint = Optional.empty();
         for (int i = 0; i < before.length && complaint.isEmpty(); i++) {
-            if (present[i] - before[i] > CEILING) {
+            if (present[i] - before[i] > ceiling(world)) {
                 complaint = Optional.of("O7: %s sent %d requests to the store within %s"
                         .formatted(world.nodes().get(i).name(), present[i] - before[i], WINDOW));
             }
@@ -34,5 +34,10 @@ public final class BoundedLoad implements Oracle {
         before = present;
         windowEnds = world.now() + WINDOW.toNanos();
         return complaint;
+    }
+
+    /** A short lease has ten times as many regular turns. */
+    private static long ceiling(World world) {
+        return world.wiring().ttl() < 20 ? 2 * CEILING : CEILING;
     }
 }

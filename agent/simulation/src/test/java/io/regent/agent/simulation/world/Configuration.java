@@ -72,7 +72,8 @@ public final class Configuration {
                 "bootstrap",
                 Map.of(
                         "dcs",
-                        world.document(30, world.wiring().synchronous(), false).document()));
+                        world.document(world.wiring().ttl(), world.wiring().synchronous(), false)
+                                .document()));
         file.put("postgresql", server(world, name));
         file.put("watchdog", watchdog(world.wiring().watchdog()));
         file.put("vip", Map.of("address", "10.0.0.100/24", "interface", "eth0"));

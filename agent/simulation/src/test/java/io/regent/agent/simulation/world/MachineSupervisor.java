@@ -84,7 +84,7 @@ final class MachineSupervisor implements SupervisorProcess {
             }
             case "disarm" -> disarm();
             case "exit" -> ends();
-            case "agent" -> {}
+            case "agent", "grace" -> {}
             default -> throw new IllegalArgumentException(line);
         }
     }

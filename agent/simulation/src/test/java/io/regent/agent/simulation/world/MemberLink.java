@@ -51,6 +51,17 @@ final class MemberLink implements MemberApi {
         return PeerStatus.of(exchange(apiUrl, timeout, MemberLink::status).answer());
     }
 
+    /** The kernel answers, whatever the agent does. */
+    @Override
+    public boolean accepts(String apiUrl, Duration promptly, Duration timeout) {
+        SimulatedNode peer = world.node(new MemberName(URI.create(apiUrl).getHost()));
+        boolean reached = world.network().connects(node.name(), peer.name())
+                && !world.network().isSlow(node.name(), peer.name())
+                && peer.machine().frozenUntil() <= world.now();
+        process.sleep(reached ? chance.millis(1, 5) : promptly);
+        return reached && peer.agent().flatMap(SimulatedAgent::api).isPresent();
+    }
+
     @Override
     public RestAnswer send(MemberRequest request, Duration connecting, Duration timeout) {
         return new RestAnswer.Unreachable("nobody passes on the requests of simulated operators");
@@ -132,6 +143,6 @@ final class MemberLink implements MemberApi {
     private Duration latency(SimulatedNode peer) {
         return world.network().isSlow(node.name(), peer.name())
                 ? chance.millis(10, 4_000)
-                : chance.millis(1, 20, 200, 1_500);
+                : chance.millis(1, 20, 200, world.wiring().longestLatency().toMillis());
     }
 }

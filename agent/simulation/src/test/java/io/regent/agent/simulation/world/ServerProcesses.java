@@ -30,6 +30,14 @@ record ServerProcesses(Server server, SimulatedProcess observer) implements Serv
         return isAlive() ? Optional.of(new Identity(server.incarnation(), server.startedAt())) : Optional.empty();
     }
 
+    /** One that is not frozen has always run a moment ago. */
+    @Override
+    public Optional<Activity> activity() {
+        boolean frozen = server.phase() == Phase.UP && !server.letsIn();
+        return postmaster()
+                .map(identity -> new Activity(identity, frozen ? Activity.State.STOPPED : Activity.State.RUNNABLE, 1));
+    }
+
     @Override
     public void awaitEnd(Duration limit) {
         Thread me = Thread.currentThread();

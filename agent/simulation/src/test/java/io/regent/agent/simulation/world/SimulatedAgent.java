@@ -84,7 +84,7 @@ public final class SimulatedAgent {
         }
     }
 
-    private Surroundings surroundings(DynamicConfigFile dynamicFile) {
+    private Surroundings surroundings(LiveSettings settings, DynamicConfigFile dynamicFile) {
         var disk = new HostDisk(node, process);
         var postgres = new SimulatedPostgres(world, node, process);
         return new Surroundings(
@@ -96,7 +96,7 @@ public final class SimulatedAgent {
                 () -> world.wiring().members(new MemberLink(world, node, process)),
                 _ -> false,
                 new HostPrograms(node, process, world.chance(process.name() + " programs")),
-                () -> supervisor(postgres),
+                () -> supervisor(postgres, settings),
                 world.wiring().watchdog(node.watchdog()),
                 world.wiring().addresses(node.addresses()),
                 new CleanShutdown() {
@@ -114,13 +114,14 @@ public final class SimulatedAgent {
                 (_, _) -> Poolers.NONE);
     }
 
-    private Supervision supervisor(SimulatedPostgres postgres) {
+    private Supervision supervisor(SimulatedPostgres postgres, LiveSettings settings) {
         if (!world.wiring().supervisor()) {
             return Supervision.NONE;
         }
         var supervisor = new Supervisor(
                 clock,
                 postgres::process,
+                () -> settings.lease().grace(),
                 node.supervisor(),
                 () -> node.file().vip().leader(),
                 0);
@@ -138,7 +139,7 @@ public final class SimulatedAgent {
         var dynamicFile = new DynamicConfigFile(new HostDisk(node, process));
         LiveSettings settings = Configuration.settings(node.file(), dynamicFile);
         int code;
-        try (Agent started = new WiredAgent(settings, surroundings(dynamicFile))) {
+        try (Agent started = new WiredAgent(settings, surroundings(settings, dynamicFile))) {
             agent = Optional.of(started);
             code = started.run(schedule, new CycleJournal(world, node), this::open, () -> {});
         }

@@ -67,6 +67,16 @@ public interface Wiring {
         return false;
     }
 
+    /** The {@code ttl} that the cluster has unless an operator changes it for a while. */
+    default int ttl() {
+        return 30;
+    }
+
+    /** What one packet in two hundred may take on a line that is in order. Nobody takes a short lease over lines that stall for half of it. */
+    default Duration longestLatency() {
+        return Duration.ofMillis(ttl() < 20 ? 100 : 1_500);
+    }
+
     /** What operators want of synchronous replication at first. */
     default SynchronousSettings synchronous() {
         return SynchronousSettings.NONE;

@@ -1,0 +1,32 @@
+package io.regent.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+class HeadStartTest {
+
+    @Test
+    void the_work_has_a_thread_of_its_own() {
+        assertThat(HeadStart.of("beside", () -> Thread.currentThread().getName())
+                        .await())
+                .isEqualTo("beside");
+    }
+
+    @Test
+    void what_it_throws_comes_unchanged_to_whoever_waits() {
+        var refusal = new CannotStart("no");
+        var missing = new UnsatisfiedLinkError("no library");
+
+        HeadStart<?> refused = HeadStart.running("refused", () -> {
+            throw refusal;
+        });
+        HeadStart<?> broken = HeadStart.running("broken", () -> {
+            throw missing;
+        });
+
+        assertThatThrownBy(refused::await).isSameAs(refusal);
+        assertThatThrownBy(broken::await).isSameAs(missing);
+    }
+}

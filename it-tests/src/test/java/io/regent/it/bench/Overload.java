@@ -1,0 +1,138 @@
+package io.regent.it.bench;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.it.harness.Child;
+import io.regent.it.harness.Distribution;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.PostgresBinaries;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Product;
+import io.regent.it.harness.SettingsOfCluster;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Workspace;
+import io.regent.restapi.status.RenewalDelay;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Entry point of {@code ./test overload}: whether a short lease holds on a machine that has far more work than it can do. */
+@Command(
+        name = "./test overload",
+        sortOptions = false,
+        exitCodeOnExecutionException = 2,
+        description =
+                "Three members and etcd, and pgbench with clients that write and clients that compute. The primary must be the same"
+                        + " process at the end.",
+        footer = "%nExit code: 0 when it is, 1 when not, 2 when it could not run.")
+public final class Overload implements Callable<Integer> {
+
+    private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(1);
+
+    @Option(names = "--minutes", paramLabel = "N", description = "of load (${DEFAULT-VALUE})")
+    private int minutes = 60;
+
+    @Option(names = "--ttl", paramLabel = "SECONDS", description = "of the cluster (${DEFAULT-VALUE})")
+    private int ttl = 3;
+
+    @Option(
+            names = "--computing",
+            paramLabel = "N",
+            description = "clients that never wait; ten for each processor (${DEFAULT-VALUE})")
+    private int computing = 10 * Runtime.getRuntime().availableProcessors();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "this text")
+    @SuppressWarnings("UnusedVariable") // picocli looks at it
+    private boolean help;
+
+    private Overload() {}
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new Overload()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (minutes < 1 || computing < 1 || computing > 80) {
+            System.err.printf(
+                    "--minutes must be at least 1 and is %d, --computing must be 1 to 80 and is %d%n",
+                    minutes, computing);
+            return 2;
+        }
+        Subreaper.begin();
+        try (var workspace = new Workspace(Distribution.top().resolve("target/overload"))) {
+            var cluster = ProcessCluster.start(
+                    workspace, new SettingsOfCluster(ttl, 10, 10), Collections.nCopies(3, Product.REGENT));
+            cluster.awaitSettled();
+            Node leader = cluster.awaitLeader();
+            Pgbench.fill(leader.postgresPort());
+            WaitFor.until(
+                    "the lease to last " + ttl + " s",
+                    Duration.ofMinutes(1),
+                    () -> ttl >= 20 || leader.logText().contains("The lease lasts " + ttl + " s"));
+            Path sum = workspace.write("sum.sql", "SELECT sum(sqrt(n)) FROM generate_series(1, 50000) n;\n");
+            try (var _ = pgbench(workspace, leader, "writing", "-c", "4", "-R", "50");
+                    var _ = pgbench(workspace, leader, "computing", "-c", "" + computing, "-f", sum.toString())) {
+                return holds(cluster, leader) ? 0 : 1;
+            }
+        }
+    }
+
+    private Child pgbench(Workspace workspace, Node leader, String name, String... options) {
+        var command = new ArrayList<>(List.of(
+                PostgresBinaries.folder().resolve("pgbench").toString(),
+                "--host=127.0.0.1",
+                "--port=" + leader.postgresPort(),
+                "--username=" + Sql.USER,
+                "--no-vacuum",
+                "--progress=60",
+                "--time=" + Duration.ofMinutes(minutes + 1L).toSeconds()));
+        command.addAll(List.of(options));
+        command.add("postgres");
+        return Child.start(command, Map.of("PGPASSWORD", Sql.PASSWORD), Path.of("/"), workspace.log(name));
+    }
+
+    private boolean holds(ProcessCluster cluster, Node leader) throws IOException {
+        var server = leader.postmaster();
+        for (int minute = 1; minute <= minutes; minute++) {
+            LockSupport.parkNanos(BETWEEN_REPORTS.toNanos());
+            System.out.printf(
+                    "minute %d: load %.0f; longest delay of a turn, in ms:",
+                    minute, ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+            for (Node node : cluster.nodes()) {
+                System.out.print(" " + longestDelay(node));
+            }
+            System.out.println();
+            if (!leader.postmaster().equals(server)) {
+                System.out.printf("ttl %d did not hold: the primary was stopped, see %s%n", ttl, leader.log());
+                return false;
+            }
+        }
+        System.out.printf("ttl %d held for %d minutes%n", ttl, minutes);
+        return true;
+    }
+
+    private static long longestDelay(Node node) throws IOException {
+        try (var answer = URI.create(node.url("/patroni")).toURL().openStream()) {
+            return new ObjectMapper()
+                    .readTree(answer)
+                    .path(RenewalDelay.FIELD)
+                    .path("longest_ms")
+                    .asLong();
+        }
+    }
+}

@@ -2,7 +2,6 @@ package io.regent.restapi.server;
 
 import io.regent.settings.RestApiSettings;
 import io.regent.settings.values.HostAndPort;
-import io.undertow.UndertowLogger;
 import io.undertow.UndertowOptions;
 import io.undertow.server.Connectors;
 import io.undertow.server.DefaultByteBufferPool;
@@ -77,13 +76,14 @@ final class Listeners implements AutoCloseable {
         try {
             for (Class<?> slow : List.of(
                     XnioWorker.class,
-                    UndertowLogger.class,
+                    // by name: its annotations are in no jar here, and the compiler would warn of each
+                    Class.forName("io.undertow.UndertowLogger"),
                     Headers.class,
                     Connectors.class,
                     HttpServerExchange.class)) {
                 MethodHandles.lookup().ensureInitialized(slow);
             }
-        } catch (IllegalAccessException e) {
+        } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("a public class is out of reach", e);
         }
     }

@@ -84,12 +84,7 @@ public final class Json {
         }
     }
 
-    /**
-     * Writes the value in the form that the generator has.
-     *
-     * @throws IllegalArgumentException as {@link #compact}
-     */
-    public static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
+    private static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
         if (value instanceof Map<?, ?> map) {
             generator.writeStartObject();
             for (Map.Entry<?, ?> entry : map.entrySet()) {

@@ -64,12 +64,16 @@ public final class Bench {
         }
         products(arguments, results);
         if (isWanted(BY_HAND, arguments)) {
-            results.put(BY_HAND, BareBench.measure());
+            var figures = new ArrayList<>(BareBench.measure());
+            figures.add(LostHostBench.endOfLease(3));
+            results.put(BY_HAND, figures);
         }
         if (isWanted(LOST_HOST, arguments)) {
             var figures = new ArrayList<>(results.getOrDefault(Product.REGENT.name(), List.of()));
-            figures.addAll(LostHostBench.measure(3));
-            figures.addAll(LostHostBench.measure(5));
+            for (var store : stores(arguments)) {
+                figures.addAll(LostHostBench.measure(store, 3));
+                figures.addAll(LostHostBench.measure(store, 5));
+            }
             results.put(Product.REGENT.name(), figures);
         }
         if (RepmgrPair.installed() && List.of(arguments).contains(REPMGR)) {
@@ -116,6 +120,14 @@ public final class Bench {
                     .toList()
                     .forEach(CompletableFuture::join);
         }
+    }
+
+    /** Those that are named, or else etcd 3. */
+    private static List<BenchStore> stores(String[] arguments) {
+        List<BenchStore> named = Stream.of(BenchStore.values())
+                .filter(store -> List.of(arguments).contains(store.toString()))
+                .toList();
+        return named.isEmpty() ? List.of(BenchStore.ETCD3) : named;
     }
 
     private static boolean isWanted(String name, String[] arguments) {

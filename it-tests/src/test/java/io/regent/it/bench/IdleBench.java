@@ -47,12 +47,12 @@ final class IdleBench {
     private static final int SHORTEST_TTL_OF_PATRONI = 20;
 
     private static final List<Setup> SETUPS = Stream.concat(
-                    Stream.of(IdleStore.values()).map(store -> new Setup(store, SettingsOfCluster.DEFAULTS)),
-                    Stream.of(new Setup(IdleStore.ETCD3, new SettingsOfCluster(3, 1, 10))))
+                    Stream.of(BenchStore.values()).map(store -> new Setup(store, SettingsOfCluster.DEFAULTS)),
+                    Stream.of(new Setup(BenchStore.ETCD3, new SettingsOfCluster(3, 1, 10))))
             .toList();
 
     /** A store, and how often the clusters on it make their turns. */
-    private record Setup(IdleStore store, SettingsOfCluster timing) {
+    private record Setup(BenchStore store, SettingsOfCluster timing) {
 
         private String name() {
             return timing.equals(SettingsOfCluster.DEFAULTS) ? store.toString() : store + ", ttl " + timing.ttl();
@@ -62,14 +62,14 @@ final class IdleBench {
             return product.installed()
                     && (product == Product.REGENT
                             || (store.isKnownToPatroni() && timing.ttl() >= SHORTEST_TTL_OF_PATRONI))
-                    && (store != IdleStore.CONSUL
+                    && (store != BenchStore.CONSUL
                             || StoreProcess.program("consul").isPresent());
         }
     }
 
     /** The agents' processes are those of a leader and of a standby. */
     private record Subject(
-            Product product, Setup setup, IdleStore.Running running, ProcessCluster cluster, Pid leader, Pid standby) {
+            Product product, Setup setup, BenchStore.Running running, ProcessCluster cluster, Pid leader, Pid standby) {
 
         /** A cluster that makes a turn each second anyway is left as it is. */
         private void turnEvery(int seconds) throws IOException {
@@ -135,7 +135,7 @@ final class IdleBench {
             for (var product : Product.values()) {
                 if ((wanted.isEmpty() || wanted.contains(setup.store().toString())) && setup.canRun(product)) {
                     System.err.println(product + ": " + setup.name());
-                    IdleStore.Running running = setup.store().start(workspace::closing);
+                    BenchStore.Running running = setup.store().start(workspace::closing);
                     starts.add(() -> started(workspace, product, setup, running));
                 }
             }
@@ -148,7 +148,7 @@ final class IdleBench {
         }
     }
 
-    private static Subject started(Workspace workspace, Product product, Setup setup, IdleStore.Running running) {
+    private static Subject started(Workspace workspace, Product product, Setup setup, BenchStore.Running running) {
         String scope = "%s-%s-%d"
                 .formatted(product, setup.store(), setup.timing().ttl())
                 .toLowerCase(Locale.ROOT);

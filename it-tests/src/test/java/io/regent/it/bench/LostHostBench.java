@@ -1,5 +1,6 @@
 package io.regent.it.bench;
 
+import io.regent.FreePorts;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -22,6 +23,8 @@ final class LostHostBench {
 
     private static final int LOSSES = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration POLL = Duration.ofMillis(10);
+    private static final Duration ETCD_LOOKS_EVERY = Duration.ofMillis(500);
     private static final String TOLD = "The lease lasts ";
 
     private LostHostBench() {}
@@ -31,24 +34,54 @@ final class LostHostBench {
      *
      * @param ttl in seconds
      */
-    static List<Figure> measure(int ttl) throws IOException {
-        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/lost-host-" + ttl))) {
-            var cluster = ProcessCluster.start(
-                    workspace, new SettingsOfCluster(ttl, 10, 10), Collections.nCopies(3, Product.REGENT));
-            cluster.awaitSettled();
+    static List<Figure> measure(BenchStore store, int ttl) throws IOException {
+        System.err.printf("a host is lost: %s, ttl %d%n", store, ttl);
+        try (var workspace =
+                new Workspace(Distribution.top().resolve("target/bench/lost-host-%s-%d".formatted(store, ttl)))) {
+            var cluster = ProcessCluster.prepare(
+                    workspace,
+                    store.start(workspace::closing).section(),
+                    new SettingsOfCluster(ttl, 10, 10),
+                    Collections.nCopies(IdleBench.MEMBERS, Product.REGENT));
+            cluster.startAgents();
             var outages = new ArrayList<Double>();
             try (var writer = new LibpqWriter(
                     cluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD)) {
                 for (int loss = 0; loss < LOSSES; loss++) {
-                    Duration afterRenewal = Duration.ofMillis(ttl * 1_000L / 3 * (2 * loss + 1) / (2 * LOSSES));
-                    outages.add(outage(cluster, writer, ttl, afterRenewal));
+                    outages.add(outage(
+                            cluster, writer, ttl, spread(Duration.ofSeconds(ttl).dividedBy(3), loss)));
                 }
             }
-            String name = "a host is lost, ttl %d: ".formatted(ttl);
+            String name = "a host is lost, %s, ttl %d: ".formatted(store, ttl);
             return List.of(
                     new Figure(name + "writes stopped for", "ms", Figure.median(outages)),
                     new Figure(name + "the longest", "ms", Collections.max(outages)));
         }
+    }
+
+    /** What etcd itself needs to end a lease that nobody renews: it looks for such leases at intervals, over which the grants are spread. */
+    static Figure endOfLease(int ttl) throws IOException {
+        int port = FreePorts.next();
+        try (var _ = LoneEtcd.start(port, "127.0.0.1:" + port)) {
+            String leases = "http://127.0.0.1:%d/v3/lease/".formatted(port);
+            var lives = new ArrayList<Double>();
+            for (int grant = 0; grant < LOSSES; grant++) {
+                LockSupport.parkNanos(spread(ETCD_LOOKS_EVERY, grant).toNanos());
+                String lease = Rest.post(leases + "grant", "{\"TTL\":%d}".formatted(ttl))
+                        .orFail();
+                long granted = System.nanoTime();
+                while (Rest.post(leases + "timetolive", lease).json().has("grantedTTL")) {
+                    LockSupport.parkNanos(POLL.toNanos());
+                }
+                lives.add((System.nanoTime() - granted) / 1e6);
+            }
+            return new Figure("etcd ends a lease of %d s after".formatted(ttl), "ms", Figure.median(lives));
+        }
+    }
+
+    /** The middle of one of as many equal parts as there are losses. */
+    private static Duration spread(Duration over, int part) {
+        return over.multipliedBy(2L * part + 1).dividedBy(2L * LOSSES);
     }
 
     private static double outage(ProcessCluster cluster, LibpqWriter writer, int ttl, Duration afterRenewal) {
@@ -77,7 +110,7 @@ final class LostHostBench {
         long before = lastSeen(leader);
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (lastSeen(leader) == before && System.nanoTime() < end) {
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+            LockSupport.parkNanos(POLL.toNanos());
         }
     }
 

@@ -43,7 +43,10 @@ final class ProductBench implements AutoCloseable {
     private static final int STARTS = 5;
     private static final int LISTS = 5;
     private static final Duration IDLE = Duration.ofMinutes(1);
-    private static final Duration POLL = Duration.ofMillis(1);
+
+    /** Who asks more often takes one of the processors from the start that is measured. */
+    private static final Duration POLL = Duration.ofMillis(10);
+
     private static final Duration BETWEEN_QUERIES = Duration.ofMillis(20);
     private static final Duration PATIENCE = Duration.ofSeconds(45);
 

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The stores that an idle cluster is measured on, each for one cluster alone: one server, or the agents themselves. */
-enum IdleStore {
+/** The stores that a cluster is measured on, each for one cluster alone: one server, or the agents themselves. */
+enum BenchStore {
     ETCD3("true") {
         @Override
         Running start(Closing closing) throws IOException {
@@ -37,6 +37,7 @@ enum IdleStore {
                                     program,
                                     "agent",
                                     "-dev",
+                                    "-hcl=session_ttl_min = \"1s\"",
                                     "-bind=127.0.0.1",
                                     "-http-port=" + port,
                                     "-server-port=" + FreePorts.next(),
@@ -115,7 +116,7 @@ enum IdleStore {
 
     private final String libraryOfPatroni;
 
-    IdleStore(String libraryOfPatroni) {
+    BenchStore(String libraryOfPatroni) {
         this.libraryOfPatroni = libraryOfPatroni;
     }
 

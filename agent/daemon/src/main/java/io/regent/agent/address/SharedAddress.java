@@ -64,6 +64,7 @@ public final class SharedAddress implements AutoCloseable {
     private Optional<VipSettings.AddressSet> known = Optional.empty();
 
     private Deadline again = NEVER;
+    private Deadline lastMoment = NEVER;
     private final Set<HostAddress> immovable = new HashSet<>();
     private String complaint = "";
 
@@ -160,11 +161,14 @@ public final class SharedAddress implements AutoCloseable {
                 askers.clear();
             }
             if (next == null) {
-                bell.sleepUntil(again);
-                if (again.passedAt(clock.nanos())) {
+                bell.sleepUntil(again.compareTo(lastMoment) < 0 ? again : lastMoment);
+                if (lastMoment.passedAt(clock.nanos())) {
+                    end();
+                } else if (again.passedAt(clock.nanos())) {
                     extend();
                 }
             } else {
+                lastMoment = next.until().map(end -> end.minus(FRACTION)).orElse(NEVER);
                 boolean done = carryOut(next);
                 answers.forEach(answer -> answer.complete(done));
             }
@@ -212,6 +216,13 @@ public final class SharedAddress implements AutoCloseable {
             carryOut(now);
             again = NEVER;
         }
+    }
+
+    /** The kernel does not count the time in which the machine was suspended, and the supervisor acts only where it has a primary to end. */
+    private void end() {
+        lastMoment = NEVER;
+        carryOut(present());
+        again = NEVER;
     }
 
     private synchronized Claim present() {

@@ -68,6 +68,17 @@ class SharedAddressTest {
     }
 
     @Test
+    void it_goes_with_the_lease_when_the_kernel_has_not_counted_the_time() {
+        hold(TTL);
+        address.serves();
+        awaitLifetime(ADDRESS, WHOLE_LEASE);
+
+        clock.advance(TTL.minusMillis(90));
+
+        awaitGone(ADDRESS);
+    }
+
+    @Test
     void it_is_not_put_up_without_a_lease() {
         address.serves();
         assertThat(address.lower()).isTrue();

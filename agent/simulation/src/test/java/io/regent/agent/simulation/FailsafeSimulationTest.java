@@ -54,6 +54,11 @@ class FailsafeSimulationTest {
     }
 
     @Test
+    void a_machine_that_is_suspended_in_a_hand_over_does_not_keep_the_address() {
+        assertSound(THREE, List.of(-4936781130799700424L));
+    }
+
+    @Test
     void fresh_seeds_make_no_second_writer() {
         List<Long> fresh = new Random().longs(10).boxed().toList();
         System.out.println("fresh seeds: " + fresh);

@@ -1,6 +1,6 @@
 package io.regent.restapi;
 
-import io.regent.restapi.status.RenewalDelay;
+import io.regent.restapi.client.RenewalDelay;
 import java.util.Map;
 
 /** A source that can ask the server, too. */

@@ -1,6 +1,6 @@
 package io.regent.restapi;
 
-import io.regent.restapi.status.RenewalDelay;
+import io.regent.restapi.client.RenewalDelay;
 import java.util.Map;
 import java.util.function.Supplier;
 

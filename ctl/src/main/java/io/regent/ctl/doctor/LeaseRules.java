@@ -8,7 +8,7 @@ import io.regent.ctl.doctor.finding.Check;
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
-import io.regent.restapi.status.RenewalDelay;
+import io.regent.restapi.client.RenewalDelay;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.ShortLease;
 import java.time.Duration;

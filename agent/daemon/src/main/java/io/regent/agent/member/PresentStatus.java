@@ -8,7 +8,7 @@ import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.ServerStatus;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
-import io.regent.restapi.status.RenewalDelay;
+import io.regent.restapi.client.RenewalDelay;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

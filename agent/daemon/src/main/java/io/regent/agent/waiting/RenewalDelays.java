@@ -1,7 +1,7 @@
 package io.regent.agent.waiting;
 
 import io.regent.dcs.Deadline;
-import io.regent.restapi.status.RenewalDelay;
+import io.regent.restapi.client.RenewalDelay;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

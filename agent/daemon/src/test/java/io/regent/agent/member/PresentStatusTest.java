@@ -12,7 +12,7 @@ import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
 import io.regent.restapi.ServerStatus;
-import io.regent.restapi.status.RenewalDelay;
+import io.regent.restapi.client.RenewalDelay;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.regent.agent.waiting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.dcs.Deadline;
-import io.regent.restapi.status.RenewalDelay;
+import io.regent.restapi.client.RenewalDelay;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.regent.restapi.status;
+package io.regent.restapi.client;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -63,7 +63,10 @@ class EmbeddedStoreIT {
             WaitFor.until(
                     "the store to go on with one member of three",
                     PATIENCE,
-                    () -> processCluster.ctl("raft", "recover", "--force").code() == 0);
+                    () -> processCluster
+                            .ctl("raft", "recover", "--force")
+                            .orFail()
+                            .contains("Success"));
             replaced.startAgent();
             leaderOfBoth.startAgent();
             processCluster.awaitSettled();

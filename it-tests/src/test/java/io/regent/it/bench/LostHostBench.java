@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** How long writes wait when the leader's agent and server are killed under a short lease. */
+/** How long writes wait when the leader's agent and server are killed under a short lease, and how soon a postmaster that hangs is succeeded. */
 final class LostHostBench {
 
     private static final int LOSSES = 5;
@@ -52,10 +52,13 @@ final class LostHostBench {
                             cluster, writer, ttl, spread(Duration.ofSeconds(ttl).dividedBy(3), loss)));
                 }
             }
+            awaitShortLease(cluster, ttl);
+            double hang = HangBench.millis(cluster);
             String name = "a host is lost, %s, ttl %d: ".formatted(store, ttl);
             return List.of(
                     new Figure(name + "writes stopped for", "ms", Figure.median(outages)),
-                    new Figure(name + "the longest", "ms", Collections.max(outages)));
+                    new Figure(name + "the longest", "ms", Collections.max(outages)),
+                    new Figure("postmaster hangs, %s, ttl %d: another leads after".formatted(store, ttl), "ms", hang));
         }
     }
 
@@ -85,13 +88,7 @@ final class LostHostBench {
     }
 
     private static double outage(ProcessCluster cluster, LibpqWriter writer, int ttl, Duration afterRenewal) {
-        cluster.awaitSettled();
-        WaitFor.until(
-                "a short lease everywhere",
-                PATIENCE,
-                () -> cluster.nodes().stream()
-                        .map(Node::logText)
-                        .allMatch(log -> log.startsWith(TOLD + ttl + " s", log.lastIndexOf(TOLD))));
+        awaitShortLease(cluster, ttl);
         Node lost = cluster.awaitLeader();
         var gap = writer.during(() -> {
             awaitRenewal(lost);
@@ -103,6 +100,16 @@ final class LostHostBench {
         cluster.awaitLeaderOtherThan(lost);
         lost.startAgent();
         return gap.millis();
+    }
+
+    private static void awaitShortLease(ProcessCluster cluster, int ttl) {
+        cluster.awaitSettled();
+        WaitFor.until(
+                "a short lease everywhere",
+                PATIENCE,
+                () -> cluster.nodes().stream()
+                        .map(Node::logText)
+                        .allMatch(log -> log.startsWith(TOLD + ttl + " s", log.lastIndexOf(TOLD))));
     }
 
     /** The agent tells when it last heard of the store in whole seconds, and that changes with a turn only. */

@@ -107,7 +107,11 @@ final class ProductBench implements AutoCloseable {
         try (var writer = writer(inMemory)) {
             failovers(writer, "agent and server killed", 1, Node::killBoth);
         }
-        hang();
+        progress("a postmaster hangs");
+        figure(
+                "postmaster hangs: another leads after (given %d s)".formatted(HangBench.PATIENCE.toSeconds()),
+                "ms",
+                HangBench.millis(inMemory));
     }
 
     @Override
@@ -298,28 +302,6 @@ final class ProductBench implements AutoCloseable {
             throw new IllegalStateException(leader + " does not tell who streams from it", e);
         }
         throw new IllegalStateException("nobody streams from " + leader);
-    }
-
-    /** Sessions that are open go on, so that the writer would not notice. Infinite where nobody takes over. */
-    private void hang() {
-        progress("a postmaster hangs");
-        inMemory.awaitSettled();
-        List<Node> others = inMemory.replicas();
-        Pid postmaster = inMemory.awaitLeader().postmaster().orElseThrow();
-        long start = System.nanoTime();
-        postmaster.send(Pid.Signal.STOP);
-        boolean succeeded = false;
-        while (!succeeded && millisSince(start) < PATIENCE.toMillis()) {
-            LockSupport.parkNanos(BETWEEN_QUERIES.multipliedBy(10).toNanos());
-            succeeded = others.stream().anyMatch(Node::answersPrimary);
-        }
-        figure(
-                "postmaster hangs: another leads after (given %d s)".formatted(PATIENCE.toSeconds()),
-                "ms",
-                succeeded ? millisSince(start) : Double.POSITIVE_INFINITY);
-        if (postmaster.alive()) {
-            postmaster.send(Pid.Signal.CONT);
-        }
     }
 
     private void figure(String name, String unit, double value) {

@@ -1,0 +1,39 @@
+package io.regent.it.bench;
+
+import io.regent.it.harness.Node;
+import io.regent.it.harness.Pid;
+import io.regent.it.harness.ProcessCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** How soon another member leads when the postmaster is stopped. Sessions that are open go on, so that a writer would not notice. */
+final class HangBench {
+
+    static final Duration PATIENCE = Duration.ofSeconds(45);
+    private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(100);
+
+    private HangBench() {}
+
+    /** Infinite where nobody takes over in time. */
+    static double millis(ProcessCluster cluster) {
+        cluster.awaitSettled();
+        List<Node> others = cluster.replicas();
+        Pid postmaster = cluster.awaitLeader().postmaster().orElseThrow();
+        long start = System.nanoTime();
+        postmaster.send(Pid.Signal.STOP);
+        try {
+            while (System.nanoTime() - start < PATIENCE.toNanos()) {
+                LockSupport.parkNanos(BETWEEN_QUESTIONS.toNanos());
+                if (others.stream().anyMatch(Node::answersPrimary)) {
+                    return (System.nanoTime() - start) / 1e6;
+                }
+            }
+            return Double.POSITIVE_INFINITY;
+        } finally {
+            if (postmaster.alive()) {
+                postmaster.send(Pid.Signal.CONT);
+            }
+        }
+    }
+}

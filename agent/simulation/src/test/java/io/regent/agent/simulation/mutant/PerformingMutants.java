@@ -143,8 +143,8 @@ final class PerformingMutants {
                     WHOLE.under(KILL_SERVER, SWITCHOVER, FAILOVER)
                             .patched(Patch.decision(
                                     "decision/server/CrashLoop",
-                                    "boolean othersRace = view.leaderless().compareTo(view.settings().ttl()) < 0;",
-                                    "boolean othersRace = true;"))),
+                                    "view.leaderless().compareTo(view.settings().unhurried().ttl()) < 0;",
+                                    "true;"))),
             new Mutant(
                     "TELLS_NO_SCRIPT_OF_A_NEW_ROLE",
                     "tells the scripts only of starts and stops",

@@ -12,6 +12,7 @@ import io.regent.settings.ConfigReview;
 import io.regent.settings.ExaminedConfiguration;
 import io.regent.settings.Fault;
 import io.regent.settings.InvalidSettings;
+import io.regent.settings.LeaseTiming;
 import io.regent.settings.Problems;
 import io.regent.settings.validation.InstalledServer;
 import io.regent.settings.validation.Ports;
@@ -28,7 +29,8 @@ import java.util.function.BiConsumer;
 /** {@code regent --validate-config}: says all that is wrong with a configuration. */
 final class ValidateConfig {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    /** As long as an agent has by default. On a busy host most of it goes into loading TLS and the store's client. */
+    private static final Duration PATIENCE = LeaseTiming.DEFAULT.retryTimeout();
 
     private ValidateConfig() {}
 

@@ -33,6 +33,10 @@ final class RowsOfWork {
                 Situations.primaryOnly());
         table.add("The agent stops: lease, work, server", Views::stopping, Situations.decided(), stops(), stoppable());
         table.add(
+                "The agent stops, and its primary has ended: peers",
+                views -> views.stopping().stopped(ControlData.State.SHUT_DOWN).whileLeaseIsMine(),
+                Situations.peers());
+        table.add(
                 "The agent stops, paused: lease, server",
                 views -> views.stopping().paused(),
                 Situations.leases(),

@@ -9,6 +9,7 @@ import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.decision.members.NewerHistory;
 import io.regent.agent.decision.sync.SyncEntitlement;
 import io.regent.agent.view.Demotion;
+import io.regent.agent.view.Lease;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
@@ -67,9 +68,24 @@ public final class LeaseHandOver {
         if (calledOff) {
             return StartInPlace.decide(view, Rule.START_AGAIN);
         }
-        // every commit comes before the beginning of the last record
-        var end = new ShutdownCheckpoint(control.timeline(), control.checkpoint(), control.checkpoint());
-        return decide(view, end, () -> withoutSuccessor(view));
+        return decide(view, lastRecord(control), () -> withoutSuccessor(view));
+    }
+
+    /**
+     * The agent is told to stop, and its server has ended before a turn saw the last record: the successor is named all the same. Empty when there
+     * is none, for the agent waits neither for a member nor for the store.
+     */
+    public static Optional<Decision> beforeExit(View view, ControlData control) {
+        boolean handsOver = view.lease() instanceof Lease.Mine
+                && view.endOfLog().isPresent()
+                && !wanted(view).isEmpty()
+                && !Takeover.isRefused(view);
+        return handsOver ? decide(view, lastRecord(control), Decisions::nothing) : Decisions.nothing();
+    }
+
+    /** The control file tells only where it begins, and every commit comes before that. */
+    private static ShutdownCheckpoint lastRecord(ControlData control) {
+        return new ShutdownCheckpoint(control.timeline(), control.checkpoint(), control.checkpoint());
     }
 
     /** Whether a server that was stopped as the primary may be it again: it was not stopped because it must not lead. */

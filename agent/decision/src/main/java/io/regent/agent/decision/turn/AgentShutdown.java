@@ -14,6 +14,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.PostgresState.HalfDone;
 import io.regent.postgres.PostgresState.NoData;
@@ -64,7 +65,8 @@ final class AgentShutdown {
                         .or(() -> askAhead(view))
                         .or(() -> Decisions.demotes(kind(view), Rule.STOP_SERVER));
             case NoData _, HalfDone _, UnreadableData _ -> withoutData(view);
-            case Stopped _ -> leave(view);
+            case Stopped(ControlData control) ->
+                LeaseHandOver.beforeExit(view, control).or(() -> leave(view));
         };
     }
 

@@ -15,15 +15,22 @@ import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Task;
+import io.regent.agent.view.WriteTrial;
+import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.MemberName;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Role;
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalPosition;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The agent was told to stop (T15). */
 class AgentShutdownTest {
+
+    private static final Lsn END = Lsn.parse("0/3000028");
 
     @Spec({"D-222", "HA-075"})
     @Test
@@ -52,9 +59,49 @@ class AgentShutdownTest {
     @Spec({"D-222", "HA-075"})
     @Test
     void the_lease_is_released_when_the_server_is_down() {
+        is(stoppedLeader().withoutAnswers(), new Action.ReleaseLease(Optional.of(END)), Rule.RELEASE_AT_STOP);
+    }
+
+    @Test
+    void a_successor_is_named_also_when_the_server_has_ended_between_two_turns() {
+        var named = new FailoverRequest(
+                Optional.of(new MemberName("pg-2")),
+                Optional.of(new MemberName("pg-1")),
+                Optional.empty(),
+                Optional.of(new WalPosition(new Timeline(3), END)));
+        Views leader = stoppedLeader();
+
+        is(leader, new Action.AskPeers(KnownMembers.others(leader.view())), Rule.ASK_WHO_HAS_THE_END);
+        is(leader.withPeer("pg-1", 3, "0/30000A0"), new Action.NameSuccessor(named), Rule.NAME_SUCCESSOR);
+        is(leader.withFailover(named), new Action.ReleaseLease(Optional.of(END)), Rule.HAND_OVER);
+    }
+
+    @Test
+    void a_member_that_lacks_the_end_of_the_log_is_neither_named_nor_waited_for() {
         is(
-                stopping().stopped(ControlData.State.SHUT_DOWN).whileLeaseIsMine(),
-                new Action.ReleaseLease(Optional.of(Lsn.parse("0/3000028"))),
+                stoppedLeader().withPeer("pg-1", 3, "0/3000000"),
+                new Action.ReleaseLease(Optional.of(END)),
+                Rule.RELEASE_AT_STOP);
+    }
+
+    @Test
+    void a_store_that_takes_no_writes_does_not_keep_the_agent() {
+        is(
+                stoppedLeader()
+                        .withPeer("pg-1", 3, "0/30000A0")
+                        .answered(given -> given.with(new WriteTrial.Refused("database space exceeded"))),
+                new Action.ReleaseLease(Optional.of(END)),
+                Rule.RELEASE_AT_STOP);
+    }
+
+    @Test
+    void nobody_is_named_after_a_crash_because_the_end_of_the_log_is_not_known() {
+        is(
+                stopping()
+                        .stopped(ControlData.State.IN_PRODUCTION)
+                        .whileLeaseIsMine()
+                        .withPeer("pg-1", 3, "0/30000A0"),
+                new Action.ReleaseLease(Optional.empty()),
                 Rule.RELEASE_AT_STOP);
     }
 
@@ -138,6 +185,10 @@ class AgentShutdownTest {
                         .whileDcsIsSilent(),
                 Demotion.IMMEDIATE_NOLOCK,
                 Rule.STOP_WITHOUT_DATA);
+    }
+
+    private static Views stoppedLeader() {
+        return stopping().stopped(ControlData.State.SHUT_DOWN).whileLeaseIsMine();
     }
 
     private static Views stopping() {

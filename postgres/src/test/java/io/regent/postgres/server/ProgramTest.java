@@ -86,7 +86,7 @@ class ProgramTest {
 
         until(ended::isDone);
         assertThat(ended).isCompletedWithValue(true);
-        until(() -> !lives(mark));
+        assertThat(lives(mark)).isFalse();
     }
 
     private static boolean lives(String mark) {

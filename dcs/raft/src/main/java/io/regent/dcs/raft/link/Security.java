@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** Proves to both sides of a connection that the other belongs to the store, and encrypts what they say. */
 public final class Security {
 
+    static final String PROTOCOL = "TLSv1.3";
+
     private final Protection protection;
     private final @Nullable SSLContext context;
 
@@ -32,11 +34,16 @@ public final class Security {
      */
     public static Security of(Optional<StoreTls> tls, Optional<String> password) {
         if (tls.isPresent()) {
-            return new Security(Protection.CERTIFICATES, tls.get().context());
+            return encrypting(Protection.CERTIFICATES, tls.get().context());
         }
         return password.isPresent()
-                ? new Security(Protection.PASSWORD, knowing(password.get()))
+                ? encrypting(Protection.PASSWORD, knowing(password.get()))
                 : new Security(Protection.NONE, null);
+    }
+
+    private static Security encrypting(Protection protection, SSLContext context) {
+        HandshakeRehearsal.once(context);
+        return new Security(protection, context);
     }
 
     public Protection protection() {
@@ -53,7 +60,7 @@ public final class Security {
                 .createSocket(socket, socket.getInetAddress().getHostAddress(), socket.getPort(), false);
         secured.setUseClientMode(isClient);
         secured.setNeedClientAuth(true);
-        secured.setEnabledProtocols(new String[] {"TLSv1.3"});
+        secured.setEnabledProtocols(new String[] {PROTOCOL});
         try {
             secured.startHandshake();
         } catch (SSLException e) {
@@ -77,10 +84,10 @@ public final class Security {
     }
 
     /** Both sides derive the same key from the password, show its certificate, and believe no other. */
-    private static SSLContext knowing(String password) {
+    static SSLContext knowing(String password) {
         try {
             Identity identity = PasswordIdentity.of(password);
-            SSLContext context = SSLContext.getInstance("TLSv1.3");
+            SSLContext context = SSLContext.getInstance(PROTOCOL);
             context.init(
                     identity.keyManagers(),
                     Authorities.trusting(List.of(identity.chain().getFirst())),

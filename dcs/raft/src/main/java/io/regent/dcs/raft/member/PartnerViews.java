@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
  */
 public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, String> silent) {
 
-    /** The first handshake of a process takes a second by itself on a busy machine. */
+    /** With the handshake of a new connection, which can take a second on a busy machine. */
     private static final Duration TO_ANSWER = Duration.ofSeconds(3);
 
     private static final byte[] NOBODY = {};

@@ -1,0 +1,23 @@
+package io.regent.dcs.raft.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.security.GeneralSecurityException;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+
+class HandshakeRehearsalTest {
+
+    @Test
+    void it_is_a_whole_handshake_with_both_certificates() {
+        assertThat(HandshakeRehearsal.play(Security.knowing("a secret"))).isTrue();
+    }
+
+    @Test
+    void one_that_fails_is_left_to_the_real_one_to_tell() throws GeneralSecurityException {
+        SSLContext withoutCertificate = SSLContext.getInstance(Security.PROTOCOL);
+        withoutCertificate.init(null, null, null);
+
+        assertThat(HandshakeRehearsal.play(withoutCertificate)).isFalse();
+    }
+}

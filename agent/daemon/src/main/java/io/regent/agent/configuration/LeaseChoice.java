@@ -32,6 +32,7 @@ public final class LeaseChoice {
     private volatile boolean watchdog;
     private volatile boolean successorComes;
     private Optional<Deadline> notBefore = Optional.empty();
+    private boolean makingWay;
     private String told = "";
 
     /** The timing that holds for this member under these settings. */
@@ -55,8 +56,9 @@ public final class LeaseChoice {
      */
     public void saw(Cluster seen, MemberName me, ClusterSettings cluster, boolean hasWatchdog, long now) {
         if (successorComes || notBefore.isEmpty()) {
-            notBefore = Optional.of(Deadline.after(now, successorComes ? MAKING_WAY : WARMING_UP));
+            makingWay = successorComes;
             successorComes = false;
+            notBefore = Optional.of(Deadline.after(now, makingWay ? MAKING_WAY : WARMING_UP));
         }
         List<MemberName> unable = seen.members().stream()
                 .filter(member -> !member.keepsShortLease() && !member.name().equals(me))
@@ -71,7 +73,7 @@ public final class LeaseChoice {
     private String words(LeaseTiming timing, boolean ready, List<MemberName> unable) {
         String lease = "The lease lasts %d s".formatted(timing.ttl().toSeconds());
         if (!ready) {
-            return lease + " while this agent begins, or makes way for the next one";
+            return lease + (makingWay ? " while this agent makes way for the next one" : " while this agent starts");
         }
         if (!unable.isEmpty()) {
             return lease + " until every member keeps a short one; not so far: " + unable;

@@ -2,7 +2,9 @@ package io.regent.agent.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.regent.agent.fake.FakeNode;
+import io.regent.agent.fake.LogLines;
 import io.regent.agent.fake.Samples;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Precondition;
@@ -63,6 +65,21 @@ class LeaseChoiceTest {
         assertThat(ttlAfter(Duration.ZERO)).isEqualTo(20);
         assertThat(ttlAfter(Duration.ofSeconds(59))).isEqualTo(20);
         assertThat(ttlAfter(Duration.ofSeconds(2))).isEqualTo(3);
+    }
+
+    @Test
+    void the_log_tells_why_the_lease_is_as_long_as_it_is() {
+        try (var log = new LogLines(LeaseChoice.class, Level.INFO)) {
+            ttlAfter(Duration.ZERO);
+            ttlAfter(WARM);
+            node.settings.leaseChoice().successorComes();
+            ttlAfter(Duration.ZERO);
+
+            assertThat(log.texts())
+                    .containsSubsequence(
+                            "The lease lasts 20 s while this agent starts",
+                            "The lease lasts 20 s while this agent makes way for the next one");
+        }
     }
 
     @Test

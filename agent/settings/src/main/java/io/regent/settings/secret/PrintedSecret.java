@@ -1,5 +1,6 @@
 package io.regent.settings.secret;
 
+import io.regent.dcs.Deadline;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A secret that a program prints. It is run without a shell, and what it complains of goes where the complaints of this process go.
@@ -22,8 +24,10 @@ public record PrintedSecret(List<String> words) implements SecretSource {
     /** How long it may take. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** For what it has printed before its end to arrive. */
+    /** For what it has printed before its end to arrive, and for its children to be gone. */
     private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(2);
 
     private static final File NOTHING = new File("/dev/null");
 
@@ -55,10 +59,20 @@ public record PrintedSecret(List<String> words) implements SecretSource {
             Thread.currentThread().interrupt();
             throw new UnreadableSecret("was not waited for");
         } finally {
-            // first the program: a shell would complain of the end of its children
-            List<ProcessHandle> children = process.descendants().toList();
-            process.destroyForcibly();
-            children.forEach(ProcessHandle::destroyForcibly);
+            end(process);
+        }
+    }
+
+    private static void end(Process process) {
+        // first the program: a shell would complain of the end of its children
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+        // a zombie counts as alive, but has no command
+        Deadline limit = Deadline.after(System.nanoTime(), GRACE);
+        while (children.stream().anyMatch(child -> child.info().command().isPresent())
+                && !limit.passedAt(System.nanoTime())) {
+            LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.regent.settings.secret;
 
-import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,9 +16,9 @@ class PrintedSecretTest {
         var hanging = new PrintedSecret(List.of("sh", "-c", "sleep 4711; echo hunter2"));
 
         assertThatThrownBy(() -> hanging.read(SOON)).hasMessage("has not ended after 1 s");
-        until(() -> ProcessHandle.allProcesses()
-                .flatMap(process -> process.info().commandLine().stream())
-                .noneMatch(line -> line.endsWith("sleep 4711")));
+        assertThat(ProcessHandle.allProcesses().map(process -> process.info().commandLine()))
+                .noneMatch(
+                        line -> line.filter(text -> text.endsWith("sleep 4711")).isPresent());
     }
 
     @Test

@@ -22,11 +22,13 @@ final class HandshakeRehearsal {
 
     private HandshakeRehearsal() {}
 
-    /** Plays it, unless this process has done so. */
-    static void once(SSLContext context) {
-        if (!PLAYED.getAndSet(true)) {
+    /** Plays it, unless this process has done so; whether it was played now. */
+    static boolean once(SSLContext context) {
+        boolean first = !PLAYED.getAndSet(true);
+        if (first) {
             play(context);
         }
+        return first;
     }
 
     /** Whether it came to its end. A certificate that is good for one side only does not, and has loaded the most all the same. */

@@ -3,6 +3,7 @@ package io.regent.dcs.raft.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.security.GeneralSecurityException;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +12,13 @@ class HandshakeRehearsalTest {
     @Test
     void it_is_a_whole_handshake_with_both_certificates() {
         assertThat(HandshakeRehearsal.play(Security.knowing("a secret"))).isTrue();
+    }
+
+    @Test
+    void it_is_over_before_a_connection_can_be_secured() {
+        Security.of(Optional.empty(), Optional.of("a secret"));
+
+        assertThat(HandshakeRehearsal.once(Security.knowing("a secret"))).isFalse();
     }
 
     @Test

@@ -35,7 +35,7 @@ final class RowsOfWork {
         table.add(
                 "The agent stops, and its primary has ended: peers",
                 views -> views.stopping().stopped(ControlData.State.SHUT_DOWN).whileLeaseIsMine(),
-                Situations.peers());
+                heirs());
         table.add(
                 "The agent stops, paused: lease, server",
                 views -> views.stopping().paused(),
@@ -47,6 +47,13 @@ final class RowsOfWork {
                 views -> views.stopped(ControlData.State.SHUT_DOWN_IN_RECOVERY).whileLeaseIsHeldBy("pg-1"),
                 failures());
         table.add("Time is up: work or server, peers", Views::whileLeaseIsMine, late(), Situations.peers());
+    }
+
+    /** The last record of a stopped server lies beyond the positions of the usual peers. */
+    private static Map<String, Word> heirs() {
+        var heirs = new LinkedHashMap<>(Situations.peers());
+        heirs.put("has the end", views -> views.withPeer("pg-1", 3, "0/30000A0"));
+        return heirs;
     }
 
     private static Map<String, Word> work() {

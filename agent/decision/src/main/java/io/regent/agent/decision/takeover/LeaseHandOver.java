@@ -73,7 +73,7 @@ public final class LeaseHandOver {
 
     /**
      * The agent is told to stop, and its server has ended before a turn saw the last record: the successor is named all the same. Empty when there
-     * is none, for the agent waits neither for a member nor for the store.
+     * is none: the members are asked once, and nobody is given time to catch up.
      */
     public static Optional<Decision> beforeExit(View view, ControlData control) {
         boolean handsOver = view.lease() instanceof Lease.Mine

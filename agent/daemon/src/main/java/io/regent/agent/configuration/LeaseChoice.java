@@ -73,7 +73,7 @@ public final class LeaseChoice {
     private String words(LeaseTiming timing, boolean ready, List<MemberName> unable) {
         String lease = "The lease lasts %d s".formatted(timing.ttl().toSeconds());
         if (!ready) {
-            return lease + (makingWay ? " while this agent makes way for the next one" : " while this agent starts");
+            return lease + (makingWay ? " while this agent is being replaced" : " while this agent starts");
         }
         if (!unable.isEmpty()) {
             return lease + " until every member keeps a short one; not so far: " + unable;

@@ -78,7 +78,7 @@ class LeaseChoiceTest {
             assertThat(log.texts())
                     .containsSubsequence(
                             "The lease lasts 20 s while this agent starts",
-                            "The lease lasts 20 s while this agent makes way for the next one");
+                            "The lease lasts 20 s while this agent is being replaced");
         }
     }
 

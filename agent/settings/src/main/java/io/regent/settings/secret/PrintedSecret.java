@@ -1,6 +1,5 @@
 package io.regent.settings.secret;
 
-import io.regent.dcs.Deadline;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,12 +67,15 @@ public record PrintedSecret(List<String> words) implements SecretSource {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroyForcibly();
         children.forEach(ProcessHandle::destroyForcibly);
-        // a zombie counts as alive, but has no command
-        Deadline limit = Deadline.after(System.nanoTime(), GRACE);
-        while (children.stream().anyMatch(child -> child.info().command().isPresent())
-                && !limit.passedAt(System.nanoTime())) {
+        long looks = GRACE.dividedBy(BETWEEN_LOOKS);
+        for (int look = 0; look < looks && children.stream().anyMatch(PrintedSecret::runs); look++) {
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
         }
+    }
+
+    /** A zombie counts as alive, but has no command. */
+    private static boolean runs(ProcessHandle process) {
+        return process.info().command().isPresent();
     }
 
     private Process start() throws UnreadableSecret {

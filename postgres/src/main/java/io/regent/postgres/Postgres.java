@@ -165,6 +165,12 @@ public interface Postgres extends AutoCloseable {
     Optional<String> replayDelay();
 
     /**
+     * Why the running server cannot load {@code libpqwalreceiver}, in its own words; empty when it can, or does not say. May be called from any
+     * thread at any time.
+     */
+    Optional<String> receiverFault();
+
+    /**
      * Where the running server accepted connections at the last look, which other settings change only with its next start; empty when none
      * runs. May be called from any thread at any time.
      */

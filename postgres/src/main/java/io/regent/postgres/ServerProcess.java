@@ -44,6 +44,10 @@ public interface ServerProcess {
             /** A signal or a debugger has stopped it. */
             STOPPED
         }
+
+        public boolean isStopped() {
+            return state == State.STOPPED;
+        }
     }
 
     /** That of the postmaster last seen; empty when there is none, or the kernel does not tell. */

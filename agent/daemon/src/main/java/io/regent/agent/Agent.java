@@ -281,7 +281,7 @@ public class Agent implements AutoCloseable {
                         board::serverHangs,
                         turnTimer::wake),
                 new PostmasterWatch(clock, postgres.process(), board::serverEnded, turnTimer::look),
-                new StreamProbe(clock, postgres::refusal, postgres::replayDelay));
+                new StreamProbe(clock, postgres::refusal, postgres::replayDelay, postgres::receiverFault));
     }
 
     private void watch(ChangeSignal leadChanges, WakeupFilter wakeupFilter) {

@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.server.ServerVersion;
 import io.regent.postgres.version.MajorVersion;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * looked at beside the cycle, because its disk may hang, and the program is asked only when the file is another one.
  */
 final class InstalledRelease {
-
-    /** The parameter that says which release runs. */
-    private static final String PARAMETER = "server_version";
 
     /** By what a file is known again. */
     private record Stamp(Path file, @Nullable Object key, FileTime changed) {}
@@ -53,7 +51,7 @@ final class InstalledRelease {
             return wantedAtRestart;
         }
         var wanted = new LinkedHashMap<>(wantedAtRestart);
-        wanted.put(PARAMETER, release.get());
+        wanted.put(PendingRestart.RELEASE, release.get());
         return wanted;
     }
 

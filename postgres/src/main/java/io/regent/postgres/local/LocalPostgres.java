@@ -11,6 +11,7 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ServerPasswords;
 import io.regent.postgres.ServerProcess;
@@ -121,9 +122,14 @@ public final class LocalPostgres implements Postgres {
         }
     }
 
+    /** A standby with a stopped postmaster cannot be promoted, so it reports no LSN for which other members would leave the leader race to it. */
     @Override
     public Optional<ServerFacts> presentFacts() {
-        return Cancellable.look(() -> presentFacts.ask(settings));
+        return Cancellable.look(() -> presentFacts.ask(settings))
+                .filter(facts -> facts.role() == Role.PRIMARY
+                        || process.activity()
+                                .filter(ServerProcess.Activity::isStopped)
+                                .isEmpty());
     }
 
     @Override
@@ -328,6 +334,11 @@ public final class LocalPostgres implements Postgres {
     @Override
     public Optional<String> replayDelay() {
         return Queries.replayDelay(settings);
+    }
+
+    @Override
+    public Optional<String> receiverFault() {
+        return Queries.receiverFault(settings);
     }
 
     @Override

@@ -244,9 +244,7 @@ final class MonitoringQuery {
     private static PendingRestart shortened(PendingRestart change) {
         String old = change.oldValue().split(" ", 2)[0];
         String next = change.newValue().split(" ", 2)[0];
-        return change.parameter().equals("server_version") && !old.equals(next)
-                ? new PendingRestart(change.parameter(), old, next)
-                : change;
+        return change.isUpdate() && !old.equals(next) ? new PendingRestart(change.parameter(), old, next) : change;
     }
 
     private static @Nullable String[][] rows(@Nullable Array array) throws SQLException {

@@ -22,6 +22,8 @@ public final class Queries {
     /** The first version that shows what its startup process waits for. */
     private static final int SHOWS_STARTUP = 10;
 
+    private static final String RECEIVER_LIBRARY = "libpqwalreceiver";
+
     private static final String REPLAYED =
             "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()::text END";
 
@@ -92,6 +94,23 @@ public final class Queries {
         } catch (SQLException e) {
             LOG.debug("the standby does not say what it waits for", e);
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Why the server cannot load the library of its WAL receiver; empty when it can, or does not say. A session is forked from the same
+     * postmaster as a WAL receiver, so it fails in the same way, and nobody has to find the server log.
+     */
+    public static Optional<String> receiverFault(PostgresSettings settings) {
+        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT));
+                var statement = sqlSession.createStatement()) {
+            statement.execute("LOAD '" + RECEIVER_LIBRARY + "'");
+            return Optional.empty();
+        } catch (SQLException e) {
+            LOG.debug("{} was not loaded", RECEIVER_LIBRARY, e);
+            return Optional.ofNullable(e.getMessage())
+                    .filter(message -> message.contains(RECEIVER_LIBRARY))
+                    .flatMap(message -> message.lines().findFirst());
         }
     }
 

@@ -89,6 +89,7 @@ final class TwoServers {
         startWithWhatTheControlFileSays();
         said("receiver");
         wakeAStandbyThatCameBeforeItsSlot();
+        tellWhenTheReceiverCannotBeLoaded();
         said("replay");
         resumeReplayThatPostgresStopped();
         said("switch over");
@@ -228,6 +229,15 @@ final class TwoServers {
                 running -> running.slots().stream()
                         .noneMatch(slot -> slot.name().equals("late") && slot.has(ReplicationSlot.Trait.ACTIVE)));
         run(settingsOfA, "SELECT pg_drop_replication_slot('late')");
+    }
+
+    /** The agent's sessions take the search path from their role, so that only they miss the library. */
+    private void tellWhenTheReceiverCannotBeLoaded() throws SQLException {
+        assertThat(b.receiverFault()).isEmpty();
+        run(settingsOfA, "ALTER ROLE postgres SET dynamic_library_path = '/nowhere'");
+        until(() -> b.receiverFault().isPresent());
+        run(settingsOfA, "ALTER ROLE postgres RESET dynamic_library_path");
+        until(() -> b.receiverFault().isEmpty());
     }
 
     /** What somebody paused by hand stays paused; what a parameter stopped ends the server, which then starts with more. */

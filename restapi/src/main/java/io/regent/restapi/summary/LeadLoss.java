@@ -21,6 +21,7 @@ public record LeadLoss(String member, String how, Instant at, String why) {
     /** Why a leader gives up, by the name of the rule; other rules speak for themselves. */
     public static final Map<String, String> REASONS = Map.ofEntries(
             Map.entry("DISK_STALLED", "its disk took no writes"),
+            Map.entry("HUNG_BEFORE_PROMOTION", "the postmaster hung before the promotion had ended"),
             Map.entry("SERVER_HUNG", "PostgreSQL let nobody in"),
             Map.entry("YIELD_AILING", "PostgreSQL or its disk was not well"),
             Map.entry("YIELD_CUT_OFF", "commits waited for standbys that it did not reach"),

@@ -196,6 +196,7 @@ public final class ActionExecutor implements Performer {
             case Action.CopySlots copy -> server.copySlots(view, copy);
             case Action.Rewind(DataSource source) -> server.rewind(view, source);
             case Action.RecoverCrash _ -> server.recoverCrash();
+            case Action.RestartStandby _ -> server.restartStandby(view);
             case Action.FinishStop _ -> server.finishStop();
             case Action.Restart(OperatorRequest.Restart request) ->
                 agentComponents.requests().take(request).ifPresent(entry -> server.restart(view, entry));

@@ -204,9 +204,7 @@ final class ServerCommands {
 
     /** The server goes on as it is unless there is something to copy. What has to wait is looked at again in the next turn. */
     void copySlots(View view, Action.CopySlots copy) {
-        Optional<Upstream> follows = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                ? facts.upstream()
-                : Optional.empty();
+        Optional<Upstream> follows = upstream(view);
         slot.start(Task.COPY_SLOTS, from(view, new DataSource.Peer(copy.leader()), leader -> {
             SlotCopies copies = postgres.slots().fetch(leader, LogicalSlots.decoders(view, copy.slots()));
             boolean complete = copies.delays().isEmpty();
@@ -263,6 +261,17 @@ final class ServerCommands {
                 Task.RESTART,
                 progress -> after(beforeStopProgram.patiently(), () -> restarted(role)),
                 outcome -> entry.end().complete(outcome));
+    }
+
+    void restartStandby(View view) {
+        var role = new StartAs.Standby(upstream(view));
+        slot.start(Task.RESTART, progress -> after(beforeStopProgram.patiently(), () -> restarted(role)));
+    }
+
+    private static Optional<Upstream> upstream(View view) {
+        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                ? facts.upstream()
+                : Optional.empty();
     }
 
     private Outcome restarted(StartAs role) {

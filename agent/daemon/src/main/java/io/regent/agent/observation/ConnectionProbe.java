@@ -91,6 +91,11 @@ public final class ConnectionProbe implements AutoCloseable {
         return hungFor;
     }
 
+    /** Whether the kernel shows the postmaster as stopped now; that takes no waiting. */
+    boolean isPostmasterStopped() {
+        return server.activity().get().filter(Activity::isStopped).isPresent();
+    }
+
     @Override
     public void close() {
         looks.close();

@@ -34,7 +34,7 @@ record PostmasterStandstill(Activity before, long seenAt, Duration time) {
 
     /** Whether it would stand still without any client, too. */
     boolean isStopped() {
-        return before.state() == Activity.State.STOPPED;
+        return before.isStopped();
     }
 
     static Duration betweenGlances(Duration ttl) {

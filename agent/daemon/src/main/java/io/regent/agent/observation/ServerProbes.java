@@ -27,7 +27,9 @@ public record ServerProbes(DiskProbe disk, ConnectionProbe connections, Postmast
                 disk.spaceForLog(),
                 stream.refusal(),
                 stream.delay(),
-                connections.hungFor());
+                connections.hungFor(),
+                running && connections.isPostmasterStopped(),
+                stream.receiverFault());
     }
 
     @Override

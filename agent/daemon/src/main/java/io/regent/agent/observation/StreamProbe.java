@@ -21,29 +21,35 @@ public final class StreamProbe implements AutoCloseable {
 
     private final BiFunction<Upstream, WalPosition, Optional<String>> refusal;
     private final Supplier<Optional<String>> delay;
+    private final Supplier<Optional<String>> receiverFault;
     private final RepeatedProbe looks;
     private volatile Optional<ServerFacts> waiting = Optional.empty();
     private volatile Optional<String> told = Optional.empty();
     private volatile Optional<String> waitsFor = Optional.empty();
+    private volatile Optional<String> loadError = Optional.empty();
 
     /**
      * @param refusal what a server says against sending its log from a position on; empty when it sends
      * @param delay for which the standby holds back the next transaction; empty when it does not
+     * @param receiverFault why the standby cannot load the library of its WAL receiver; empty when it can
      */
     public StreamProbe(
             MachineClock clock,
             BiFunction<Upstream, WalPosition, Optional<String>> refusal,
-            Supplier<Optional<String>> delay) {
-        this(clock, refusal, delay, PAUSE);
+            Supplier<Optional<String>> delay,
+            Supplier<Optional<String>> receiverFault) {
+        this(clock, refusal, delay, receiverFault, PAUSE);
     }
 
     StreamProbe(
             MachineClock clock,
             BiFunction<Upstream, WalPosition, Optional<String>> refusal,
             Supplier<Optional<String>> delay,
+            Supplier<Optional<String>> receiverFault,
             Duration pause) {
         this.refusal = refusal;
         this.delay = delay;
+        this.receiverFault = receiverFault;
         this.looks = new RepeatedProbe(clock, "stream probe", pause, this::look);
     }
 
@@ -72,12 +78,18 @@ public final class StreamProbe implements AutoCloseable {
         return waiting.isPresent() ? waitsFor : Optional.empty();
     }
 
+    /** Why the standby cannot start a WAL receiver; empty while it streams, or can. */
+    Optional<String> receiverFault() {
+        return waiting.isPresent() ? loadError : Optional.empty();
+    }
+
     @Override
     public void close() {
         looks.close();
     }
 
     private void look() {
+        loadError = waiting.flatMap(facts -> receiverFault.get());
         waitsFor = waiting.flatMap(facts -> delay.get());
         told = waiting.filter(facts -> waitsFor.isEmpty())
                 .flatMap(facts -> facts.upstream().flatMap(from -> refusal.apply(from, facts.position())));

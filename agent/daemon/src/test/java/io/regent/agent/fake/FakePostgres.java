@@ -390,6 +390,11 @@ public final class FakePostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> receiverFault() {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<String> replayDelay() {
         return Optional.empty();
     }

@@ -105,6 +105,7 @@ class ServerProbesTest {
                 clock,
                 (from, position) -> Optional.of("%s has nothing from %s on".formatted(from.name(), position.lsn())),
                 delay::get,
+                () -> Optional.of("could not load library"),
                 Duration.ofMillis(1))) {
             probe.watch(Samples.standbyWithoutStream());
             probe.start();
@@ -117,7 +118,9 @@ class ServerProbesTest {
 
             delay.set(Optional.empty());
             Await.until(() -> probe.refusal().isPresent());
+            assertThat(probe.receiverFault()).contains("could not load library");
             probe.watch(Samples.primary(1));
+            assertThat(probe.receiverFault()).isEmpty();
             assertThat(probe.refusal()).isEmpty();
             assertThat(probe.delay()).isEmpty();
         }

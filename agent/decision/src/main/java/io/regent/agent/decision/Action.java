@@ -159,6 +159,9 @@ public sealed interface Action {
     /** Restarts the server in its role. */
     record Restart(OperatorRequest.Restart request) implements Command {}
 
+    /** Restarts the running standby, with the same upstream, although no operator has asked for it. */
+    record RestartStandby() implements Command {}
+
     /** Ends the sessions that a server waits for which was told to stop; it is started again when it has stopped. */
     record FinishStop() implements Command {}
 

@@ -34,6 +34,11 @@ public enum Rule {
     // The server is not well
     DISK_STALLED("LES-046", "giving up the leader lock because the disk takes no writes, another member can take over"),
     SERVER_HUNG("LES-047", "demoting self because PostgreSQL lets nobody in, another member can take over"),
+    HUNG_BEFORE_PROMOTION(
+            "LES-047",
+            "killing PostgreSQL and releasing the leader lease: the postmaster hangs, so it cannot be promoted"),
+    RESTART_HUNG_STANDBY(
+            "LES-047", "killing PostgreSQL to restart it: the postmaster hangs, and the cluster has no leader"),
     FINISH_STOP("LES-047", "somebody has told PostgreSQL to stop: ending its sessions, to start it again"),
 
     // The lease comes first
@@ -279,6 +284,9 @@ public enum Rule {
     DIVERGED_STANDBY("D-106", "I am ({me}), a secondary, and my timeline diverged from the leader ({leader})"),
     DIVERGED_STANDBY_LEADER(
             "D-106", "I am ({me}), the standby leader with the lock, and my timeline diverged from the remote primary"),
+    RESTART_UPDATED_STANDBY(
+            "LES-074",
+            "restarting PostgreSQL: a minor update was installed, and the running server cannot start a WAL receiver"),
     COPY_SLOTS("D-202", "copying logical slots from {leader}"),
     STANDBY("D-180", "no action. I am ({me}), a secondary, and following a leader ({leader})"),
     STANDBY_SILENT_SERVER("D-180", "PostgreSQL does not answer in time. I am ({me}), a secondary"),

@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param refusal what the server says that a standby should stream from, when it does not send its log; empty when there is nothing to say
  * @param replayDelay {@code recovery_min_apply_delay}, when a standby does not stream because it waits for that; may be an empty text
  * @param postmasterHungFor for how long the postmaster has not run although a client waits for it; empty unless that is too long
+ * @param postmasterStopped whether a signal or a debugger has stopped the postmaster at this moment, for however short a time
+ * @param receiverFault why a standby that does not stream cannot load the library of its WAL receiver; empty when it can
  */
 public record ServerHealth(
         Duration diskSilentFor,
@@ -20,7 +22,9 @@ public record ServerHealth(
         Optional<Long> spaceForLog,
         Optional<String> refusal,
         Optional<String> replayDelay,
-        Optional<Duration> postmasterHungFor) {
+        Optional<Duration> postmasterHungFor,
+        boolean postmasterStopped,
+        Optional<String> receiverFault) {
     /** Of a server whose postmaster runs. */
     public ServerHealth(
             Duration diskSilentFor,
@@ -28,7 +32,15 @@ public record ServerHealth(
             Optional<Long> spaceForLog,
             Optional<String> refusal,
             Optional<String> replayDelay) {
-        this(diskSilentFor, failedConnections, spaceForLog, refusal, replayDelay, Optional.empty());
+        this(
+                diskSilentFor,
+                failedConnections,
+                spaceForLog,
+                refusal,
+                replayDelay,
+                Optional.empty(),
+                false,
+                Optional.empty());
     }
 
     /** Of a server that replays its log as soon as it has it. */

@@ -2,8 +2,10 @@ package io.regent.agent.decision;
 
 import io.regent.agent.decision.Situations.Word;
 import io.regent.agent.view.Crashes;
+import io.regent.agent.view.Demotion;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.Task;
+import io.regent.postgres.PendingRestart;
 import io.regent.postgres.Role;
 import java.time.Duration;
 import java.util.Arrays;
@@ -18,6 +20,8 @@ final class RowsOfIllness {
     private static final ServerHealth DISK_STALLED =
             new ServerHealth(Duration.ofSeconds(60), 0, Optional.empty(), Optional.empty());
     private static final ServerHealth CLOSED = new ServerHealth(Duration.ZERO, 6, Optional.empty(), Optional.empty());
+    private static final ServerHealth HUNG = postmaster(Optional.of(Duration.ofSeconds(10)));
+    private static final ServerHealth JUST_STOPPED = postmaster(Optional.empty());
 
     private RowsOfIllness() {}
 
@@ -28,6 +32,36 @@ final class RowsOfIllness {
                 Situations.some(Situations.leases(), "Claimed", "Mine", "Vacant"),
                 illnesses(),
                 Situations.some(Situations.peers(), "not asked", "silent", "equal"));
+        table.add(
+                "A standby does not stream: what else is known", views -> views.whileLeaseIsHeldBy("pg-1"), updates());
+    }
+
+    private static Map<String, Word> updates() {
+        var unloadable = new ServerHealth(
+                Duration.ZERO,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Optional.of("could not load library"));
+        var update = new PendingRestart(PendingRestart.RELEASE, "15.18", "15.20");
+        var updates = new LinkedHashMap<String, Word>();
+        updates.put("updated", views -> views.with(Servers.disconnected("pg-1", views.me, update)));
+        updates.put(
+                "no library",
+                views -> views.with(Servers.disconnected("pg-1", views.me)).with(unloadable));
+        updates.put(
+                "both",
+                views -> views.with(Servers.disconnected("pg-1", views.me, update))
+                        .with(unloadable));
+        updates.put(
+                "both, paused",
+                views -> views.with(Servers.disconnected("pg-1", views.me, update))
+                        .with(unloadable)
+                        .paused());
+        return updates;
     }
 
     private static Map<String, Word> illnesses() {
@@ -41,6 +75,20 @@ final class RowsOfIllness {
         illnesses.put("lets nobody in", views -> views.asPrimary().with(CLOSED));
         illnesses.put("told to stop", views -> views.with(Servers.unresponsive(Views.SYSTEM, Role.PRIMARY, true)));
         illnesses.put("stalled standby", views -> views.asStandby().with(DISK_STALLED));
+        illnesses.put("standby just stopped", views -> views.asStandby().with(JUST_STOPPED));
+        illnesses.put("hung standby", views -> views.asStandby().with(HUNG));
+        illnesses.put("hung, paused", views -> views.asStandby().with(HUNG).paused());
+        illnesses.put("hung, promoting", views -> views.asStandby().with(HUNG).busyWith(Task.PROMOTE));
+        illnesses.put(
+                "hung standby leader",
+                views -> views.asStandbyOfRemote().inStandbyCluster().with(HUNG));
+        illnesses.put("hung, restarting", views -> views.asPrimary().with(HUNG).busyWith(Task.RESTART));
+        illnesses.put(
+                "hung in switchover",
+                views -> views.asPrimary()
+                        .with(HUNG)
+                        .busyWith(Task.DEMOTE)
+                        .remembering(past -> past.demoting = Optional.of(Demotion.GRACEFUL)));
         illnesses.put("crashed again", views -> crashed(views, 5));
         illnesses.put("never comes up", views -> crashed(views, 9, 8, 7, 6, 5, 4, 3, 2, 1, 0));
         illnesses.put("crashed too often", views -> crashed(views, 400, 300, 200));
@@ -57,5 +105,17 @@ final class RowsOfIllness {
                 .mapToObj(ago -> Views.NOW - Duration.ofSeconds(ago).toNanos())
                 .toList();
         views.remembering(past -> past.crashes = new Crashes(attempts, Optional.empty()));
+    }
+
+    private static ServerHealth postmaster(Optional<Duration> hungFor) {
+        return new ServerHealth(
+                Duration.ZERO,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                hungFor,
+                true,
+                Optional.empty());
     }
 }

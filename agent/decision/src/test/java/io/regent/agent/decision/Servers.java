@@ -5,6 +5,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
 import io.regent.postgres.CommitLevel;
 import io.regent.postgres.ControlData;
+import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
@@ -263,6 +264,27 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
+                false));
+    }
+
+    /** A standby that should stream from the member and does not, with these pending restarts. */
+    public static PostgresState disconnected(String from, MemberName me, PendingRestart... pending) {
+        var upstream = new Upstream(from, from, 5432, Optional.of(SlotName.of(me.value())));
+        ServerFacts facts =
+                ((PostgresState.Running) standby(Views.SYSTEM, 3, "0/3000000", false, Optional.of(upstream))).facts();
+        return new PostgresState.Running(new ServerFacts(
+                facts.role(),
+                facts.system(),
+                facts.version(),
+                facts.postmasterStart(),
+                facts.timeline(),
+                facts.flushed(),
+                facts.replay(),
+                facts.upstream(),
+                facts.sync(),
+                facts.senders(),
+                facts.slots(),
+                List.of(pending),
                 false));
     }
 }

@@ -90,6 +90,7 @@ final class SilentRules {
         because("the cluster has no logical slots", Rule.COPY_SLOTS);
         because("the simulated store has always room to forget (RowsOfRequests)", Rule.SUCCESSOR_KEPT);
         because("operators write times that can be read (SwitchoverRequestTest)", Rule.REQUEST_UNREADABLE);
+        because("PostgreSQL is updated in scenarios only (StandbyScenariosTest)", Rule.RESTART_UPDATED_STANDBY);
         because("nobody keeps a backup", Rule.CLONE_WITHOUT_LEADER);
         because("servers are killed here, and not told to stop (AilingTest)", Rule.FINISH_STOP);
         because(
@@ -102,7 +103,13 @@ final class SilentRules {
                 Rule.ASK_WHETHER_ISOLATED,
                 Rule.YIELD_ISOLATED,
                 Rule.DIVERGED_STANDBY);
-        because(NEVER_ILL_FOR_LONG, Rule.SERVER_HUNG, Rule.AILING_STANDBY, Rule.YIELD_AILING);
+        because(
+                NEVER_ILL_FOR_LONG,
+                Rule.SERVER_HUNG,
+                Rule.HUNG_BEFORE_PROMOTION,
+                Rule.RESTART_HUNG_STANDBY,
+                Rule.AILING_STANDBY,
+                Rule.YIELD_AILING);
         because(
                 ONE_SITE,
                 Rule.BOOTSTRAP_STANDBY_CLUSTER,

@@ -1,5 +1,6 @@
 package io.regent.agent.decision.explanation;
 
+import io.regent.agent.decision.server.HungPostmaster;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.server.UnusedLease;
 import io.regent.agent.decision.sync.WaitingCommits;
@@ -32,7 +33,8 @@ public final class MemberProblem {
     }
 
     private static Optional<String> ofMember(View view) {
-        return UnusedLease.problem(view)
+        return HungPostmaster.problem(view)
+                .or(() -> UnusedLease.problem(view))
                 .or(() -> WaitingCommits.words(view).map(words -> "commits wait: " + words))
                 .or(() -> ofServer(view));
     }

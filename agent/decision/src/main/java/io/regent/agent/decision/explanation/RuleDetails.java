@@ -65,6 +65,7 @@ final class RuleDetails {
             case DIVERGED_STANDBY -> view.memory().log().rewind().failed().orElseGet(() -> compared(view));
             case TRY_AGAIN_LATER ->
                 FailedWork.known(view).map(failedWork -> failedWork.words(view)).orElse("");
+            case RESTART_UPDATED_STANDBY -> view.vitals().receiverFault().orElse("");
             case REQUEST_UNREADABLE -> unreadableTime(view);
             case REQUEST_IMPOSSIBLE -> unfit(view, peer -> Takeover.obstacles(view, peer));
             case REQUEST_REFUSED, SUCCESSOR_KEPT -> Takeover.refusal(view).orElse("");

@@ -102,7 +102,7 @@ public final class Candidacy {
         boolean failedLately = view.promotionFailedAt().isPresent();
         return Stream.of(
                         when(!view.isOfThisCluster() && !isForgotten(view), Rule.IDENTITY_UNKNOWN),
-                        when(UnhealthyServer.isSick(view), Rule.AILING_STANDBY),
+                        when(UnhealthyServer.isSick(view) || view.vitals().postmasterStopped(), Rule.AILING_STANDBY),
                         when(failedLately && !chosen, Rule.PROMOTION_FAILED),
                         when(!view.settings().tags().mayLead(), Rule.NOFAILOVER),
                         FailsafeRules.forbids(view),

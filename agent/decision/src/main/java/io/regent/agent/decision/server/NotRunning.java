@@ -57,7 +57,7 @@ public final class NotRunning {
      */
     public static boolean mayRejoinPaused(View view, Decision decision) {
         boolean begun = switch (decision.action()) {
-            case Action.Demote _, Action.Clone _, Action.Restart _ -> true;
+            case Action.Demote _, Action.Clone _, Action.Restart _, Action.RestartStandby _ -> true;
             case Action.Question _, Action.Command _ -> false;
         };
         boolean down =

@@ -49,6 +49,7 @@ public final class RetryAfterFailure {
             case Action.Clone _, Action.CloneWithoutLeader _ -> Optional.of(Task.CLONE);
             case Action.StartStandby _ -> Optional.of(Task.START_STANDBY);
             case Action.Follow _ -> Optional.of(Task.FOLLOW);
+            case Action.RestartStandby _ -> Optional.of(Task.RESTART);
             case Action.Rewind _ -> Optional.of(Task.REWIND);
             case Action.CopySlots _ -> Optional.of(Task.COPY_SLOTS);
             case Action.Question _, Action.Command _ -> Optional.empty();

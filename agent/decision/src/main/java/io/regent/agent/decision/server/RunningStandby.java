@@ -13,6 +13,7 @@ import io.regent.agent.view.DataSource;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.postgres.Divergence;
+import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
@@ -31,8 +32,22 @@ public final class RunningStandby {
         return NamedSuccessor.awaitPromotion(view, NamedSuccessor.HEAD_START)
                 .or(() -> diverged(view, facts))
                 .or(() -> redirected(view, facts))
+                .or(() -> restartAfterUpdate(view, facts))
                 .or(() -> LogicalSlots.copy(view, facts))
                 .or(() -> Decisions.waits(view.isStandbyLeader() ? Rule.STANDBY_LEADER : Rule.STANDBY));
+    }
+
+    /**
+     * The old postmaster may be unable to load the updated {@code libpqwalreceiver}, and then never streams again. The restart ends the pending
+     * restart, so it happens once.
+     */
+    private static Optional<Decision> restartAfterUpdate(View view, ServerFacts facts) {
+        boolean needed = view.vitals().receiverFault().isPresent()
+                && facts.upstream().isPresent()
+                && facts.pendingRestart().stream().anyMatch(PendingRestart::isUpdate);
+        return needed && !view.paused()
+                ? Decisions.does(new Action.RestartStandby(), Rule.RESTART_UPDATED_STANDBY)
+                : Decisions.nothing();
     }
 
     private static Optional<Decision> diverged(View view, ServerFacts facts) {

@@ -77,7 +77,10 @@ public final class StuckStandby {
                                 .formatted(
                                         upstream(view),
                                         at,
-                                        view.vitals().refusal().orElse("its PostgreSQL log says why")),
+                                        view.vitals()
+                                                .receiverFault()
+                                                .or(view.vitals()::refusal)
+                                                .orElse("its PostgreSQL log says why")),
                         false));
     }
 

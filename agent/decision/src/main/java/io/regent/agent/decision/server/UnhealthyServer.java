@@ -99,7 +99,6 @@ public final class UnhealthyServer {
     private static boolean isClosed(View view) {
         FencingSettings fencing = view.settings().fencing();
         int limit = fencing.connectionFailures();
-        boolean hung = view.vitals().postmasterHungFor().isPresent() && !fencing.isMorePatientThanUsual();
-        return limit > 0 && (hung || view.vitals().failedConnections() >= limit);
+        return HungPostmaster.isConfirmed(view) || (limit > 0 && view.vitals().failedConnections() >= limit);
     }
 }

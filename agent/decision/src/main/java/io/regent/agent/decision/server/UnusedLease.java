@@ -91,7 +91,7 @@ public final class UnusedLease {
     }
 
     /** A primary that does not answer may accept writes all the same, unless it is only about to become one. */
-    private static boolean acceptsWrites(View view) {
+    static boolean acceptsWrites(View view) {
         return switch (view.postgres()) {
             case PostgresState.Running(ServerFacts facts) -> facts.role() == Role.PRIMARY;
             case PostgresState.Unresponsive _ -> view.isPrimary() && !isPromoting(view);

@@ -46,7 +46,8 @@ public record CallbackHistory(
         }
         return switch (view.postgres()) {
             case PostgresState.Running(ServerFacts facts) -> {
-                boolean restarts = decision.action() instanceof Action.Restart;
+                boolean restarts = decision.action() instanceof Action.Restart
+                        || decision.action() instanceof Action.RestartStandby;
                 yield running(roleOf(view, facts), facts.postmasterStart(), restarts);
             }
             case PostgresState.Stopped _, PostgresState.NoData _, PostgresState.HalfDone _ -> down(view, decision);

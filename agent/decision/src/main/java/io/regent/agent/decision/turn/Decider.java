@@ -8,6 +8,7 @@ import io.regent.agent.decision.data.DataDirectoryRules;
 import io.regent.agent.decision.data.InitialisingCluster;
 import io.regent.agent.decision.failsafe.FailsafeRules;
 import io.regent.agent.decision.race.LeaderRace;
+import io.regent.agent.decision.server.HungPostmaster;
 import io.regent.agent.decision.server.NotRunning;
 import io.regent.agent.decision.server.OperatorRequests;
 import io.regent.agent.decision.server.RetryAfterFailure;
@@ -29,6 +30,7 @@ public final class Decider {
             UnhealthyServer::withoutRenewing,
             Decider::confirmLease,
             InitialisingCluster::decide,
+            HungPostmaster::decide,
             UnusedLease::decide,
             WhileBusy::decide,
             WhileStarting::decide,

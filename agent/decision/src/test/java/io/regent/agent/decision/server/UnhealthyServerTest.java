@@ -3,12 +3,14 @@ package io.regent.agent.decision.server;
 import static io.regent.agent.decision.Decided.is;
 import static io.regent.agent.decision.Decided.isWait;
 import static io.regent.agent.decision.Views.seenBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
+import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.ServerHealth;
@@ -92,6 +94,15 @@ class UnhealthyServerTest {
         isWait(hung(0), Rule.LEAD);
     }
 
+    @Test
+    void the_list_blames_a_hung_postmaster_and_not_the_replay() {
+        Views promoting = hung(6).asStandby()
+                .busyWith(Task.PROMOTE)
+                .remembering(past -> past.leaseUnusedFor = Optional.of(Views.TTL));
+
+        assertThat(MemberProblem.of(promoting.view()).orElseThrow()).startsWith("the postmaster hangs");
+    }
+
     private static Views hung(int connectionFailures) {
         var health = new ServerHealth(
                 Duration.ZERO,
@@ -99,7 +110,9 @@ class UnhealthyServerTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(Duration.ofSeconds(1)));
+                Optional.of(Duration.ofSeconds(1)),
+                false,
+                Optional.empty());
         return leader(health)
                 .with(with ->
                         with.fencing = new FencingSettings(Duration.ZERO, connectionFailures, with.fencing.crashes()))

@@ -52,6 +52,7 @@ public final class Server {
     private boolean shuttingDown;
     private boolean clientsGone;
     private boolean hung;
+    private boolean outdated;
     private boolean streaming;
     private boolean promoting;
     private long postmasterFrozenUntil = -1;
@@ -130,6 +131,11 @@ public final class Server {
         return hung;
     }
 
+    /** Whether a minor update was installed under the running postmaster, which then cannot start another WAL receiver. */
+    public boolean isOutdated() {
+        return outdated;
+    }
+
     public boolean isStreaming() {
         return streaming;
     }
@@ -199,6 +205,10 @@ public final class Server {
 
     public void hang(boolean hangs) {
         hung = hangs;
+    }
+
+    public void installUpdate() {
+        outdated = phase != Phase.DOWN;
     }
 
     /** The postmaster stands still; its children go on. */
@@ -411,6 +421,7 @@ public final class Server {
         streaming = false;
         promoting = false;
         hung = false;
+        outdated = false;
         commits.end();
         listener.wrote("PostgreSQL is down at " + whole().wal().position() + ", "
                 + whole().state().text());

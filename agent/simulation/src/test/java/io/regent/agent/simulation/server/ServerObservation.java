@@ -2,6 +2,7 @@ package io.regent.agent.simulation.server;
 
 import io.regent.postgres.CommitLevel;
 import io.regent.postgres.ControlData;
+import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
@@ -121,7 +122,7 @@ public final class ServerObservation {
                 new SyncFacts(server.commits().names(), server.commits().isGiven(), CommitLevel.FLUSHED),
                 senders(server),
                 slots(server, end),
-                List.of(),
+                server.isOutdated() ? List.of(new PendingRestart(PendingRestart.RELEASE, "15.4", "15.5")) : List.of(),
                 false));
     }
 }

@@ -56,6 +56,7 @@ public final class Replication {
                         .map(World::source)
                         .filter(this::isConnected)
                         .filter(this::isLookedFor)
+                        .filter(_ -> standby.isStreaming() || !standby.isOutdated())
                 : Optional.empty();
         report(upstream, standby);
         if (upstream.isEmpty()) {

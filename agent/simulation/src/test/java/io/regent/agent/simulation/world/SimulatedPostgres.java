@@ -162,6 +162,11 @@ final class SimulatedPostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> receiverFault() {
+        return server.isOutdated() ? Optional.of("could not load library libpqwalreceiver.so") : Optional.empty();
+    }
+
+    @Override
     public Optional<String> replayDelay() {
         return node.replay().isUnderWay() ? Optional.of("a while") : Optional.empty();
     }

@@ -37,9 +37,12 @@ public final class YamlText {
         return write(value, FlowStyle.FLOW).strip();
     }
 
-    /** The first value in a text that JSON has no form for: a bare date or time, or no finite number; the text must be YAML. */
+    /** The first value in a text that JSON has no form for: a bare date or time, or no finite number; the text must have been read as YAML before, which limits what its aliases expand to. */
     public static Optional<String> firstBeyondJson(String text) {
-        LoadSettings settings = LoadSettings.builder().setSchema(SPELLING).build();
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(SPELLING)
+                .setMaxAliasesForCollections(Integer.MAX_VALUE)
+                .build();
         return new Compose(settings).composeString(text).flatMap(YamlText::firstBeyondJson);
     }
 

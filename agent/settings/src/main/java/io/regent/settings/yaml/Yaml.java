@@ -23,7 +23,11 @@ public final class Yaml {
      * @throws MalformedYaml when the text is no YAML
      */
     public static YamlDocument read(String text) {
-        LoadSettings settings = LoadSettings.builder().setSchema(Spelling.READ).build();
+        // YamlWalk limits what aliases expand to; their number says nothing about that.
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(Spelling.READ)
+                .setMaxAliasesForCollections(Integer.MAX_VALUE)
+                .build();
         var source = new SourceText(text);
         var walk = new YamlWalk(source);
         try {

@@ -25,6 +25,9 @@ final class YamlWalk {
 
     private static final String MERGE_KEY = "<<";
 
+    /** Aliases of aliases multiply: without a limit, ten short lines would fill the heap. */
+    private static final int MAX_REPEATED_VALUES = 50_000;
+
     private final SourceText text;
     private final Map<String, Integer> lines = new LinkedHashMap<>();
     private final Map<String, String> written = new LinkedHashMap<>();
@@ -32,6 +35,8 @@ final class YamlWalk {
     private final IdentityHashMap<Node, Doubt> unusedAnchors = new IdentityHashMap<>();
     private final Set<Node> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Node> open = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Node> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int repeatedValues;
 
     YamlWalk(SourceText text) {
         this.text = text;
@@ -52,6 +57,7 @@ final class YamlWalk {
     }
 
     private @Nullable Object value(Node node, String path) {
+        visit(node);
         if (node instanceof ScalarNode scalar) {
             return scalar(scalar, path);
         }
@@ -62,6 +68,15 @@ final class YamlWalk {
         Object value = node instanceof SequenceNode list ? list(list, path) : map((MappingNode) node, path);
         open.remove(node);
         return value;
+    }
+
+    private void visit(Node node) {
+        if (!visited.add(node) && ++repeatedValues > MAX_REPEATED_VALUES) {
+            throw malformed(
+                    node,
+                    "aliases repeat more than %d values, this one among them; use fewer or smaller anchors"
+                            .formatted(MAX_REPEATED_VALUES));
+        }
     }
 
     private @Nullable Object scalar(ScalarNode node, String path) {
@@ -184,6 +199,7 @@ final class YamlWalk {
             if (!(source instanceof MappingNode map)) {
                 throw malformed(source, "<< must name a map or a list of maps");
             }
+            visit(source);
             if (!open.add(source)) {
                 throw malformed(source, "an alias must not contain itself");
             }

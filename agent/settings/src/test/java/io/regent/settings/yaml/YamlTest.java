@@ -10,6 +10,7 @@ import io.regent.settings.yaml.YamlDocument.Doubt;
 import io.regent.settings.yaml.YamlDocument.Reason;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class YamlTest {
+
+    @Test
+    void a_thousand_aliases_of_one_anchor_are_read() {
+        String text = "[&slot {type: physical}" + ", *slot".repeat(1000) + "]";
+
+        assertThat(value(text)).isEqualTo(Collections.nCopies(1001, Map.of("type", "physical")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[*a%1$d, *a%1$d]", "{<<: [*a%1$d, *a%1$d]}"})
+    void aliases_that_multiply_are_refused_with_a_line(String doubling) {
+        var text = new StringBuilder("a0: &a0 {}\n");
+        for (int level = 1; level <= 24; level++) {
+            text.append("a%1$d: &a%1$d %2$s\n".formatted(level, doubling.formatted(level - 1)));
+        }
+
+        assertThatThrownBy(() -> Yaml.read(text.toString()))
+                .isInstanceOf(MalformedYaml.class)
+                .hasMessageMatching("line \\d+.*aliases repeat more than 50000 values.*");
+    }
 
     @Test
     @Spec("CFG-197")

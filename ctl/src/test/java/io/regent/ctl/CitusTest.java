@@ -41,12 +41,12 @@ class CitusTest {
         "dsn demo, host=10.0.0.1 port=5432",
         "dsn demo --group 1, host=10.0.0.4 port=5432",
         "dsn demo -m a-worker, host=10.0.0.5 port=5432",
-        "dsn demo -m a-worker --group 1, 'Error: a-worker is not a member of demo, which has work1-1, work1-2'",
+        "dsn demo -m a-worker --group 1, 'Error: Can not find a suitable member\na-worker is not a member of demo, which has work1-1, work1-2'",
         "pause demo --group 1, Error: Cluster is already paused",
         "resume demo --group 0, Error: Cluster is not paused",
         "doctor demo, 'Error: demo is a Citus cluster: the doctor looks at one group, with the configuration of one of its members (-c)'",
-        "history demo, 'Error: For Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10'",
-        "remove demo, 'Error: For Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10'"
+        "history demo, 'Error: For Citus clusters the --group must me specified\nFor Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10'",
+        "remove demo, 'Error: For Citus clusters the --group must me specified\nFor Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10'"
     })
     void a_group_says_which_cluster_is_meant(String command, String answer) {
         Outcome outcome = cli.run(command.split(" "));
@@ -105,7 +105,7 @@ class CitusTest {
         Outcome forced = cli.run("switchover", "demo", "--force");
         assertThat(forced.errors())
                 .isEqualTo(
-                        "Error: For Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10\n");
+                        "Error: For Citus clusters the --group must me specified\nFor Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10\n");
         assertThat(forced.code()).isEqualTo(1);
 
         Outcome asked = cli.answering("one", "0").run("switchover", "demo");
@@ -113,7 +113,8 @@ class CitusTest {
                 .startsWith("Current cluster topology\n" + Cli.resource("golden/citus/list.txt"))
                 .endsWith("Citus group: Error: 'one' is not a valid integer.\nCitus group: Primary [coord-1]: ");
         assertThat(cli.answering("1").run("failover", "demo").errors())
-                .isEqualTo("Error: Nobody may take over in demo: the tag nofailover is on work1-1\n");
+                .isEqualTo(
+                        "Error: No candidates found to failover to\nNobody may take over in demo: the tag nofailover is on work1-1\n");
         assertThat(cli.answering("work1-2")
                         .run("switchover", "demo", "--group", "1")
                         .output())

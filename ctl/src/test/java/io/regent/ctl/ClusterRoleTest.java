@@ -47,8 +47,8 @@ class ClusterRoleTest {
 
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.errors())
-                .isEqualTo("Error: What is it to replicate? Say where the other cluster is: --host and --port, or"
-                        + " --restore-command\n");
+                .isEqualTo(
+                        "Error: At least --host, --port or --restore-command should be specified\nThey name the cluster to replicate from\n");
         assertThat(members.cluster()
                         .run("demote-cluster", "demo", "--port", "x")
                         .code())
@@ -62,15 +62,16 @@ class ClusterRoleTest {
                         .delete("leader")
                         .run("demote-cluster", "demo", "--host", "x")
                         .errors())
-                .startsWith("Error: Nobody leads demo, which has pg-1, pg-2, pg-3. See why: regentctl explain");
+                .startsWith(
+                        "Error: Cluster has no leader, demotion is not possible\nNobody leads demo, which has pg-1, pg-2, pg-3. See why: regentctl explain");
         assertThat(members.cluster().run("promote-cluster", "demo").errors())
                 .isEqualTo(
-                        "Error: Cluster is already in the required state: demo is one of its own and replicates nobody\n");
+                        "Error: Cluster is already in the required state\ndemo is one of its own and replicates nobody\n");
         assertThat(members.cluster()
                         .put("config", REPLICATES.formatted(1))
                         .run("demote-cluster", "demo", "--host", "x")
                         .errors())
-                .isEqualTo("Error: Cluster is already in the required state: demo replicates another one\n");
+                .isEqualTo("Error: Cluster is already in the required state\ndemo replicates another one\n");
         assertThat(members.requests()).isEmpty();
     }
 
@@ -139,7 +140,9 @@ class ClusterRoleTest {
         Outcome outcome = members.cluster().run("demote-cluster", "demo", "--host", "x", "--force");
 
         assertThat(outcome.code()).isEqualTo(1);
-        assertThat(outcome.errors()).isEqualTo("Error: Failed to demote demo cluster: status code=409, (no)\n");
+        assertThat(outcome.errors())
+                .isEqualTo(
+                        "Error: Failed to demote demo cluster: Failed to demote demo cluster: /config PATCH status code=409, (no)\n");
     }
 
     @Test

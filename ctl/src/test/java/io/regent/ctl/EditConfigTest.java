@@ -339,14 +339,14 @@ class EditConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "/bin/false | demo | '' | Editor exited with return code 1, nothing was changed",
+                "/bin/false | demo | '' | 'Editor exited with return code 1\nNothing was changed'",
                 "/nonexistent | demo | '' | EDITOR: /nonexistent cannot be started",
                 "/bin/true | demo | -s ttl | Invalid parameter setting ttl",
                 "/bin/true | demo | -p x | Invalid parameter setting postgresql.parameters.x",
                 "/bin/true | demo | -s d=2026-01-01 | the value of d: 2026-01-01 is a date",
                 "/bin/true | demo | -s d=[1,-.inf] | the value of d: -.inf is a date or no finite number",
                 "/bin/true | demo | -s d=[ | the value of d is no YAML",
-                "/bin/true | nosuch | -s ttl=1 | The DCS has no configuration of nosuch at /service/nosuch/"
+                "/bin/true | nosuch | -s ttl=1 | 'The config key does not exist in the cluster nosuch\nThe DCS has no configuration of nosuch at /service/nosuch/'"
             })
     void what_cannot_be_written_is_refused(String editor, String cluster, String arguments, String reason) {
         String[] words = ("edit-config " + cluster + " " + arguments).strip().split(" ", -1);
@@ -367,7 +367,7 @@ class EditConfigTest {
 
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.errors())
-                .isEqualTo("Error: Config modification aborted due to concurrent changes, run it again\n");
+                .isEqualTo("Error: Config modification aborted due to concurrent changes\nRun the command again\n");
         assertThat(cli.get("config")).isEqualTo("{\"ttl\":99}");
     }
 }

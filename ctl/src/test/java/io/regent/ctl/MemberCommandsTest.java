@@ -38,17 +38,17 @@ class MemberCommandsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "restart demo pg-9 --force | pg-9 is not a member of demo, which has pg-1, pg-2, pg-3",
-                "reload demo pg-9 pg-8 --force | pg-9 is not a member of demo, which has pg-1, pg-2, pg-3",
-                "reinit demo pg-1 --force | pg-1 leads demo; switch over first",
-                "flush demo pg-2 restart -r leader --force | pg-2 does not lead demo, pg-1 does",
-                "restart demo -r standby-leader --force | demo has no standby-leader, only pg-1, pg-2, pg-3",
-                "restart demoo --force | The DCS knows no member of demoo at /service/demoo/. Check the name",
+                "restart demo pg-9 --force | No 'any' among provided members | pg-9 is not a member of demo, which has pg-1, pg-2, pg-3",
+                "reload demo pg-9 pg-8 --force | No 'any' among provided members | pg-9 is not a member of demo, which has pg-1, pg-2, pg-3",
+                "reinit demo pg-1 --force | No replica among provided members | pg-1 leads demo; switch over first",
+                "flush demo pg-2 restart -r leader --force | No 'leader' among provided members | pg-2 does not lead demo, pg-1 does",
+                "restart demo -r standby-leader --force | demo cluster doesn't have any members | demo has no standby-leader, only pg-1, pg-2, pg-3",
+                "restart demoo --force | demoo cluster doesn't have any members | The DCS knows no member of demoo at /service/demoo/. Check the name",
             })
-    void who_is_not_among_the_members_is_told_with_those_who_are(String command, String reason) {
+    void who_is_not_among_the_members_is_told_with_those_who_are(String command, String sentence, String reason) {
         Outcome outcome = members.cluster().run(command.split(" "));
 
-        assertThat(outcome.errors()).startsWith("Error: " + reason);
+        assertThat(outcome.errors()).startsWith("Error: " + sentence + "\n" + reason);
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(members.requests()).isEmpty();
     }
@@ -128,7 +128,7 @@ class MemberCommandsTest {
                 .endsWith("Failed: reinitialize for member pg-2, status code=503, (reinitialize already in progress)\n"
                         + "Do you want to cancel it and reinitialize anyway? [y/N]: ");
         assertThat(members.cluster().run("reinit", "demo", "pg-1", "--force").errors())
-                .isEqualTo("Error: pg-1 leads demo; switch over first\n");
+                .isEqualTo("Error: No replica among provided members\npg-1 leads demo; switch over first\n");
         members.cluster().run("reinit", "demo", "pg-3", "--force", "--from-leader");
         assertThat(members.requests())
                 .satisfiesExactly(
@@ -167,7 +167,8 @@ class MemberCommandsTest {
     @Test
     void who_reinitializes_without_a_name_is_asked_for_one() {
         assertThat(members.cluster().answering("nosuch").run("reinit", "demo").errors())
-                .isEqualTo("Error: nosuch is not a member of demo, which has pg-1, pg-2, pg-3\n");
+                .isEqualTo(
+                        "Error: nosuch is not a member of cluster\nnosuch is not a member of demo, which has pg-1, pg-2, pg-3\n");
         assertThat(members.cluster()
                         .answering("pg-2", "y")
                         .run("reinit", "demo")
@@ -222,7 +223,8 @@ class MemberCommandsTest {
         assertThat(cli.run("pause", "demo")).isEqualTo(new Outcome(1, "", "Error: Cluster is already paused\n"));
         assertThat(cli.run("resume", "demo")).isEqualTo(new Outcome(0, "Success: cluster management is resumed\n", ""));
         assertThat(members.requests()).containsExactly("pg-1 PATCH /config {\"pause\":null}");
-        assertThat(cli.run("pause", "nosuch").errors()).startsWith("Error: The DCS knows no member of nosuch at ");
+        assertThat(cli.run("pause", "nosuch").errors())
+                .startsWith("Error: Can not find accessible cluster member\nThe DCS knows no member of nosuch at ");
     }
 
     @Spec("CTL-072")
@@ -231,8 +233,9 @@ class MemberCommandsTest {
         members.without("pg-1").without("pg-2").without("pg-3");
 
         assertThat(members.cluster().run("pause", "demo").errors())
-                .endsWith("Error: No member of demo answers. Write to the DCS instead:"
-                        + " regentctl edit-config demo -s pause=true\n");
+                .endsWith(
+                        "Error: Can not find accessible cluster member\nNo member of demo answers. Write to the DCS instead:"
+                                + " regentctl edit-config demo -s pause=true\n");
     }
 
     @Spec({"CTL-003", "CTL-072"})

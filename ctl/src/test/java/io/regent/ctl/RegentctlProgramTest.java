@@ -179,9 +179,11 @@ class RegentctlProgramTest {
                         new Outcome(
                                 1,
                                 "",
-                                "Error: Which DCS? Give -c FILE, that of an agent will do, or -d like etcd3://10.0.0.21:2379\n"));
+                                "Error: Can not find suitable configuration of distributed configuration store\nWhich DCS? Give -c FILE, that of an agent will do, or -d like etcd3://10.0.0.21:2379\n"));
         assertThat(cli.run("-c", file.toString(), "list").errors())
-                .isEqualTo("Error: Which DCS? %s names none, it needs a section etcd3\n".formatted(file));
+                .isEqualTo(
+                        "Error: Can not find suitable configuration of distributed configuration store\nWhich DCS? %s names none, it needs a section etcd3\n"
+                                .formatted(file));
     }
 
     /** As etcd does when a user may read one cluster only, and the name of another one is written. */
@@ -332,9 +334,9 @@ class RegentctlProgramTest {
         "'', 0, host=10.0.0.1 port=5432",
         "-r replica, 0, host=10.0.0.2 port=5432",
         "-r any, 0, host=10.0.0.1 port=5432",
-        "-r standby-leader, 1, 'Error: demo has no standby-leader, only pg-1, pg-2, pg-3'",
+        "-r standby-leader, 1, 'Error: Can not find a suitable member\ndemo has no standby-leader, only pg-1, pg-2, pg-3'",
         "-m pg-3, 0, host=10.0.0.3 port=5432",
-        "-m nosuch, 1, 'Error: nosuch is not a member of demo, which has pg-1, pg-2, pg-3'",
+        "-m nosuch, 1, 'Error: Can not find a suitable member\nnosuch is not a member of demo, which has pg-1, pg-2, pg-3'",
         "-m pg-3 -r any, 1, Error: --role and --member are mutually exclusive options"
     })
     void a_dsn_is_that_of_one_member(String arguments, int code, String line) {

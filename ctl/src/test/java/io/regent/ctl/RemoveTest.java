@@ -66,9 +66,9 @@ class RemoveTest {
     @Spec("CTL-080")
     @ParameterizedTest
     @CsvSource({
-        "demo2, Yes I am aware, pg-1, 'Error: Cluster names specified do not match, nothing was removed'",
-        "demo, yes i am aware, pg-1, 'Error: You did not exactly type \"Yes I am aware\", nothing was removed'",
-        "demo, Yes I am aware, pg-2, 'Error: You did not specify the current leader of the cluster, nothing was removed'"
+        "demo2, Yes I am aware, pg-1, 'Error: Cluster names specified do not match\nNothing was removed'",
+        "demo, yes i am aware, pg-1, 'Error: You did not exactly type \"Yes I am aware\"\nNothing was removed'",
+        "demo, Yes I am aware, pg-2, 'Error: You did not specify the current leader of the cluster\nNothing was removed'"
     })
     void one_wrong_answer_removes_nothing(String name, String awareness, String leader, String problem) {
         Outcome outcome = cli.answering(name, awareness, leader).run("remove", "demo");

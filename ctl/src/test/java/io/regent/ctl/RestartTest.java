@@ -184,7 +184,8 @@ class RestartTest {
                 .run("restart", "demo", "--force", "--scheduled", "2030-01-01T10:00Z");
 
         assertThat(outcome.errors())
-                .isEqualTo("Error: Can't schedule restart in the paused state; end it first: regentctl resume demo\n");
+                .isEqualTo(
+                        "Error: Can't schedule restart in the paused state\nEnd the pause first: regentctl resume demo\n");
         assertThat(members.requests()).isEmpty();
     }
 }

@@ -52,6 +52,7 @@ final class ClusterRole {
         this.cluster = recorded.read();
         this.leader = cluster.leader()
                 .orElseThrow(() -> new Refusal(
+                        "Cluster has no leader, %s is not possible".formatted(change.noun),
                         new Selection(recorded.named(cluster), recorded.place(), RoleFilter.LEADER).nobody()));
     }
 
@@ -65,10 +66,12 @@ final class ClusterRole {
         RestoreDialogue.refuseBeside(recorded.name(), role.cluster, RestoreRecord::keepsWritersOut);
         boolean replicates = new Roles(role.cluster).isStandbyCluster();
         if (replicates == (change == Change.DEMOTE)) {
-            throw new Refusal("Cluster is already in the required state: %s %s"
-                    .formatted(
-                            recorded.name(),
-                            replicates ? "replicates another one" : "is one of its own and replicates nobody"));
+            throw new Refusal(
+                    "Cluster is already in the required state",
+                    "%s %s"
+                            .formatted(
+                                    recorded.name(),
+                                    replicates ? "replicates another one" : "is one of its own and replicates nobody"));
         }
         commandContext.terminal().say("Current cluster topology");
         Selection.show(recorded.named(role.cluster), commandContext.terminal());
@@ -141,9 +144,12 @@ final class ClusterRole {
                 .orElse("nobody leads");
     }
 
-    private static String details(RestAnswer answer) {
+    /** patronictl repeats the beginning of its sentence when the member has replied. */
+    private String details(RestAnswer answer) {
         return switch (answer) {
-            case RestAnswer.Replied(int status, String body, var _) -> "status code=%d, (%s)".formatted(status, body);
+            case RestAnswer.Replied(int status, String body, var _) ->
+                "Failed to %s %s cluster: /config PATCH status code=%d, (%s)"
+                        .formatted(change.word, recorded.name(), status, body);
             case RestAnswer.Unreachable(String cause) -> cause;
             case RestAnswer.Unanswered(String cause) -> cause;
         };

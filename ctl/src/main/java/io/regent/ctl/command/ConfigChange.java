@@ -59,7 +59,7 @@ final class ConfigChange {
         int equals = assignment.indexOf('=');
         if (equals <= 0) {
             String shown = above.isEmpty() ? assignment : String.join(".", above) + "." + assignment;
-            throw new Refusal("Invalid parameter setting %s, it must be like NAME=VALUE".formatted(shown));
+            throw new Refusal("Invalid parameter setting " + shown, "It must be like NAME=VALUE");
         }
         String name = assignment.substring(0, equals).strip();
         List<String> path =

@@ -42,7 +42,8 @@ final class DemoteClusterCommand implements Command {
         Map<String, Object> section = section(arguments);
         if (List.of("host", "port", "restore_command").stream().noneMatch(section::containsKey)) {
             throw new Refusal(
-                    "What is it to replicate? Say where the other cluster is: --host and --port, or --restore-command");
+                    "At least --host, --port or --restore-command should be specified",
+                    "They name the cluster to replicate from");
         }
         try (var recorded = commandContext.cluster(CommonArguments.cluster(arguments))) {
             var role = ClusterRole.of(ClusterRole.Change.DEMOTE, recorded, commandContext);

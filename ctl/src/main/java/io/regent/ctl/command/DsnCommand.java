@@ -38,7 +38,12 @@ final class DsnCommand implements Command {
         }
         RoleFilter filter = role.orElse(member.isPresent() ? RoleFilter.ANY : RoleFilter.LEADER);
         try (var cluster = ClusterNames.open(arguments, commandContext)) {
-            Member found = Selection.of(cluster, filter).one(member);
+            Selection selection = Selection.of(cluster, filter);
+            Member found = selection
+                    .one(member)
+                    .orElseThrow(() -> new Refusal(
+                            "Can not find a suitable member",
+                            member.map(selection::whyNot).orElseGet(selection::nobody)));
             HostPort address = found.address()
                     .orElseThrow(() -> new Refusal(found.name() + " has not told yet where its server listens"));
             commandContext.terminal().say("host=" + address.host() + " port=" + address.port());

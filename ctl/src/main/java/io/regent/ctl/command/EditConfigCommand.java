@@ -71,6 +71,7 @@ final class EditConfigCommand implements Command {
             Versioned<DynamicConfig> config = recorded.read()
                     .config()
                     .orElseThrow(() -> new Refusal(
+                            "The config key does not exist in the cluster " + recorded.name(),
                             "The DCS has no configuration of %s at %s. Check the name, and the setting namespace"
                                     .formatted(recorded.name(), recorded.place())));
             Map<String, Object> before =
@@ -227,7 +228,7 @@ final class EditConfigCommand implements Command {
         });
         var answer = recorded.write(ClusterKey.CONFIG, text, new Precondition.Unchanged(revision));
         if (answer instanceof WriteAnswer.Conflict) {
-            throw new Refusal("Config modification aborted due to concurrent changes, run it again");
+            throw new Refusal("Config modification aborted due to concurrent changes", "Run the command again");
         }
     }
 }

@@ -101,7 +101,7 @@ final class ExplainCommand implements Command {
         }
         List<Member> wanted = names.stream()
                 .filter(name -> !name.equals(all.cluster().name()) || all.has(name))
-                .map(name -> all.one(Optional.of(name)))
+                .map(name -> all.one(Optional.of(name)).orElseThrow(() -> new Refusal(all.whyNot(name))))
                 .distinct()
                 .toList();
         return wanted.isEmpty() ? all.members() : wanted;

@@ -35,8 +35,9 @@ final class FailoverCommand implements Command {
         try (var leaderChange = LeaderChange.of(LeaderChange.Kind.FAILOVER, arguments, commandContext)) {
             MemberName candidate = leaderChange
                     .candidate(arguments.text("--candidate"), forced)
-                    .orElseThrow(() -> new Refusal("Who is to take over? Name one of them with --candidate: "
-                            + String.join(", ", leaderChange.candidates())));
+                    .orElseThrow(() -> new Refusal(
+                            "Failover could be performed only to a specific candidate",
+                            "Name one with --candidate: " + String.join(", ", leaderChange.candidates())));
             if (!forced
                     && leaderChange.isAsynchronous(candidate)
                     && !leaderChange

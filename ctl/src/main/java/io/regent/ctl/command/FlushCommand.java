@@ -61,8 +61,8 @@ final class FlushCommand implements Command {
     private static void restarts(RecordedCluster recorded, Given arguments, CommandContext commandContext) {
         var terminal = commandContext.terminal();
         RoleFilter role = arguments.text("--role").map(RoleFilter::of).orElse(RoleFilter.ANY);
-        List<Member> members =
-                Selection.shown(recorded, role, terminal).named(CommonArguments.members(arguments), terminal);
+        List<Member> members = Selection.shown(recorded, role, CommonArguments.members(arguments), terminal)
+                .named(CommonArguments.members(arguments), terminal);
         if (!arguments.has(CommonArguments.FORCE)
                 && !terminal.confirm("Are you sure you want to flush members " + Selection.names(members) + "?")) {
             throw new Refusal("Aborted flush");

@@ -105,7 +105,7 @@ final class LeaderChange implements AutoCloseable {
     Optional<MemberName> candidate(Optional<String> given, boolean silently) {
         List<String> names = candidates();
         if (names.isEmpty()) {
-            throw new Refusal(noCandidate());
+            throw new Refusal("No candidates found to %s to".formatted(kind.word), noCandidate());
         }
         Optional<String> candidate = given.isPresent() || silently
                 ? given
@@ -146,13 +146,19 @@ final class LeaderChange implements AutoCloseable {
     private MemberName checked(String name, List<String> candidates) {
         var candidate = new MemberName(name);
         if (cluster.isLedBy(candidate)) {
-            throw new Refusal("%s leads %s already".formatted(name, recorded.name()));
+            throw new Refusal(
+                    "Member %s is already the leader of cluster %s".formatted(name, recorded.name()),
+                    "Candidates: " + String.join(", ", candidates));
         }
+        String noCandidate =
+                "Member %s does not exist in cluster %s or is tagged as nofailover".formatted(name, recorded.name());
         Member known = cluster.member(candidate)
-                .orElseThrow(() -> new Refusal(members().whyNot(name)));
+                .orElseThrow(() -> new Refusal(noCandidate, members().whyNot(name)));
         known.tags().obstacle().ifPresent(tagged -> {
-            throw new Refusal("%s has the tag %s. Who may take over: %s"
-                    .formatted(name, tagged.tag(), String.join(", ", candidates)));
+            throw new Refusal(
+                    noCandidate,
+                    "%s has the tag %s. Who may take over: %s"
+                            .formatted(name, tagged.tag(), String.join(", ", candidates)));
         });
         return candidate;
     }

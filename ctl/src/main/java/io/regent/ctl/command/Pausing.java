@@ -94,6 +94,7 @@ final class Pausing {
             commandContext.terminal().warn("Member " + member.name() + " is not accessible");
         }
         throw new Refusal(
+                "Can not find accessible cluster member",
                 members.isEmpty()
                         ? new Selection(recorded.named(cluster), recorded.place(), RoleFilter.ANY).nobody()
                         : "No member of %1$s answers. Write to the DCS instead: regentctl edit-config %1$s -s pause=%2$s"

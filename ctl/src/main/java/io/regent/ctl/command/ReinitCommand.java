@@ -50,7 +50,8 @@ final class ReinitCommand implements Command {
     public void run(Given arguments, CommandContext commandContext) {
         boolean forced = arguments.has(CommonArguments.FORCE);
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
-            Selection standbys = Selection.shown(recorded, RoleFilter.REPLICA, commandContext.terminal());
+            Selection standbys = Selection.shown(
+                    recorded, RoleFilter.REPLICA, CommonArguments.members(arguments), commandContext.terminal());
             List<Member> members = chosen(standbys, arguments, commandContext.terminal());
             if (!forced
                     && !commandContext
@@ -79,7 +80,7 @@ final class ReinitCommand implements Command {
     private static List<Member> chosen(Selection standbys, Given arguments, Terminal terminal) {
         List<String> names = CommonArguments.members(arguments);
         if (!names.isEmpty()) {
-            return standbys.named(names, terminal);
+            return standbys.named(names, RoleFilter.REPLICA.word(), terminal);
         }
         if (arguments.has(CommonArguments.FORCE)) {
             terminal.warn("Nothing is done: with --force, name the members to reinitialize");
@@ -87,8 +88,10 @@ final class ReinitCommand implements Command {
         }
         String answer = terminal.ask(
                 "Which member do you want to reinitialize [" + Selection.names(standbys.members()) + "]?", "");
-        if (answer.isEmpty()) {
-            throw new Refusal("Nothing was done, because no member was named");
+        if (!standbys.has(answer)) {
+            throw new Refusal(
+                    answer + " is not a member of cluster",
+                    answer.isEmpty() ? "Nothing was done, because no member was named" : standbys.whyNot(answer));
         }
         return standbys.named(List.of(answer), terminal);
     }

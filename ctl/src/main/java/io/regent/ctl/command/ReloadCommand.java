@@ -37,7 +37,7 @@ final class ReloadCommand implements Command {
         var terminal = commandContext.terminal();
         RoleFilter role = arguments.text("--role").map(RoleFilter::of).orElse(RoleFilter.ANY);
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
-            Selection selection = Selection.shown(recorded, role, terminal);
+            Selection selection = Selection.shown(recorded, role, CommonArguments.members(arguments), terminal);
             List<Member> members = selection.named(CommonArguments.members(arguments), terminal);
             if (!arguments.has(CommonArguments.FORCE)
                     && !terminal.confirm("Are you sure you want to reload members " + Selection.names(members) + "?")) {

@@ -15,6 +15,7 @@ import java.util.List;
 /** {@code remove}: the store forgets a cluster; the servers and their data stay as they are. */
 final class RemoveCommand implements Command {
 
+    private static final String NOTHING_REMOVED = "Nothing was removed";
     private static final String AWARE = "Yes I am aware";
 
     @Override
@@ -61,18 +62,18 @@ final class RemoveCommand implements Command {
     /** Three things to type, none of which anybody types by habit. */
     private static void confirm(String name, Cluster cluster, Terminal terminal) {
         if (!terminal.ask("Please confirm the cluster name to remove").equals(name)) {
-            throw new Refusal("Cluster names specified do not match, nothing was removed");
+            throw new Refusal("Cluster names specified do not match", NOTHING_REMOVED);
         }
         if (!terminal.ask("You are about to remove all information in DCS for " + name + ", please type: \"" + AWARE
                         + "\"")
                 .equals(AWARE)) {
-            throw new Refusal("You did not exactly type \"" + AWARE + "\", nothing was removed");
+            throw new Refusal("You did not exactly type \"" + AWARE + "\"", NOTHING_REMOVED);
         }
         cluster.leader().ifPresent(leader -> {
             String answer =
                     terminal.ask("This cluster currently is healthy. Please specify the leader name to continue");
             if (!answer.equals(leader.value())) {
-                throw new Refusal("You did not specify the current leader of the cluster, nothing was removed");
+                throw new Refusal("You did not specify the current leader of the cluster", NOTHING_REMOVED);
             }
         });
     }

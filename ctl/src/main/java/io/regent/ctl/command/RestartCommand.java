@@ -30,6 +30,8 @@ import java.util.stream.Collectors;
 final class RestartCommand implements Command {
 
     /** Before 10 the first two numbers were the major version. */
+    private static final Pattern NUMBERS = Pattern.compile("[0-9]+(\\.[0-9]+)*");
+
     private static final Pattern POSTGRES_VERSION = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+|[1-9][0-9]+\\.[0-9]+");
 
     private static final Duration REPLAY = Duration.ofSeconds(30);
@@ -65,7 +67,7 @@ final class RestartCommand implements Command {
         boolean forced = arguments.has(CommonArguments.FORCE);
         boolean pending = arguments.has("--pending");
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
-            Selection selection = Selection.shown(recorded, role, terminal);
+            Selection selection = Selection.shown(recorded, role, CommonArguments.members(arguments), terminal);
             List<Member> members = selection.named(CommonArguments.members(arguments), terminal);
             Optional<OffsetDateTime> at = when(arguments, terminal);
             refuseScheduleInPause(selection.cluster(), at);
@@ -139,7 +141,8 @@ final class RestartCommand implements Command {
         if (at.isPresent()
                 && cluster.parts().stream().map(Part::cluster).map(Roles::new).anyMatch(Roles::isPaused)) {
             throw new Refusal(
-                    "Can't schedule restart in the paused state; end it first: regentctl resume " + cluster.name());
+                    "Can't schedule restart in the paused state",
+                    "End the pause first: regentctl resume " + cluster.name());
         }
     }
 
@@ -167,7 +170,9 @@ final class RestartCommand implements Command {
         version.filter(text ->
                         !text.isEmpty() && !POSTGRES_VERSION.matcher(text).matches())
                 .ifPresent(text -> {
-                    throw new Refusal("Invalid PostgreSQL version format: X.Y or X.Y.Z is accepted: " + text);
+                    throw NUMBERS.matcher(text).matches()
+                            ? new Refusal("Invalid PostgreSQL version format: X.Y or X.Y.Z is accepted: " + text)
+                            : new Refusal("Invalid PostgreSQL version: " + text, "Write it like 17.2 or 9.6.24");
                 });
         return version.filter(text -> !text.isEmpty());
     }

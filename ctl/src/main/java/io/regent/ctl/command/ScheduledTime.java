@@ -32,8 +32,10 @@ final class ScheduledTime {
         }
         return Optional.of(WrittenTime.read(text)
                 .map(written -> written.at(ZoneId.systemDefault(), Instant.now()))
-                .orElseThrow(() ->
-                        new Refusal("Unable to parse scheduled timestamp (" + text + "). Write it like " + example())));
+                .orElseThrow(() -> new Refusal(
+                        "Unable to parse scheduled timestamp (" + text
+                                + "). It should be in an unambiguous format (e.g. ISO 8601)",
+                        "Write it like " + example())));
     }
 
     /** The next hour, as an example of how to write a time. */

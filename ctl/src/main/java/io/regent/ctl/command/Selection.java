@@ -30,12 +30,13 @@ record Selection(NamedCluster cluster, String place, RoleFilter role) {
     /**
      * Reads the cluster, and shows the whole of it.
      *
-     * @throws Refusal when it has no member of the role
+     * @param names of the members on the command line
+     * @throws Refusal when none is named, and it has no member of the role
      */
-    static Selection shown(RecordedCluster recorded, RoleFilter role, Terminal terminal) {
+    static Selection shown(RecordedCluster recorded, RoleFilter role, List<String> names, Terminal terminal) {
         Selection selection = of(recorded, role);
-        if (selection.members().isEmpty()) {
-            throw new Refusal(selection.nobody());
+        if (names.isEmpty() && selection.members().isEmpty()) {
+            throw new Refusal(selection.cluster().name() + " cluster doesn't have any members", selection.nobody());
         }
         show(selection.cluster(), terminal);
         return selection;
@@ -53,6 +54,11 @@ record Selection(NamedCluster cluster, String place, RoleFilter role) {
      * @throws Refusal when none is left
      */
     List<Member> named(List<String> names, Terminal terminal) {
+        return named(names, "'" + role.word() + "'", terminal);
+    }
+
+    /** The same; patronictl's error has the role in quotes only where it comes from {@code --role}. */
+    List<Member> named(List<String> names, String roleInError, Terminal terminal) {
         if (names.isEmpty()) {
             return members();
         }
@@ -65,23 +71,18 @@ record Selection(NamedCluster cluster, String place, RoleFilter role) {
                 .map(this::whyNot)
                 .toList();
         if (left.isEmpty()) {
-            throw new Refusal(String.join("\n", dropped));
+            throw new Refusal("No %s among provided members".formatted(roleInError), String.join("\n", dropped));
         }
         dropped.forEach(terminal::warn);
         return left;
     }
 
-    /**
-     * The member of the name, else the first one.
-     *
-     * @throws Refusal when there is none
-     */
-    Member one(Optional<String> name) {
+    /** The member of the name, else the first one. */
+    Optional<Member> one(Optional<String> name) {
         return members().stream()
                 .filter(member ->
                         name.isEmpty() || name.get().equals(member.name().value()))
-                .findFirst()
-                .orElseThrow(() -> new Refusal(name.map(this::whyNot).orElseGet(this::nobody)));
+                .findFirst();
     }
 
     /** Why nobody of the name is among the members of the role. */

@@ -52,12 +52,15 @@ final class SwitchoverCommand implements Command {
         MemberName leader = leaderChange
                 .cluster()
                 .leader()
-                .orElseThrow(() -> new Refusal(leaderChange.members().nobody()));
+                .orElseThrow(() -> new Refusal(
+                        "This cluster has no leader", leaderChange.members().nobody()));
         String label = new Roles(leaderChange.cluster()).isStandbyCluster() ? "Standby Leader" : "Primary";
         String named = given.orElseGet(
                 () -> forced ? leader.value() : leaderChange.terminal().ask(label, leader.value()));
         if (!named.equals(leader.value())) {
-            throw new Refusal(leaderChange.members().whyNot(named));
+            throw new Refusal(
+                    "Member %s is not the leader of cluster %s".formatted(named, leaderChange.name()),
+                    leaderChange.members().whyNot(named));
         }
         return leader;
     }
@@ -73,8 +76,9 @@ final class SwitchoverCommand implements Command {
                                 ScheduledTime.NOW));
         Optional<OffsetDateTime> at = ScheduledTime.of(text);
         if (at.isPresent() && new Roles(leaderChange.cluster()).isPaused()) {
-            throw new Refusal("Can't schedule switchover in the paused state; end it first: regentctl resume "
-                    + leaderChange.name());
+            throw new Refusal(
+                    "Can't schedule switchover in the paused state",
+                    "End the pause first: regentctl resume " + leaderChange.name());
         }
         return at;
     }

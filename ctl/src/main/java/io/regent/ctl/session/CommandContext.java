@@ -190,10 +190,13 @@ public final class CommandContext {
     private Refusal nowhere() {
         var known = new TreeSet<String>();
         backends.forEach(backend -> known.add(backend.section()));
-        return new Refusal(config.source()
-                .file()
-                .map(file ->
-                        "Which DCS? %s names none, it needs a section %s".formatted(file, String.join(" or ", known)))
-                .orElse("Which DCS? Give -c FILE, that of an agent will do, or -d like etcd3://10.0.0.21:2379"));
+        return new Refusal(
+                "Can not find suitable configuration of distributed configuration store",
+                config.source()
+                        .file()
+                        .map(file -> "Which DCS? %s names none, it needs a section %s"
+                                .formatted(file, String.join(" or ", known)))
+                        .orElse(
+                                "Which DCS? Give -c FILE, that of an agent will do, or -d like etcd3://10.0.0.21:2379"));
     }
 }

@@ -59,10 +59,12 @@ public record DcsUrl(String section, String host, int port, Optional<String> nam
                             + " use --config-file with the file of an agent, or PATRONI_RAFT_PARTNER_ADDRS and PATRONI_RAFT_PASSWORD");
         }
         return store.filter(DcsUrl::hasAddress)
-                .orElseThrow(() -> new Refusal("Unknown dcs scheme: %s (known: %s)"
-                        .formatted(
-                                scheme,
-                                addressed().map(StoreDescription::section).collect(Collectors.joining(", ")))));
+                .orElseThrow(() -> new Refusal(
+                        "Unknown dcs scheme: " + scheme,
+                        "Known schemes: %s"
+                                .formatted(addressed()
+                                        .map(StoreDescription::section)
+                                        .collect(Collectors.joining(", ")))));
     }
 
     /** Of those with the same port the usual one. */

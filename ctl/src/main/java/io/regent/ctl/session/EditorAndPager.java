@@ -34,9 +34,9 @@ public final class EditorAndPager {
         String editor = commandContext
                 .variable("EDITOR")
                 .or(() -> firstOf("editor", "vi"))
-                .orElseThrow(
-                        () -> new Refusal(
-                                "EDITOR: not set, and neither editor nor vi is found in PATH; change settings with -s NAME=VALUE"));
+                .orElseThrow(() -> new Refusal(
+                        "EDITOR environment variable is not set. editor or vi are not available",
+                        "Set EDITOR, or change settings with -s NAME=VALUE"));
         try {
             Path file = Files.createTempFile(name.replace('/', '_') + "-config-", ".yaml");
             Files.writeString(file, text);
@@ -46,7 +46,7 @@ public final class EditorAndPager {
                 command.add(file.toString());
                 int code = run(new ProcessBuilder(command).inheritIO(), "EDITOR");
                 if (code != 0) {
-                    throw new Refusal("Editor exited with return code %d, nothing was changed".formatted(code));
+                    throw new Refusal("Editor exited with return code " + code, "Nothing was changed");
                 }
                 use.accept(WrittenText.in(file));
             } catch (Refusal e) {
@@ -76,7 +76,8 @@ public final class EditorAndPager {
                 .or(() -> firstOf("less", "more"))
                 .map(pager -> pager.endsWith("less") ? List.of(pager, "-FRSX") : List.of(pager))
                 .orElseThrow(() -> new Refusal(
-                        "PAGER: not a program, and neither less nor more is found in PATH; --quiet shows no changes"));
+                        "No pager could be found. Either set PAGER environment variable with your pager or install either \"less\" or \"more\" in the host.",
+                        "With --quiet the changes are not shown, and no pager is needed"));
         var builder = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -87,8 +87,11 @@ public final class RecordedCluster implements AutoCloseable {
 
     /** What to say to somebody who means one of the groups of a Citus cluster. */
     public Refusal whichGroup(Set<Integer> groups) {
-        return new Refusal("For Citus clusters the --group must be specified. %s has the groups %s"
-                .formatted(name(), groups.stream().map(String::valueOf).collect(Collectors.joining(", "))));
+        // The typo is part of what scripts match.
+        return new Refusal(
+                "For Citus clusters the --group must me specified",
+                "For Citus clusters the --group must be specified. %s has the groups %s"
+                        .formatted(name(), groups.stream().map(String::valueOf).collect(Collectors.joining(", "))));
     }
 
     /**

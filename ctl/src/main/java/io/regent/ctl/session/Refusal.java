@@ -9,6 +9,16 @@ public final class Refusal extends RuntimeException {
         super(message);
     }
 
+    /**
+     * An error that {@code patronictl} has, too.
+     *
+     * @param patronictlSentence the first line, exactly as {@code patronictl} prints it, because scripts match it
+     * @param explanation the cause and what to do, printed below it
+     */
+    public Refusal(String patronictlSentence, String explanation) {
+        this(patronictlSentence + "\n" + explanation);
+    }
+
     /** The same reason, where something below has found it. */
     public Refusal(RuntimeException reason) {
         super(reason.getMessage(), reason);

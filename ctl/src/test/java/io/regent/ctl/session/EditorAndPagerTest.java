@@ -45,11 +45,12 @@ class EditorAndPagerTest {
         assertThatThrownBy(() -> none.page("text"))
                 .isInstanceOf(Refusal.class)
                 .hasMessage(
-                        "PAGER: not a program, and neither less nor more is found in PATH; --quiet shows no changes");
+                        "No pager could be found. Either set PAGER environment variable with your pager or install either \"less\" or \"more\" in the host.\nWith --quiet the changes are not shown, and no pager is needed");
         assertThatThrownBy(() -> none.edit("demo", "text", _ -> {}))
                 .isInstanceOf(Refusal.class)
-                .hasMessage("EDITOR: not set, and neither editor nor vi is found in PATH; change settings with -s"
-                        + " NAME=VALUE");
+                .hasMessage(
+                        "EDITOR environment variable is not set. editor or vi are not available\nSet EDITOR, or change settings with -s"
+                                + " NAME=VALUE");
     }
 
     private static EditorAndPager with(Map<String, String> environment) {

@@ -63,7 +63,7 @@ class PatronictlIT {
             "query|-c|DROP TABLE IF EXISTS same_answers",
             "query|-m|nosuch|-c|SELECT 1");
 
-    /** What stands on the error output is for people, and ours says what to do. */
+    /** {@link PatronictlErrorsIT} compares the texts. */
     private static final List<String> SAME_CODES =
             List.of("dsn|-m|nosuch", "list|nosuch", "edit-config|nosuch|-s|ttl=1", "restart|nosuch|--force");
 

@@ -31,6 +31,9 @@ import javax.net.ssl.TrustManager;
 public record Encryption(
         Identity identity, List<Certificate> authorities, List<String> cipherSuites, VerifyClient clientCertificate) {
 
+    /** For clients that resume one. Java would keep 20,480, each with the certificates of its client. */
+    private static final int SESSIONS_KEPT = 256;
+
     public Encryption {
         authorities = List.copyOf(authorities);
         cipherSuites = List.copyOf(cipherSuites);
@@ -86,6 +89,7 @@ public record Encryption(
                     identity.keyManagers(),
                     authorities.isEmpty() ? new TrustManager[0] : Authorities.trusting(authorities),
                     null);
+            context.getServerSessionContext().setSessionCacheSize(SESSIONS_KEPT);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new InvalidTls("restapi.certfile", "the files cannot be used: " + e);

@@ -9,6 +9,7 @@ import io.undertow.server.protocol.http.HttpOpenListener;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.xnio.ChannelListener;
+import org.xnio.ChannelListeners;
 import org.xnio.OptionMap;
 import org.xnio.Options;
 import org.xnio.Sequence;
@@ -35,7 +36,7 @@ final class ConnectionAcceptor implements ChannelListener<StreamConnection> {
     private final OpenConnections connections;
     private final AtomicLong freeForHeads = new AtomicLong(LONG_HEADS);
     private final DefaultByteBufferPool buffers =
-            new DefaultByteBufferPool(true, BUFFER_SIZE, BUFFERS_KEPT, BUFFERS_KEPT_BY_A_THREAD);
+            new DefaultByteBufferPool(false, BUFFER_SIZE, BUFFERS_KEPT, BUFFERS_KEPT_BY_A_THREAD);
     private volatile Optional<Layer> layer = Optional.empty();
 
     private record Layer(UndertowXnioSsl tls, OptionMap options) {}
@@ -51,17 +52,39 @@ final class ConnectionAcceptor implements ChannelListener<StreamConnection> {
                 new UndertowXnioSsl(Xnio.getInstance(), OptionMap.EMPTY, buffers, how.context()), options(how)));
     }
 
+    /**
+     * A new connection is served once its I/O thread has polled its sockets, which report it as writable. XNIO polls only when it has no new
+     * connection left, and Java frees a closed socket only at a poll. Clients that reconnect as soon as they are answered could otherwise keep the
+     * thread from ever polling.
+     */
     @Override
     public void handleEvent(StreamConnection connection) {
+        var sink = connection.getSinkChannel();
+        sink.setWriteListener(_ -> {
+            sink.suspendWrites();
+            sink.setWriteListener(null);
+            serve(connection);
+        });
+        sink.resumeWrites();
+    }
+
+    private void serve(StreamConnection connection) {
         StreamConnection secured = layer.<StreamConnection>map(
                         how -> how.tls().wrapExistingConnection(connection, how.options(), false))
                 .orElse(connection);
-        var source = secured.getSourceChannel();
-        var client = connections.isCrowded() ? new AfterOthers(source.getConduit()) : source.getConduit();
-        var head = new RequestHead(new WithoutHost(client), freeForHeads);
-        source.setConduit(head);
+        var client = new ClientConnection(secured, freeForHeads);
+        secured.getSourceChannel().setConduit(client);
+        connections.add(client);
         http.handleEvent(secured);
-        connections.add(secured, head::forget);
+        // Undertow replaces the close listener, and may have answered and closed by now.
+        ChannelListener<? super StreamConnection> undertow = secured.getCloseListener();
+        secured.setCloseListener(closed -> {
+            connections.remove(client);
+            ChannelListeners.invokeChannelListener(closed, undertow);
+        });
+        if (!secured.isOpen()) {
+            connections.remove(client);
+        }
     }
 
     private static OptionMap options(Encryption encryption) {

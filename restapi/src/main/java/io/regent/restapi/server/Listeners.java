@@ -15,8 +15,9 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.xnio.ChannelListeners;
 import org.xnio.OptionMap;
@@ -26,21 +27,36 @@ import org.xnio.Xnio;
 import org.xnio.XnioWorker;
 import org.xnio.channels.AcceptingChannel;
 
-/** Opens listeners that share their I/O threads, so that a connection outlives the listener that accepted it. */
+/**
+ * Opens listeners that share their I/O threads, so that a connection outlives the listener that accepted it.
+ *
+ * <p>Every place that refers to a connection has a limit, so no load can fill the heap: the sockets that XNIO has accepted, the closed ones that
+ * wait for a poll ({@link ConnectionAcceptor}), those being served ({@link OpenConnections}), the TLS handshakes, and the requests that wait
+ * ({@link RequestPool}). No timer refers to a connection. Buffers are in the heap, so that they cannot use up the direct memory of the DCS client.
+ */
 final class Listeners implements AutoCloseable {
 
     private static final int IO_THREADS = 2;
     private static final int LARGEST_HEADER = 16 * 1024;
-    private static final Duration WHOLE_HEADER = Duration.ofSeconds(10);
-    private static final Duration FIRST_BYTE = Duration.ofSeconds(30);
+    private static final int NO_TIMER = -1;
+
+    /** Parsed, each takes some 200 bytes, however short it is. */
+    private static final int MOST_HEADERS = 100;
+
+    private static final int MOST_PARAMETERS = 100;
+
+    /** Accepted beyond those that are served, so that a new connection can displace the oldest. Further ones wait in the kernel's backlog. */
+    private static final int ARRIVING = 64;
 
     /** Bodies are bounded where they are read: Undertow's own limit prints a stack trace past the log for each that comes in chunks. */
     private static final OptionMap HTTP = OptionMap.builder()
             .set(UndertowOptions.DECODE_URL, false)
             .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
             .set(UndertowOptions.MAX_HEADER_SIZE, LARGEST_HEADER)
-            .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, (int) WHOLE_HEADER.toMillis())
-            .set(UndertowOptions.NO_REQUEST_TIMEOUT, (int) FIRST_BYTE.toMillis())
+            .set(UndertowOptions.MAX_HEADERS, MOST_HEADERS)
+            .set(UndertowOptions.MAX_PARAMETERS, MOST_PARAMETERS)
+            .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, NO_TIMER)
+            .set(UndertowOptions.NO_REQUEST_TIMEOUT, NO_TIMER)
             .set(UndertowOptions.RECORD_REQUEST_START_TIME, true)
             .getMap();
 
@@ -50,17 +66,30 @@ final class Listeners implements AutoCloseable {
 
     private final ConnectionAcceptor connectionAcceptor;
     private final XnioWorker ioThreads;
+    private final int mostSockets;
 
     /** Does the computing of TLS, from the first handshake on. XNIO's own pool would start Java's management to show itself there. */
-    private final ExecutorService handshakes = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().name("restapi task").daemon().factory());
+    private final ExecutorService handshakes;
 
     /** @param mostConnections that may be open at a time */
     Listeners(HttpHandler handler, int mostConnections) {
         var http = new HttpOpenListener(
-                new DefaultByteBufferPool(true, BUFFER_SIZE, BUFFERS_KEPT, BUFFERS_KEPT_BY_A_THREAD), HTTP);
-        http.setRootHandler(handler);
-        this.connectionAcceptor = new ConnectionAcceptor(http, new OpenConnections(mostConnections));
+                new DefaultByteBufferPool(false, BUFFER_SIZE, BUFFERS_KEPT, BUFFERS_KEPT_BY_A_THREAD), HTTP);
+        http.setRootHandler(exchange -> {
+            ClientConnection.of(exchange).requestBegins(exchange);
+            handler.handleRequest(exchange);
+        });
+        var connections = new OpenConnections(mostConnections);
+        this.connectionAcceptor = new ConnectionAcceptor(http, connections);
+        this.mostSockets = mostConnections + ARRIVING;
+        // Undertow closes a connection whose handshake finds the queue full.
+        this.handshakes = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(mostConnections),
+                Thread.ofPlatform().name("restapi task").daemon().factory());
         this.ioThreads = UnmanagedXnio.provider()
                 .createWorkerBuilder()
                 .setWorkerName("restapi")
@@ -68,6 +97,7 @@ final class Listeners implements AutoCloseable {
                 .setDaemon(true)
                 .setExternalExecutorService(handshakes)
                 .build();
+        repeat(connections::countDown, Duration.ofSeconds(1));
     }
 
     /** Initializes those classes of the libraries that take their time for it. */
@@ -108,6 +138,8 @@ final class Listeners implements AutoCloseable {
                 .set(Options.REUSE_ADDRESSES, true)
                 .set(Options.TCP_NODELAY, true)
                 .set(Options.KEEP_ALIVE, true)
+                .set(Options.CONNECTION_HIGH_WATER, mostSockets)
+                .set(Options.CONNECTION_LOW_WATER, mostSockets)
                 .set(Options.BACKLOG, Math.max(1, settings.requestQueueSize()))
                 .getMap();
         try {

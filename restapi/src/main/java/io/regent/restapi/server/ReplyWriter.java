@@ -181,11 +181,7 @@ record ReplyWriter(HttpServerExchange exchange, RestApiSettings settings, Reques
     }
 
     private void head(int code, boolean stays) {
-        ClientTimeouts clientTimeouts = ClientTimeouts.closeAfter(exchange, WHOLE_REPLY);
-        exchange.addExchangeCompleteListener((_, next) -> {
-            clientTimeouts.cancel();
-            next.proceed();
-        });
+        ClientConnection.of(exchange).closeAfter(WHOLE_REPLY);
         exchange.setStatusCode(code);
         exchange.setPersistent(stays);
         exchange.getResponseHeaders().put(Headers.CONNECTION, stays ? "keep-alive" : "close");

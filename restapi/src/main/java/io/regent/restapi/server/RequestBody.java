@@ -70,16 +70,16 @@ enum RequestBody {
             refused.accept(RequestMemory.REFUSAL);
             return;
         }
-        var impatience = ClientTimeouts.closeAfter(exchange, WHOLE_BODY);
+        var client = ClientConnection.of(exchange);
+        client.closeAfter(WHOLE_BODY);
         Receiver receiver = exchange.getRequestReceiver();
         receiver.setMaxBufferSize(LARGEST);
         receiver.receiveFullBytes(
                 (_, bytes) -> {
-                    impatience.cancel();
+                    client.cancelTimeout();
                     judge(bytes, share, accepted, refused);
                 },
                 (_, failure) -> {
-                    impatience.cancel();
                     if (failure instanceof Receiver.RequestToLargeException) {
                         refused.accept(new ErrorPage(TOO_LARGE));
                     } else {

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory that requests may take together for the bodies that come in, for what is made of them, and for the answers that wait for
- * their clients. All of the agent lives in a small heap, and it ends with it when that is full.
+ * their clients. The agent exits when its heap is full.
  */
 final class RequestMemory {
 

@@ -2,23 +2,28 @@ package io.regent.restapi.server;
 
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
+import java.util.LinkedHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import org.xnio.IoUtils;
 
-/** Where requests are handled that have to wait, with the memory that they may take. A request that finds every place taken waits for one. */
+/**
+ * Where requests are handled that have to wait, with the memory that they may take. A request that finds every place taken waits for one, without a
+ * thread and only while its connection is open: so there are never more of them than connections.
+ */
 final class RequestPool implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("restapi-request-", 1).factory());
     private final RequestMemory memory;
-    private volatile Semaphore places;
+    private final LinkedHashMap<ClientConnection, Runnable> waiting = new LinkedHashMap<>();
+    private int places;
+    private int taken;
 
     RequestPool(int places, RequestMemory memory) {
-        this.places = new Semaphore(places);
+        this.places = places;
         this.memory = memory;
     }
 
@@ -26,28 +31,45 @@ final class RequestPool implements AutoCloseable {
         return memory;
     }
 
-    /** Has another number of places from now on; requests that are being handled do not count against it. */
-    void resize(int changed) {
-        places = new Semaphore(changed);
+    /** Has another number of places from now on. */
+    synchronized void resize(int changed) {
+        places = changed;
+        startWaiting();
     }
 
     /** Handles the request away from the I/O threads. */
     void handle(HttpServerExchange exchange, HttpHandler handler) {
-        exchange.dispatch(threads, waiting -> {
-            Semaphore taken = places;
-            try {
-                taken.acquire();
-            } catch (InterruptedException e) {
-                IoUtils.safeClose(waiting.getConnection());
-                Thread.currentThread().interrupt();
-                return;
-            }
-            try {
-                handler.handleRequest(waiting);
-            } finally {
-                taken.release();
-            }
-        });
+        var client = ClientConnection.of(exchange);
+        exchange.dispatch(request -> enqueue(client, request), handler);
+    }
+
+    private synchronized void enqueue(ClientConnection client, Runnable request) {
+        waiting.put(client, request);
+        client.whenClosed(() -> forget(client));
+        startWaiting();
+    }
+
+    private synchronized void forget(ClientConnection client) {
+        waiting.remove(client);
+    }
+
+    private synchronized void startWaiting() {
+        while (taken < places && !waiting.isEmpty() && !threads.isShutdown()) {
+            Runnable request = waiting.pollFirstEntry().getValue();
+            taken++;
+            threads.execute(() -> {
+                try {
+                    request.run();
+                } finally {
+                    finished();
+                }
+            });
+        }
+    }
+
+    private synchronized void finished() {
+        taken--;
+        startWaiting();
     }
 
     /** Goes on with the request on its I/O thread, if the server is not being closed. */
@@ -64,7 +86,7 @@ final class RequestPool implements AutoCloseable {
 
     /** Interrupts whatever still waits. */
     @Override
-    public void close() {
+    public synchronized void close() {
         threads.shutdownNow();
     }
 }

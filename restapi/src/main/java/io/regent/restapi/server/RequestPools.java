@@ -4,19 +4,19 @@ import java.util.Set;
 
 /**
  * Members have places and memory of their own: what a leader race or a leader without the DCS depends on must not wait behind operators whose
- * requests wait for the DCS.
+ * requests wait for the DCS. In failsafe mode {@code POST /failsafe} renews the leader lease, so it does not wait behind {@code GET /patroni} either,
+ * which needs no credentials and waits for PostgreSQL.
  */
 final class RequestPools implements AutoCloseable {
 
     private static final int PLACES_FOR_MEMBERS = 64;
-    private static final Set<String> ASKED_BY_MEMBERS = Set.of("patroni", "failsafe", "citus", "mpp", "pgbouncer");
+    private static final Set<String> ASKED_BY_MEMBERS = Set.of("patroni", "citus", "mpp", "pgbouncer");
 
-    /** Each a sixth and a twelfth of the agent's heap. */
     private static final long MEMORY_FOR_OPERATORS = 8L << 20;
-
     private static final long MEMORY_FOR_MEMBERS = 4L << 20;
 
     private final RequestPool members = new RequestPool(PLACES_FOR_MEMBERS, new RequestMemory(MEMORY_FOR_MEMBERS));
+    private final RequestPool failsafe = new RequestPool(PLACES_FOR_MEMBERS, new RequestMemory(MEMORY_FOR_MEMBERS));
     private final RequestPool operators;
 
     RequestPools(int placesForOperators) {
@@ -25,6 +25,9 @@ final class RequestPools implements AutoCloseable {
 
     /** Where a request is handled. */
     RequestPool of(String segment) {
+        if (segment.equals("failsafe")) {
+            return failsafe;
+        }
         return ASKED_BY_MEMBERS.contains(segment) ? members : operators;
     }
 
@@ -36,6 +39,7 @@ final class RequestPools implements AutoCloseable {
     @Override
     public void close() {
         members.close();
+        failsafe.close();
         operators.close();
     }
 }

@@ -19,8 +19,8 @@ public final class RestApiServer implements AutoCloseable {
 
     private static final Duration CERTIFICATES_READ_EVERY = Duration.ofSeconds(5);
 
-    /** With TLS they take a third of the agent's heap. */
-    private static final int MOST_CONNECTIONS = 2_000;
+    /** Each takes some 100 kB at worst, with TLS; together less than half of the agent's heap. */
+    private static final int MOST_CONNECTIONS = 1_024;
 
     private final Router router;
     private final Listeners listeners;

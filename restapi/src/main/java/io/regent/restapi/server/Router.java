@@ -60,7 +60,6 @@ final class Router implements HttpHandler, AutoCloseable {
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        RequestHead.isWhole(exchange);
         noteWhenAnswered(exchange);
         guarded(exchange, reader);
     }
@@ -73,6 +72,10 @@ final class Router implements HttpHandler, AutoCloseable {
             LOG.debug("The server is being closed", e);
             IoUtils.safeClose(exchange.getConnection());
         } catch (RuntimeException e) {
+            if (!exchange.getConnection().isOpen()) {
+                LOG.debug("The connection was closed before the answer", e);
+                return;
+            }
             LOG.warn("{} {} failed", exchange.getRequestMethod(), exchange.getRequestPath(), e);
             if (exchange.isResponseStarted()) {
                 exchange.getConnection().close();

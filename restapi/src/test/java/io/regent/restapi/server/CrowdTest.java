@@ -29,6 +29,7 @@ class CrowdTest {
     private static final StatusSnapshot SNAPSHOT = TestNode.leader().snapshot();
 
     private final CountDownLatch released = new CountDownLatch(1);
+    private final AtomicInteger waitingForPostgres = new AtomicInteger();
     private final FakeOperations agent = new FakeOperations();
     private final RestApiServer server = RestApiServer.start(
             PLAIN.withPlaces(5).settings(),
@@ -103,6 +104,19 @@ class CrowdTest {
         assertThat(client.send("POST", "/failsafe", "{\"name\": \"pg-2\"}")).endsWith("Running as a leader");
     }
 
+    /** Anybody may ask for /patroni, and in failsafe mode the leader lease depends on this answer. */
+    @Test
+    @Spec("HA-170")
+    void a_leader_that_asks_for_consent_does_not_wait_behind_those_who_wait_for_postgres() throws IOException {
+        agent.consent = new FailsafeReply.Leading();
+        for (int i = 0; i < 100; i++) {
+            join("GET /patroni HTTP/1.0\r\n\r\n");
+        }
+        Await.until(() -> waitingForPostgres.get() >= 64);
+
+        assertThat(client.send("POST", "/failsafe", "{\"name\": \"pg-2\"}")).endsWith("Running as a leader");
+    }
+
     private Socket join(String request) throws IOException {
         Socket socket = client.connected();
         crowd.add(socket);
@@ -111,6 +125,7 @@ class CrowdTest {
     }
 
     private StatusSnapshot afterPostgres() {
+        waitingForPostgres.incrementAndGet();
         await();
         return SNAPSHOT;
     }

@@ -12,7 +12,7 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis, which is made for large stores, in the memory of an agent: 48 MB for everything.
+ * Ratis, which is made for large stores, in the small heap of an agent or a witness.
  *
  * @param log where it keeps its files
  */

@@ -1,0 +1,137 @@
+package io.regent.restapi.server;
+
+import io.undertow.server.AbstractServerConnection;
+import io.undertow.server.HttpServerExchange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
+import org.xnio.StreamConnection;
+import org.xnio.conduits.AbstractStreamSourceConduit;
+
+/**
+ * One client's connection, with the time that the client has left and the memory that the head of its request takes.
+ *
+ * <p>The timeout is a number here that {@link OpenConnections} counts down. A timer would keep the connection in the heap until it fires, and
+ * Undertow starts its own timers on closed connections, too.
+ *
+ * <p>A short head is free, so that health checks always find room. Longer ones share a fixed amount, and a client for whose head nothing is left is
+ * disconnected.
+ */
+final class ClientConnection extends AbstractStreamSourceConduit<WithoutHost> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
+    /** In bytes; ten times what a health check sends. */
+    private static final int SHORT_HEAD = 2 * 1024;
+
+    private static final Duration FIRST_BYTE = Duration.ofSeconds(30);
+    private static final Duration WHOLE_HEAD = Duration.ofSeconds(10);
+
+    private final StreamConnection connection;
+    private final AtomicLong freeForHeads;
+    private final AtomicLong takenForHead = new AtomicLong();
+    private final AtomicLong secondsLeft = new AtomicLong(FIRST_BYTE.toSeconds());
+    private volatile boolean headIsWhole;
+    private volatile int headLength;
+    private volatile boolean closed;
+    private volatile Runnable whenClosed = () -> {};
+
+    /** @param freeForHeads what is left for all long heads, in bytes */
+    ClientConnection(StreamConnection connection, AtomicLong freeForHeads) {
+        super(new WithoutHost(connection.getSourceChannel().getConduit()));
+        this.connection = connection;
+        this.freeForHeads = freeForHeads;
+    }
+
+    /** The connection on which a request has come. */
+    static ClientConnection of(HttpServerExchange exchange) {
+        return (ClientConnection) ((AbstractServerConnection) exchange.getConnection()).getOriginalSourceConduit();
+    }
+
+    /** The head has come; it is kept until the request is answered, and then the next one may begin. */
+    void requestBegins(HttpServerExchange exchange) {
+        headIsWhole = true;
+        cancelTimeout();
+        exchange.addExchangeCompleteListener((_, next) -> {
+            releaseHead();
+            closeAfter(FIRST_BYTE);
+            next.proceed();
+        });
+    }
+
+    /** Replaces the timeout. */
+    void closeAfter(Duration time) {
+        secondsLeft.set(time.toSeconds());
+    }
+
+    /** The client has done its part, and waits for the server. */
+    void cancelTimeout() {
+        secondsLeft.set(Long.MAX_VALUE);
+    }
+
+    /** To be called once a second. */
+    void countDown() {
+        if (secondsLeft.getAndDecrement() == 0) {
+            close();
+        }
+    }
+
+    @Override
+    public int read(ByteBuffer into) throws IOException {
+        int count = super.read(into);
+        if (count > 0 && !headIsWhole) {
+            int before = headLength;
+            headLength = before + count;
+            if (before == 0) {
+                closeAfter(WHOLE_HEAD);
+            }
+            if (before + count > SHORT_HEAD) {
+                takeForHead(count);
+            }
+        }
+        return count;
+    }
+
+    private void takeForHead(int count) throws IOException {
+        takenForHead.addAndGet(count);
+        if (freeForHeads.addAndGet(-count) < 0) {
+            releaseHead();
+            throw new IOException("the heads of other requests take all the memory that there is for them");
+        }
+    }
+
+    private void releaseHead() {
+        freeForHeads.addAndGet(takenForHead.getAndSet(0));
+        headLength = 0;
+        headIsWhole = false;
+    }
+
+    /** Replaces what is run when the connection is closed. It is run at once if the connection is closed already, and may be run twice. */
+    void whenClosed(Runnable action) {
+        whenClosed = action;
+        if (closed) {
+            action.run();
+        }
+    }
+
+    /** Gives back all that the connection holds. May be called more than once. */
+    void wasClosed() {
+        closed = true;
+        releaseHead();
+        whenClosed.run();
+    }
+
+    /** Closes the connection on its I/O thread, which may be working with it. */
+    void close() {
+        try {
+            connection.getIoThread().execute(() -> IoUtils.safeClose(connection));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The server is being closed", e);
+        }
+    }
+}

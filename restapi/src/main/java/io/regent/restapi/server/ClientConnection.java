@@ -38,6 +38,7 @@ final class ClientConnection extends AbstractStreamSourceConduit<WithoutHost> {
     private final AtomicLong secondsLeft = new AtomicLong(FIRST_BYTE.toSeconds());
     private volatile boolean headIsWhole;
     private volatile int headLength;
+    private volatile boolean inProgress;
     private volatile boolean closed;
     private volatile Runnable whenClosed = () -> {};
 
@@ -62,6 +63,15 @@ final class ClientConnection extends AbstractStreamSourceConduit<WithoutHost> {
             closeAfter(FIRST_BYTE);
             next.proceed();
         });
+    }
+
+    /** Whether its request has a place in a {@link RequestPool}. */
+    boolean isInProgress() {
+        return inProgress;
+    }
+
+    void setInProgress(boolean now) {
+        inProgress = now;
     }
 
     /** Replaces the timeout. */

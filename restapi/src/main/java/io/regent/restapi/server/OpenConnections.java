@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The connections that are being served. There are never more than so many: one more costs the oldest its place. So a new client is answered,
- * however many others are connected and send nothing.
+ * however many others are connected and send nothing. Requests that are in progress are passed over: their answers would all be lost otherwise.
  */
 final class OpenConnections {
 
@@ -19,7 +19,12 @@ final class OpenConnections {
     synchronized void add(ClientConnection connection) {
         open.add(connection);
         if (open.size() > most) {
-            open.removeFirst().close();
+            ClientConnection oldest = open.stream()
+                    .filter(other -> !other.isInProgress())
+                    .findFirst()
+                    .orElse(connection);
+            open.remove(oldest);
+            oldest.close();
         }
     }
 

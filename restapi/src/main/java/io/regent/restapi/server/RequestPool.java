@@ -55,12 +55,14 @@ final class RequestPool implements AutoCloseable {
 
     private synchronized void startWaiting() {
         while (taken < places && !waiting.isEmpty() && !threads.isShutdown()) {
-            Runnable request = waiting.pollFirstEntry().getValue();
+            var next = waiting.pollFirstEntry();
+            next.getKey().setInProgress(true);
             taken++;
             threads.execute(() -> {
                 try {
-                    request.run();
+                    next.getValue().run();
                 } finally {
+                    next.getKey().setInProgress(false);
                     finished();
                 }
             });

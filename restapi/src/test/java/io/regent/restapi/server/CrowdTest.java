@@ -91,6 +91,22 @@ class CrowdTest {
                 .contains(" 200 OK\r\n");
     }
 
+    @Test
+    void a_request_in_progress_is_answered_however_many_clients_connect_after_it() throws IOException {
+        Socket first = join("GET /patroni HTTP/1.0\r\n\r\n");
+        Await.until(() -> waitingForPostgres.get() == 1);
+        Socket idle = join("");
+        client.get("/health");
+        for (int i = 0; i < 1_100; i++) {
+            join("");
+        }
+        assertThat(idle.getInputStream().read()).isEqualTo(-1);
+        released.countDown();
+
+        assertThat(new String(first.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains(" 200 OK\r\n");
+    }
+
     /** A leader without the DCS must not wait behind requests that wait for the DCS. */
     @Test
     @Spec("HA-170")

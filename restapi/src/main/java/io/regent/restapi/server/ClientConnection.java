@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,9 +37,9 @@ final class ClientConnection extends AbstractStreamSourceConduit<WithoutHost> {
     private final AtomicLong freeForHeads;
     private final AtomicLong takenForHead = new AtomicLong();
     private final AtomicLong secondsLeft = new AtomicLong(FIRST_BYTE.toSeconds());
+    private final AtomicInteger places = new AtomicInteger();
     private volatile boolean headIsWhole;
     private volatile int headLength;
-    private volatile boolean inProgress;
     private volatile boolean closed;
     private volatile Runnable whenClosed = () -> {};
 
@@ -67,11 +68,16 @@ final class ClientConnection extends AbstractStreamSourceConduit<WithoutHost> {
 
     /** Whether its request has a place in a {@link RequestPool}. */
     boolean isInProgress() {
-        return inProgress;
+        return places.get() > 0;
     }
 
-    void setInProgress(boolean now) {
-        inProgress = now;
+    /** The next step of a request may get its place before the last one has left its own. */
+    void tookPlace() {
+        places.incrementAndGet();
+    }
+
+    void leftPlace() {
+        places.decrementAndGet();
     }
 
     /** Replaces the timeout. */

@@ -9,6 +9,7 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import io.undertow.util.Headers;
+import io.undertow.util.WorkerUtils;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.net.InetSocketAddress;
@@ -125,7 +126,12 @@ final class Listeners implements AutoCloseable {
 
     /** Does something again and again, on an I/O thread. */
     void repeat(Runnable task, Duration pause) {
-        ioThreads.getIoThread().executeAtInterval(task, pause.toMillis(), TimeUnit.MILLISECONDS);
+        // XNIO's own repetition logs an error when it coincides with the shutdown.
+        Runnable andAgain = () -> {
+            repeat(task, pause);
+            task.run();
+        };
+        WorkerUtils.executeAfter(ioThreads.getIoThread(0), andAgain, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -56,13 +56,13 @@ final class RequestPool implements AutoCloseable {
     private synchronized void startWaiting() {
         while (taken < places && !waiting.isEmpty() && !threads.isShutdown()) {
             var next = waiting.pollFirstEntry();
-            next.getKey().setInProgress(true);
+            next.getKey().tookPlace();
             taken++;
             threads.execute(() -> {
                 try {
                     next.getValue().run();
                 } finally {
-                    next.getKey().setInProgress(false);
+                    next.getKey().leftPlace();
                     finished();
                 }
             });

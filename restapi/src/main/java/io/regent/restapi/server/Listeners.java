@@ -16,8 +16,8 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.xnio.ChannelListeners;
@@ -72,6 +72,27 @@ final class Listeners implements AutoCloseable {
     /** Does the computing of TLS, from the first handshake on. XNIO's own pool would start Java's management to show itself there. */
     private final ExecutorService handshakes;
 
+    /**
+     * When more TLS handshakes come than can be computed, the oldest belong to clients that have given up, and nobody would be served in time
+     * behind them. A connection whose handshake is dropped runs into its timeout.
+     */
+    static final class NewestFirst extends LinkedBlockingDeque<Runnable> {
+
+        private static final long serialVersionUID = 1;
+
+        NewestFirst(int most) {
+            super(most);
+        }
+
+        @Override
+        public boolean offer(Runnable handshake) {
+            while (!offerFirst(handshake)) {
+                pollLast();
+            }
+            return true;
+        }
+    }
+
     /** @param mostConnections that may be open at a time */
     Listeners(HttpHandler handler, int mostConnections) {
         var http = new HttpOpenListener(
@@ -83,13 +104,12 @@ final class Listeners implements AutoCloseable {
         var connections = new OpenConnections(mostConnections);
         this.connectionAcceptor = new ConnectionAcceptor(http, connections);
         this.mostSockets = mostConnections + ARRIVING;
-        // Undertow closes a connection whose handshake finds the queue full.
         this.handshakes = new ThreadPoolExecutor(
                 1,
                 1,
                 0,
                 TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(mostConnections),
+                new NewestFirst(mostConnections),
                 Thread.ofPlatform().name("restapi task").daemon().factory());
         this.ioThreads = UnmanagedXnio.provider()
                 .createWorkerBuilder()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.undertow.server.HttpServerExchange;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +31,18 @@ class ListenersTest {
         for (int i = 0; i < 50; i++) {
             assertThat(client.get("/")).endsWith("after a poll");
         }
+    }
+
+    @Test
+    void the_newest_handshake_is_computed_first_and_the_oldest_is_dropped() {
+        var queue = new Listeners.NewestFirst(2);
+        Runnable oldest = () -> {};
+        Runnable older = () -> {};
+        Runnable newest = () -> {};
+
+        assertThat(List.of(oldest, older, newest)).allMatch(queue::offer);
+
+        assertThat(List.copyOf(queue)).containsExactly(newest, older);
     }
 
     @Test

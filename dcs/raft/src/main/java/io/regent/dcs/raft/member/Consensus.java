@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -42,6 +43,7 @@ final class Consensus implements AutoCloseable {
 
     private final Replica replica = new Replica();
     private final LeaseEnds leaseEnds = new LeaseEnds(this);
+    private final CommitWatchdog commitWatchdog;
     private final HostPort self;
     private final RaftGroupId group;
     private final RaftServer server;
@@ -72,8 +74,10 @@ final class Consensus implements AutoCloseable {
                 .build();
         this.ratisRequests = new RatisRequests(server, group);
         this.membership = new Membership(this, ratisRequests, storeIdentity, memberConnections);
+        this.commitWatchdog = new CommitWatchdog(this, ratisSettings.elections());
         server.start();
         leaseEnds.start();
+        commitWatchdog.start();
     }
 
     /** Answers another member, or a client. */
@@ -151,6 +155,41 @@ final class Consensus implements AutoCloseable {
         return isLeading() ? replica.untilNextEnd() : Optional.empty();
     }
 
+    /** The index of the first entry that waits for a quorum, if this member leads. */
+    OptionalLong firstUncommitted() {
+        try {
+            RaftServer.Division division = server.getDivision(group);
+            long next = division.getRaftLog().getLastCommittedIndex() + 1;
+            return division.getInfo().isLeader() && next < division.getRaftLog().getNextIndex()
+                    ? OptionalLong.of(next)
+                    : OptionalLong.empty();
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Becomes a follower, because nothing was committed for so long. */
+    void stepDown(Duration stalled) {
+        LOG.warn(
+                "raft: the Raft leader {} steps down: it has committed nothing for {} ms. Last replies: {}",
+                self.text(),
+                stalled.toMillis(),
+                lastReplies());
+        try {
+            ratisRequests.stepDown(TO_HAND_OVER);
+        } catch (IOException e) {
+            LOG.warn("raft: the Raft leader {} cannot step down: {}", self.text(), e.toString());
+        }
+    }
+
+    private List<String> lastReplies() {
+        return info().stream()
+                .flatMap(info -> info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream())
+                .map(follower ->
+                        "%s %d ms ago".formatted(follower.getId().getAddress(), follower.getLastRpcElapsedTimeMs()))
+                .toList();
+    }
+
     /** Whether Ratis has not given up. */
     boolean isAlive() {
         return info().filter(DivisionInfo::isAlive).isPresent();
@@ -203,6 +242,7 @@ final class Consensus implements AutoCloseable {
         }
         closed = true;
         leaseEnds.close();
+        commitWatchdog.close();
         try {
             server.close();
         } catch (IOException e) {

@@ -68,6 +68,14 @@ final class RatisRequests {
                 raftRequest.patience());
     }
 
+    /** Gives the leadership up, which to Ratis is a transfer without a successor. */
+    void stepDown(Duration patience) throws IOException {
+        reply(
+                server.transferLeadershipAsync(new TransferLeadershipRequest(
+                        ClientId.randomId(), server.getId(), group, 0, null, patience.toMillis())),
+                patience);
+    }
+
     static List<RaftPeer> peers(List<HostPort> members) {
         return members.stream()
                 .map(member -> RaftPeer.newBuilder()

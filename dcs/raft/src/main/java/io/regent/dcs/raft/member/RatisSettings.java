@@ -15,8 +15,9 @@ import org.apache.ratis.util.TimeDuration;
  * Ratis, which is made for large stores, in the small heap of an agent or a witness.
  *
  * @param log where it keeps its files
+ * @param snapshotEvery how many entries of the Raft log lie between two snapshots
  */
-record RatisSettings(Path log, Elections elections) {
+record RatisSettings(Path log, Elections elections, int snapshotEvery) {
 
     /** The largest entry of the log: a command, and what Ratis writes around it. */
     private static final SizeInBytes ENTRY = SizeInBytes.valueOf(CommandText.LARGEST + (64 << 10));
@@ -27,6 +28,10 @@ record RatisSettings(Path log, Elections elections) {
     private static final int ENTRIES_BETWEEN_SNAPSHOTS = 5000;
 
     private static final TimeDuration NEVER = TimeDuration.valueOf(10_000, TimeUnit.DAYS);
+
+    RatisSettings(Path log, Elections elections) {
+        this(log, elections, ENTRIES_BETWEEN_SNAPSHOTS);
+    }
 
     RaftProperties properties() {
         var properties = new RaftProperties();
@@ -72,9 +77,9 @@ record RatisSettings(Path log, Elections elections) {
         RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("8MB"));
     }
 
-    private static void snapshots(RaftProperties properties) {
+    private void snapshots(RaftProperties properties) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, ENTRIES_BETWEEN_SNAPSHOTS);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, snapshotEvery);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);

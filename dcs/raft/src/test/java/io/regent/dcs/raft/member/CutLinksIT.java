@@ -3,6 +3,7 @@ package io.regent.dcs.raft.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.dcs.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -21,6 +22,9 @@ class CutLinksIT {
 
     private static final int STORES = 4;
     private static final int CUTS = 1000;
+    private static final int ROUNDS = Integer.getInteger("regent.raft.rounds", 20);
+    private static final int SNAPSHOT_EVERY = 30;
+    private static final Duration TO_COMMIT = Duration.ofSeconds(25);
     private static final Duration TO_CATCH_UP = Duration.ofSeconds(60);
 
     @TempDir
@@ -36,6 +40,35 @@ class CutLinksIT {
             for (Future<?> store : stores) {
                 store.get();
             }
+        }
+    }
+
+    /** The voter that was cut off needs entries or a snapshot, and is needed for the quorum before or after it has caught up. */
+    @Test
+    void two_of_three_voters_commit_although_one_of_them_was_behind() throws Exception {
+        var random = new Random();
+        try (var store = new CutStore(folder, 3, random, SNAPSHOT_EVERY)) {
+            for (int round = 0; round < ROUNDS; round++) {
+                store.isolate(store.any());
+                store.awaitCommits(1 + random.nextInt(SNAPSHOT_EVERY), TO_COMMIT);
+                store.heal();
+                store.awaitCommits(random.nextInt(3), TO_COMMIT);
+            }
+            store.awaitLevel(TO_CATCH_UP);
+
+            assertThat(store.lost()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_leader_without_a_quorum_steps_down_although_writes_keep_arriving() throws Exception {
+        try (var store = new CutStore(folder, 3, new Random())) {
+            store.awaitCommits(1, TO_COMMIT);
+            HostPort leader = store.leader();
+
+            store.isolate(leader);
+
+            store.awaitStepDown(leader, TO_COMMIT);
         }
     }
 

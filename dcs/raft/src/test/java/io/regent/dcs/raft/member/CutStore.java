@@ -31,6 +31,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -47,6 +49,8 @@ final class CutStore implements AutoCloseable {
     private static final Elections ELECTIONS = new Elections(Duration.ofMillis(80), Duration.ofMillis(200));
 
     private static final Duration TO_WRITE = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_WRITES = Duration.ofMillis(15);
+    private static final byte[] NO_KEYS = "/service/other/".getBytes(StandardCharsets.UTF_8);
     private static final Duration LOOK = Duration.ofMillis(2);
 
     private final List<HostPort> addresses;
@@ -67,6 +71,15 @@ final class CutStore implements AutoCloseable {
     }
 
     CutStore(Path folder, int size, Random random) throws IOException {
+        this(folder, size, random, log -> new RatisSettings(log, ELECTIONS));
+    }
+
+    /** With frequent snapshots, so that a voter that is behind often needs one. */
+    CutStore(Path folder, int size, Random random, int snapshotEvery) throws IOException {
+        this(folder, size, random, log -> new RatisSettings(log, ELECTIONS, snapshotEvery));
+    }
+
+    private CutStore(Path folder, int size, Random random, Function<Path, RatisSettings> settings) throws IOException {
         this.random = random;
         this.addresses = IntStream.range(0, size)
                 .mapToObj(_ -> new HostPort("127.0.0.1", FreePorts.next()))
@@ -79,7 +92,7 @@ final class CutStore implements AutoCloseable {
             Path log = Files.createDirectories(folder.resolve(Integer.toString(address.port())));
             Security open = Security.of(Optional.empty(), Optional.empty());
             var memberConnections = new MemberConnections(open);
-            var consensus = new Consensus(address, founded, new RatisSettings(log, ELECTIONS), memberConnections);
+            var consensus = new Consensus(address, founded, settings.apply(log), memberConnections);
             var memberListener =
                     new MemberListener(address, open, raftRequest -> carry(address, consensus, raftRequest));
             members.add(new Member(address, consensus, memberConnections, memberListener));
@@ -105,6 +118,56 @@ final class CutStore implements AutoCloseable {
         members.stream().filter(Member::leads).forEach(this::write);
     }
 
+    /** Any voter, which is the leader in every other case. */
+    HostPort any() {
+        return random.nextBoolean() ? leader() : addresses.get(random.nextInt(addresses.size()));
+    }
+
+    HostPort leader() {
+        return awaitLeaders().getFirst().address();
+    }
+
+    /** Cuts one voter off, with writes under way, and heals all other links. To the others it is the same as a frozen one. */
+    void isolate(HostPort voter) {
+        members.stream().filter(Member::leads).forEach(this::write);
+        cut = addresses.stream()
+                .filter(other -> !other.equals(voter))
+                .map(other -> Set.of(other, voter))
+                .collect(Collectors.toSet());
+    }
+
+    /** Reads and writes, as agents do, until the voters have committed so many more writes. */
+    void awaitCommits(int count, Duration atMost) {
+        int wanted = confirmed.size() + count;
+        writeUntil(() -> confirmed.size() >= wanted, atMost);
+    }
+
+    /** Reads and writes, as agents do, until a voter does not take itself for the leader any more. */
+    void awaitStepDown(HostPort voter, Duration atMost) {
+        writeUntil(() -> !members.get(addresses.indexOf(voter)).leads(), atMost);
+    }
+
+    private void writeUntil(BooleanSupplier reached, Duration atMost) {
+        long begin = System.nanoTime();
+        while (!reached.getAsBoolean()) {
+            assertInTime(begin, atMost);
+            members.stream().filter(Member::leads).forEach(leader -> {
+                write(leader);
+                clients.execute(() -> leader.consensus().answer(RaftRequest.of(RequestKind.READ, TO_WRITE, NO_KEYS)));
+            });
+            rest(BETWEEN_WRITES);
+        }
+    }
+
+    private void assertInTime(long begin, Duration atMost) {
+        assertThat(Duration.ofNanos(System.nanoTime() - begin))
+                .as(() -> "time for "
+                        + members.stream()
+                                .map(member -> member.consensus().progress())
+                                .toList())
+                .isLessThan(atMost);
+    }
+
     void heal() {
         cut = Set.of();
     }
@@ -117,12 +180,7 @@ final class CutStore implements AutoCloseable {
                         .distinct()
                         .count()
                 > 1) {
-            assertThat(Duration.ofNanos(System.nanoTime() - begin))
-                    .as(() -> "time for "
-                            + members.stream()
-                                    .map(member -> member.consensus().progress())
-                                    .toList())
-                    .isLessThan(atMost);
+            assertInTime(begin, atMost);
             rest(LOOK);
         }
     }

@@ -1,12 +1,14 @@
 package io.regent.agent.execution;
 
 import io.regent.agent.clock.MachineClock;
+import io.regent.agent.view.Lease;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.restapi.CandidateAnswer;
@@ -98,7 +100,8 @@ public final class PeerPoll {
                 .ifPresent(url -> urls.put(name, url)));
         var answers = new TreeMap<MemberName, PeerAnswer>();
         members.forEach(name -> answers.put(name, new PeerAnswer.Unreached("its address is not known")));
-        poll(urls, lostLeader(view), question -> keeper.await(question, LIMIT, NO_ANSWER))
+        Optional<Deadline> due = takeBackDue(view);
+        poll(urls, lostLeader(view), question -> keeper.await(question, limit(due), NO_ANSWER))
                 .forEach((name, status) -> answers.put(
                         name,
                         switch (status) {
@@ -114,13 +117,37 @@ public final class PeerPoll {
         return Peers.asked(answers);
     }
 
+    /**
+     * A primary whose leader key is gone has nothing to renew while it waits. The answers get half of the time until its fence acts, so that a
+     * slow member does not keep it from taking the lease back.
+     */
+    private Optional<Deadline> takeBackDue(View view) {
+        long now = clock.nanos();
+        return view.memory()
+                .leadership()
+                .confirmedUntil()
+                .filter(_ -> view.isPrimary() && view.lease() instanceof Lease.Vacant)
+                .map(until -> until.minus(view.settings().fenceMargin()))
+                .filter(fenced -> !fenced.passedAt(now))
+                .map(fenced -> Deadline.after(now, fenced.leftAt(now).dividedBy(2)));
+    }
+
+    private Duration limit(Optional<Deadline> due) {
+        return due.map(end -> end.leftAt(clock.nanos()))
+                .filter(left -> left.compareTo(LIMIT) < 0)
+                .orElse(LIMIT);
+    }
+
     /** Whoever reads the log after a race wants to know who was not heard in it. */
     private static PeerAnswer unreached(MemberName name, String cause) {
         LOG.warn("{} does not answer: {}", name, cause);
         return new PeerAnswer.Unreached(cause);
     }
 
-    /** Who has let a short lease run out. To wait for its answer would take nearly as long as the lease did. */
+    /**
+     * Who has let a short lease run out. To wait for its answer would take nearly as long as the lease did. Where the DCS may have revoked the
+     * lease early, {@code VanishedLeader} keeps this member from racing.
+     */
     private static Optional<MemberName> lostLeader(View view) {
         return view.memory()
                 .leadership()

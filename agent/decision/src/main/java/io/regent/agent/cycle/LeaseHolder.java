@@ -37,6 +37,9 @@ public final class LeaseHolder {
     /**
      * Extends the lease that the store says is ours. A lease whose end has come is lost, and the store is not asked: it may
      * not count the time in which the machine was suspended, and would put a key back that another has had since.
+     *
+     * <p>In failsafe mode the key has usually outlived its ttl when the DCS returns, and may expire between the read and this renewal. That ends
+     * the members' consent no more than reading an expired key does: the lease is unconfirmed, and the next read tells who holds it.
      */
     public Lease renew(Duration ttl) {
         long sent = clock.nanos();
@@ -45,7 +48,16 @@ public final class LeaseHolder {
             return new Lease.Lost();
         }
         shorten(Deadline.after(sent, ttl));
-        return learn(sent, store.renew(me, ttl));
+        LeaseAnswer answer = store.renew(me, ttl);
+        if (answer instanceof LeaseAnswer.Refused && hasConsent()) {
+            vacant();
+            return new Lease.Unanswered("the leader key expired while failsafe mode was active");
+        }
+        return learn(sent, answer);
+    }
+
+    private boolean hasConsent() {
+        return consent.filter(end -> !end.passedAt(clock.nanos())).isPresent();
     }
 
     /** A shorter ttl holds for us from the moment at which the store may have got it, whether it answers or not. */

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param lastPosition where the log of this standby ended in an earlier cycle in which its server answered; turns that follow each other at
  *     once keep it, because nothing could grow in between
  * @param lastPositionAt when that was, in nanoseconds of the monotonic clock
+ * @param walArrival when WAL last arrived at this standby; empty unless it streams
  * @param unheardSince since when no member has streamed from this primary, in nanoseconds of the monotonic clock
  * @param waitingCommits what of this primary's log the standbys have not confirmed
  */
@@ -22,6 +23,7 @@ public record LogMemory(
         Standstill standstill,
         Optional<Lsn> lastPosition,
         Optional<Long> lastPositionAt,
+        Optional<WalArrival> walArrival,
         Optional<Long> unheardSince,
         Optional<UnconfirmedLog> waitingCommits) {
 
@@ -30,6 +32,7 @@ public record LogMemory(
             true,
             RewindMemory.NONE,
             Standstill.NONE,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

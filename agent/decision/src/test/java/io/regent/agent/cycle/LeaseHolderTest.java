@@ -130,6 +130,21 @@ class LeaseHolderTest {
     }
 
     @Test
+    void a_refused_renewal_leaves_the_consent_of_the_members_in_force() {
+        Deadline consent = Deadline.after(START, TTL);
+        holder.consented(consent);
+        store.answersAfter(Duration.ZERO, new LeaseAnswer.Refused());
+
+        assertThat(holder.renew(TTL)).isInstanceOf(Lease.Unanswered.class);
+        assertThat(holder.until()).contains(consent);
+
+        store.answersAfter(TTL, new LeaseAnswer.Refused());
+
+        assertThat(holder.renew(TTL)).isEqualTo(new Lease.Lost());
+        assertThat(holder.until()).isEmpty();
+    }
+
+    @Test
     void a_silence_leaves_the_lease_as_it_was() {
         store.answersAfter(Duration.ZERO, new LeaseAnswer.Granted(TTL));
         holder.renew(TTL);

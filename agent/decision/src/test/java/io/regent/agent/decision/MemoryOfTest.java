@@ -14,6 +14,7 @@ import io.regent.agent.view.SlotMemory;
 import io.regent.agent.view.Standstill;
 import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.UnconfirmedLog;
+import io.regent.agent.view.WalArrival;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.postgres.PostgresState;
@@ -60,6 +61,7 @@ public final class MemoryOfTest {
     public Optional<Duration> successorAwaitedFor = Optional.empty();
     public Optional<Duration> leaseUnusedFor = Optional.empty();
     public Optional<Lsn> lastPosition = Optional.empty();
+    public Optional<WalArrival> walArrival = Optional.empty();
     public Optional<Duration> unheardFor = Optional.empty();
     public Optional<UnconfirmedLog> waitingCommits = Optional.empty();
     /** Before it, this agent may not race in failsafe mode. */
@@ -107,6 +109,7 @@ public final class MemoryOfTest {
                         stuckStandby,
                         lastPosition,
                         lastPosition.map(_ -> Views.NOW - Duration.ofSeconds(10).toNanos()),
+                        walArrival,
                         unheardFor.map(ago -> Views.NOW - ago.toNanos()),
                         waitingCommits),
                 new FailsafeMemory(firstTurnAgo.map(ago -> Views.NOW - ago.toNanos()), beganFree, underWay),

@@ -2,21 +2,26 @@ package io.regent.agent.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.engine.Chance;
 import io.regent.agent.simulation.fault.Kind;
+import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
+import io.regent.dcs.ClusterKey;
 import io.regent.settings.SynchronousSettings;
 import io.regent.watchdog.WatchdogPlan;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: with {@code ttl: 3} every promise holds, a lost host is replaced within seconds, and a busy one is not. */
 class ShortLeaseSimulationTest {
@@ -37,6 +42,13 @@ class ShortLeaseSimulationTest {
         }
     }
 
+    private static final class FailsafeThreeSeconds extends ThreeSeconds {
+        @Override
+        public boolean failsafeMode() {
+            return true;
+        }
+    }
+
     @Test
     void pauses_of_any_length_make_no_second_writer() {
         assertSound(PAUSES, new ThreeSeconds());
@@ -49,12 +61,7 @@ class ShortLeaseSimulationTest {
 
     @Test
     void so_it_is_in_failsafe_mode() {
-        assertSound(Kind.random(), new ThreeSeconds() {
-            @Override
-            public boolean failsafeMode() {
-                return true;
-            }
-        });
+        assertSound(Kind.random(), new FailsafeThreeSeconds());
     }
 
     @Test
@@ -103,19 +110,57 @@ class ShortLeaseSimulationTest {
 
     @Test
     void failsafe_mode_keeps_the_primary_while_the_store_is_away() {
-        var failsafe = new ThreeSeconds() {
-            @Override
-            public boolean failsafeMode() {
-                return true;
-            }
-        };
-        play(failsafe, stage -> {
+        play(new FailsafeThreeSeconds(), stage -> {
             SimulatedNode leader = Play.leader(stage);
             stage.happen(Kind.STORE_DOWN, leader.name(), Duration.ofSeconds(10));
 
             assertThat(stage.runUntil(() -> !leader.canCommit(), Duration.ofSeconds(20)))
                     .describedAs(stage::story)
                     .isFalse();
+        });
+    }
+
+    /** The embedded DCS answers reads as soon as it has a leader, and expires overdue keys a moment later. */
+    @Test
+    void failsafe_mode_keeps_the_primary_when_the_dcs_returns_and_then_expires_the_leader_key() {
+        play(new FailsafeThreeSeconds(), stage -> {
+            SimulatedNode leader = Play.leader(stage);
+            var world = stage.world();
+            world.storeDown(true);
+            stage.runFor(Duration.ofSeconds(8));
+            world.storeDown(false);
+            world.store(ClusterKey.LEADER, leader.name().value());
+            Integer renewals = world.rulesFired().get(Rule.CONFIRM_LEASE);
+            stage.runUntil(() -> !Objects.equals(world.rulesFired().get(Rule.CONFIRM_LEASE), renewals), Play.TURN);
+
+            world.forget(ClusterKey.LEADER);
+
+            assertThat(stage.runUntil(() -> !leader.canCommit(), Play.TURN))
+                    .describedAs(stage::story)
+                    .isFalse();
+            assertThat(stage.leader()).contains(leader);
+        });
+    }
+
+    /** The primary asks the other members before it takes the expired lease back, and their last consent runs out meanwhile. */
+    @ParameterizedTest
+    @ValueSource(ints = {8_000, 8_250, 8_500, 8_750})
+    void failsafe_mode_keeps_the_primary_when_the_dcs_returns_while_a_standby_is_slow(int outageMillis) {
+        play(new FailsafeThreeSeconds(), stage -> {
+            SimulatedNode leader = Play.leader(stage);
+            SimulatedNode standby = Play.standby(stage);
+            var world = stage.world();
+            stage.happen(Kind.STORE_DOWN, leader.name(), Duration.ofMillis(outageMillis));
+            stage.runFor(Duration.ofSeconds(7));
+            Integer questions = world.rulesFired().get(Rule.ASK_PEERS);
+            stage.runUntil(() -> !Objects.equals(world.rulesFired().get(Rule.ASK_PEERS), questions), Play.TURN);
+
+            stage.happen(Kind.STOP_AGENT_PROCESS, standby.name(), Duration.ofSeconds(3));
+
+            assertThat(stage.runUntil(() -> !leader.canCommit(), Play.TURN))
+                    .describedAs(stage::story)
+                    .isFalse();
+            assertThat(stage.leader()).contains(leader);
         });
     }
 
@@ -130,6 +175,38 @@ class ShortLeaseSimulationTest {
                             () -> stage.leader().filter(node -> node != lost).isPresent(), Duration.ofMillis(3_500)))
                     .describedAs(stage::story)
                     .isTrue();
+        });
+    }
+
+    /**
+     * A stalled etcd leader can revoke a lease that was renewed at its successor. Both keys of the primary vanish, the primary does not hear of it
+     * because it waits for that etcd server, and the network delays the standbys' connections to it.
+     */
+    @Test
+    void a_lease_that_the_dcs_revokes_early_makes_no_second_writer() {
+        var fiveSeconds = new Wiring() {
+            @Override
+            public int ttl() {
+                return 5;
+            }
+        };
+        play(fiveSeconds, stage -> {
+            SimulatedNode leader = Play.leader(stage);
+            var network = stage.world().network();
+            String from = leader.name().value();
+            stage.happen(Kind.HANG_STORE, leader.name(), Duration.ofSeconds(4));
+            stage.world()
+                    .nodes()
+                    .forEach(node -> network.trouble(from, node.name().value(), Trouble.SLOW));
+
+            stage.world().forget(ClusterKey.member(leader.name()));
+            stage.world().forget(ClusterKey.LEADER);
+            stage.runFor(Duration.ofSeconds(4));
+
+            stage.world()
+                    .nodes()
+                    .forEach(node -> network.relieve(from, node.name().value(), Trouble.SLOW));
+            assertThat(Play.becomesHealthy(stage)).describedAs(stage::story).isTrue();
         });
     }
 

@@ -5,6 +5,7 @@ import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
+import io.regent.agent.view.WalArrival;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
@@ -37,6 +38,29 @@ public final class VanishedLeader {
         return mayLead && left.isPositive()
                 ? Decisions.looksAgain(
                         Collections.min(List.of(left, SOON, untilTheRecordEnds(view))), Rule.LEADER_VANISHED)
+                : revokedEarly(view, asked);
+    }
+
+    /**
+     * An etcd leader that stalls can revoke a lease, with both keys, that its holder has renewed elsewhere. A short lease leaves no time to wait
+     * for the former leader's answer, so the WAL stream decides: a lost host has sent nothing for two thirds of the ttl when its lease expires,
+     * and a fenced server has closed the stream. One that has sent WAL within the last half may still commit.
+     */
+    private static Optional<Decision> revokedEarly(View view, Peers.Asked asked) {
+        Duration ttl = view.settings().ttl();
+        long lately = view.now() - view.leaderless().plus(ttl.dividedBy(2)).toNanos();
+        boolean mayLead = view.settings().timing().isShort()
+                && formerLeader(view)
+                        .filter(former -> asked.of(former).isEmpty())
+                        .filter(former -> view.cluster().member(former).isEmpty())
+                        .isPresent()
+                && WalArrival.of(view)
+                        .flatMap(WalArrival::notBefore)
+                        .filter(time -> time >= lately)
+                        .isPresent();
+        Duration left = ttl.minus(view.leaderless());
+        return mayLead && left.isPositive()
+                ? Decisions.looksAgain(Collections.min(List.of(left, SOON)), Rule.LEADER_VANISHED)
                 : Decisions.nothing();
     }
 

@@ -33,6 +33,7 @@ import io.regent.agent.view.ServerMemory;
 import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.agent.view.WalArrival;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
@@ -82,6 +83,7 @@ public final class NextMemory {
                         StuckStandby.after(view),
                         view.isPositionFresh() ? view.memory().log().lastPosition() : lastPosition(view),
                         view.isPositionFresh() ? view.memory().log().lastPositionAt() : Optional.of(view.now()),
+                        WalArrival.of(view),
                         unheardSince(view),
                         WaitingCommits.after(view)),
                 FailsafeMembers.remembered(view),

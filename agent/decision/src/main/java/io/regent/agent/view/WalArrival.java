@@ -1,0 +1,35 @@
+package io.regent.agent.view;
+
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplayProgress;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.wal.Lsn;
+import java.util.Optional;
+
+/**
+ * When WAL last arrived at a streaming standby, which proves that its upstream was running then. Times are nanoseconds of the monotonic clock.
+ *
+ * @param received the received LSN at the last check
+ * @param checkedAt when the HA cycle of that check began
+ * @param notBefore the newest WAL arrived after this time; empty when none has arrived since the stream was first seen
+ */
+public record WalArrival(Lsn received, long checkedAt, Optional<Long> notBefore) {
+
+    /** What is known with this view; empty unless the server streams. */
+    public static Optional<WalArrival> of(View view) {
+        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))) {
+            return Optional.empty();
+        }
+        return facts.replay()
+                .filter(ReplayProgress::streaming)
+                .map(ReplayProgress::received)
+                .map(received -> new WalArrival(
+                        received,
+                        view.now(),
+                        view.memory().log().walArrival().flatMap(last -> last.notBeforeGiven(received))));
+    }
+
+    private Optional<Long> notBeforeGiven(Lsn now) {
+        return now.isAfter(received) ? Optional.of(checkedAt) : notBefore;
+    }
+}

@@ -655,6 +655,23 @@ components:
           properties:
             longest_ms: {type: integer}
             watched_s: {type: integer}
+        volumes:
+          type: object
+          description: In GET /patroni only. The space for data, WAL and each tablespace
+          additionalProperties:
+            type: object
+            required: [free_bytes, size_bytes]
+            properties:
+              free_bytes: {type: integer}
+              size_bytes: {type: integer}
+              full_in_seconds: {type: integer}
+        writes_blocked:
+          type: object
+          description: Why clients of the cluster cannot commit, as far as this member knows
+          required: [cause, detail]
+          properties:
+            cause: {enum: [no_leader, dcs_unreachable, primary_unreachable, primary_stopped, not_promoted, disk_full, disk_hung, postmaster_hung, sync_standby]}
+            detail: {type: string}
         stuck: {type: string, description: Why a standby does not get on}
         problem: {type: string, description: What went wrong with the server or its settings}
         progress: {type: object, description: Of a copy, a rewind or a recovery}

@@ -13,6 +13,18 @@ groups:
           description: "`regentctl explain` on any member says who refused to take over, and why."
           manual: monitoring.md#regentnoleader
 
+      - alert: RegentWritesBlocked
+        # A leader that reports no cause overrules members that have only lost contact with it.
+        expr: >-
+          max by (scope, cause) (regent_writes_blocked) == 1
+          unless on (scope) (regent_leader == 1 unless on (scope, name) regent_writes_blocked == 1)
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "Clients of {{ $labels.scope }} cannot commit: {{ $labels.cause }}"
+          description: "`regentctl list` names the member, the cause and the next step."
+          manual: monitoring.md#regentwritesblocked
+
       - alert: RegentTwoLeaders
         expr: sum by (scope) (patroni_primary + patroni_standby_leader) > 1
         for: 1m
@@ -77,6 +89,18 @@ groups:
           summary: "The replication slot {{ $labels.slot }} keeps {{ $value | humanize1024 }}B of log on {{ $labels.name }} of {{ $labels.scope }}"
           description: "The disk fills up until its consumer reads again. Without a consumer drop the slot: pg_drop_replication_slot"
           manual: monitoring.md#regentslotkeepslog
+
+      - alert: RegentDiskSpaceLow
+        # under 5 % free, or under 25 % and full within 4 hours
+        expr: >-
+          regent_volume_free_bytes / regent_volume_size_bytes < 0.05
+          or (regent_volume_free_bytes / regent_volume_size_bytes < 0.25 and regent_volume_full_in_seconds < 4 * 3600)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.volume }} volume of {{ $labels.name }} of {{ $labels.scope }} has {{ $value | humanizePercentage }} free"
+          description: "Free or add space. `regentctl doctor` shows the time until it is full, and what retains WAL."
+          manual: monitoring.md#regentdiskspacelow
 
       - alert: RegentArchiveFails
         expr: regent_archive_failing == 1

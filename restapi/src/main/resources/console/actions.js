@@ -9,7 +9,9 @@ const NOT_NOW = 'Leave it empty to do it now.';
 export function clusterActions(cluster) {
   const actions = [];
   const standbys = cluster.members.filter(member => member.name !== cluster.leader);
-  if (cluster.leader && standbys.length) actions.push({ label: 'Switchover', open: () => switchover(cluster, standbys) });
+  // a switchover needs both the DCS and the leader
+  const reachable = cluster.current && cluster.writes_blocked?.cause !== 'primary_unreachable';
+  if (cluster.leader && standbys.length && reachable) actions.push({ label: 'Switchover', open: () => switchover(cluster, standbys) });
   if (!cluster.leader && cluster.members.length) actions.push({ label: 'Failover', open: () => failover(cluster) });
   if (cluster.scheduled_switchover) actions.push({ label: 'Cancel the planned switchover', open: () => cancelSwitchover(cluster) });
   actions.push(cluster.pause ? { label: 'Resume', open: resume } : { label: 'Pause', open: pause });

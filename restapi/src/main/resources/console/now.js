@@ -17,7 +17,7 @@ export function showNow(cluster, now) {
   say(byId('scope'), cluster.scope);
   document.title = `${cluster.troubles.length ? `(${cluster.troubles.length}) ` : ''}${cluster.scope} – Regent`;
   fill(byId('troubles'), cluster.troubles.length ? cluster.troubles.map(trouble => withTime(trouble, now)) : [{ text: 'No problem is known.' }], trouble => trouble.text, troubleItem);
-  say(byId('leader'), cluster.leader ? `${cluster.leader} ${cluster.taking_over ? 'is taking over' : 'leads'}` : 'Nobody leads');
+  say(byId('leader'), headline(cluster));
   showSince(cluster, now);
   fill(byId('notes'), notes(cluster, now), note => note, note => element('li', {}, note));
   fill(byId('actions'), clusterActions(cluster), action => action.label, ({ label }) => {
@@ -32,8 +32,17 @@ export function showNow(cluster, now) {
   byId('now').hidden = false;
 }
 
+/** A member is said to lead only while the DCS confirms that and clients can write to it. */
+function headline({ leader, taking_over: promoting, writes_blocked: blocked, current, failsafe }) {
+  if (!leader) return 'Nobody leads';
+  if (blocked?.cause === 'primary_unreachable') return `${leader} is unreachable`;
+  if (blocked && blocked.cause !== 'not_promoted') return `Writes to ${leader} are blocked`;
+  if (!current && !failsafe) return `Leader unknown, last seen: ${leader}`;
+  return `${leader} ${promoting ? 'is taking over' : 'leads'}`;
+}
+
 export function showSince(cluster, now) {
-  const since = cluster.leader && !cluster.taking_over && cluster.leader_since;
+  const since = cluster.leader && !cluster.taking_over && !cluster.writes_blocked && (cluster.current || cluster.failsafe) && cluster.leader_since;
   say(byId('since'), since ? `since ${clock(since, now)}, for ${span((now - Date.parse(since)) / 1000)}` : '');
 }
 

@@ -30,7 +30,7 @@ class ClustersTest {
                 | members       | m1     |       1 |           | warning  |
                 | demo          | pg-1   |       3 |        10 | well     |
                 +---------------+--------+---------+-----------+----------+
-                 shop: Nobody leads: clients cannot write. A member takes over as soon as one may.
+                 shop: Writes are blocked (no_leader): no member holds the leader lease. A member takes over as soon as one may.
                  wide, group 1: No agent of this cluster is heard of.
                  members: There is no standby: nobody can take over when m1 fails.
                 """);

@@ -9,6 +9,33 @@ import org.junit.jupiter.api.Test;
 class ListFooterTest {
 
     @Test
+    void blocked_writes_are_reported_with_their_cause() {
+        var cli = new Cli().put("leader", "a");
+        cli.put("members/a", """
+            {"regent":"1","state":"running","role":"primary",
+            "writes_blocked":{"cause":"disk_full","detail":"the wal volume of a is full"}}
+            """);
+        String line = "Writes are blocked (disk_full): the wal volume of a is full";
+
+        assertThat(cli.run("list", "demo").output()).endsWith("+\n " + line + "\n");
+        assertThat(cli.onScreen(120).run("list", "demo").output()).contains("CRITICAL: " + line);
+    }
+
+    @Test
+    void the_primary_is_unreachable_only_when_no_standby_reaches_it() {
+        var cli = new Cli().put("leader", "a");
+        String cutOff = "{\"regent\":\"1\",\"state\":\"running\",\"unreachable_leader\":\"%s\"}";
+        cli.put("members/a", "{\"state\":\"running\",\"role\":\"primary\"}");
+        cli.put("members/b", cutOff.replace("%s", "a"));
+        cli.put("members/c", cutOff.replace("%s", "a former leader"));
+        assertThat(cli.run("list", "demo").output()).doesNotContain("blocked");
+
+        cli.put("members/c", cutOff.replace("%s", "a"));
+        assertThat(cli.run("list", "demo").output())
+                .endsWith(" Writes are blocked (primary_unreachable): the primary a is unreachable from b, c\n");
+    }
+
+    @Test
     void slots_that_keep_much_of_the_log_are_told_below_the_extended_list() {
         var cli = new Cli().put("leader", "a");
         cli.put("members/a", "{\"role\":\"primary\"}");

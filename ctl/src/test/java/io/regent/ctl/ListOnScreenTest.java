@@ -72,8 +72,8 @@ class ListOnScreenTest {
 
         assertThat(cli.run("list", "demo").output()).endsWith("""
                 +
-                 CRITICAL: Nobody leads: clients cannot write. A member takes over as soon as
-                   one may.
+                 CRITICAL: Writes are blocked (no_leader): no member holds the leader lease. A
+                   member takes over as soon as one may.
                    - it's 3: it is stuck: its log is gone
                    - pg-2: 96 MB behind, limit 1 MB
                    Next: See what the members decided, and why:

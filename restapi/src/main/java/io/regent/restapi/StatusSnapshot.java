@@ -1,7 +1,10 @@
 package io.regent.restapi;
 
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.Stuck;
+import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.WorkProgress;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +17,8 @@ import java.util.Optional;
  * @param problem what is wrong with the server, with work on it that is tried again, or with its settings; empty when nothing is
  * @param log whether the agent's log gets on
  * @param takeovers how this member came to lead
+ * @param writesBlocked why clients of the cluster cannot commit, as far as this member knows; empty when they can
+ * @param volumes the space on the local volumes
  */
 public record StatusSnapshot(
         NodeIdentity node,
@@ -27,7 +32,9 @@ public record StatusSnapshot(
         Optional<Stuck> stuck,
         Optional<String> problem,
         LogBacklog log,
-        Takeovers takeovers) {
+        Takeovers takeovers,
+        Optional<WritesBlocked> writesBlocked,
+        List<VolumeSpace> volumes) {
 
     /** The same node with another lease, or without one. */
     public StatusSnapshot with(Heartbeat other) {
@@ -43,7 +50,9 @@ public record StatusSnapshot(
                 stuck,
                 problem,
                 log,
-                takeovers);
+                takeovers,
+                writesBlocked,
+                volumes);
     }
 
     /** The same node, further on. */
@@ -60,7 +69,9 @@ public record StatusSnapshot(
                 stuck,
                 problem,
                 log,
-                takeovers);
+                takeovers,
+                writesBlocked,
+                volumes);
     }
 
     /** The same node with another server. */
@@ -77,6 +88,8 @@ public record StatusSnapshot(
                 stuck,
                 problem,
                 log,
-                takeovers);
+                takeovers,
+                writesBlocked,
+                volumes);
     }
 }

@@ -14,6 +14,7 @@ import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
 import io.regent.dcs.Tags;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.CommitLevel;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.ReplayProgress;
@@ -23,6 +24,7 @@ import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Stuck;
 import io.regent.postgres.SyncFacts;
 import io.regent.postgres.SyncNames;
+import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.WalSender;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.wal.Lsn;
@@ -71,6 +73,8 @@ public final class TestNode {
     private Optional<Stuck> stuck = Optional.empty();
     private Optional<String> problem = Optional.empty();
     private LogBacklog log = LogBacklog.NONE;
+    private Optional<WritesBlocked> writesBlocked = Optional.empty();
+    private List<VolumeSpace> volumes = List.of();
     private Takeovers takeovers = Takeovers.NONE;
 
     /** A primary that leads for another 15 seconds. */
@@ -271,6 +275,16 @@ public final class TestNode {
                         Optional.of(new SyncFacts.Queue(sessions, since)))));
     }
 
+    public TestNode blocked(WritesBlocked why) {
+        writesBlocked = Optional.of(why);
+        return this;
+    }
+
+    public TestNode storingOn(VolumeSpace... spaces) {
+        volumes = List.of(spaces);
+        return this;
+    }
+
     public StatusSnapshot snapshot() {
         return new StatusSnapshot(
                 new NodeIdentity(ME, "demo", "0.1.0", "0.1.0", tags, SystemIdentifier.of("7268616322854375442")),
@@ -284,7 +298,9 @@ public final class TestNode {
                 stuck,
                 problem,
                 log,
-                takeovers);
+                takeovers,
+                writesBlocked,
+                volumes);
     }
 
     public static ServerFacts facts(Role role, Optional<ReplayProgress> replay, WalSender... senders) {

@@ -30,8 +30,10 @@ import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.member.RequestInbox;
 import io.regent.agent.observation.ConnectionProbe;
 import io.regent.agent.observation.DiskProbe;
+import io.regent.agent.observation.LeaderHostProbe;
 import io.regent.agent.observation.PostmasterWatch;
 import io.regent.agent.observation.ServerProbes;
+import io.regent.agent.observation.SpaceProbe;
 import io.regent.agent.observation.StreamProbe;
 import io.regent.agent.observation.ViewObserver;
 import io.regent.agent.operation.ChangeSignal;
@@ -281,7 +283,10 @@ public class Agent implements AutoCloseable {
                         board::serverHangs,
                         turnTimer::wake),
                 new PostmasterWatch(clock, postgres.process(), board::serverEnded, turnTimer::look),
-                new StreamProbe(clock, postgres::refusal, postgres::replayDelay, postgres::receiverFault));
+                new StreamProbe(clock, postgres::refusal, postgres::replayDelay, postgres::receiverFault),
+                new SpaceProbe(
+                        surroundings.disk(), clock, () -> settings.lease().loopWait(), turnTimer::wake),
+                new LeaderHostProbe(clock, board, surroundings.members()::get, turnTimer::wake));
     }
 
     private void watch(ChangeSignal leadChanges, WakeupFilter wakeupFilter) {

@@ -1,12 +1,10 @@
 package io.regent.settings;
 
-import io.regent.dcs.BooleanText;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.Versioned;
 import io.regent.settings.SynchronousSettings.Mode;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The modes of a cluster, read straight from a reading of it, for answers that must be as fresh as that reading. What the document says wrongly
@@ -18,24 +16,15 @@ public record ClusterModes(boolean paused, boolean standbyCluster, Mode synchron
 
     /** The modes in the dynamic configuration of the reading; everything is off when there is none. */
     public static ClusterModes of(Cluster cluster) {
-        Map<String, Object> config =
-                cluster.config().map(versioned -> versioned.value().document()).orElse(Map.of());
-        boolean standbyCluster = isStandbyCluster(config.get("standby_cluster"));
+        DynamicConfig config = cluster.config().map(Versioned::value).orElse(DynamicConfig.EMPTY);
+        boolean standbyCluster = config.isStandbyCluster();
         return new ClusterModes(
-                BooleanText.isOn(config.get("pause")),
+                config.isPaused(),
                 standbyCluster,
                 standbyCluster
                         ? Mode.OFF
-                        : Optional.ofNullable(config.get("synchronous_mode"))
+                        : Optional.ofNullable(config.document().get("synchronous_mode"))
                                 .flatMap(SynchronousSettings::mode)
                                 .orElse(Mode.OFF));
-    }
-
-    /** The section must say where the log comes from. */
-    private static boolean isStandbyCluster(@Nullable Object section) {
-        return section instanceof Map<?, ?> upstream
-                && Stream.of("host", "port", "restore_command")
-                        .map(upstream::get)
-                        .anyMatch(value -> value != null && !value.toString().isBlank());
     }
 }

@@ -66,7 +66,10 @@ final class ListCommand implements Command {
         }
         String members = ClusterText.list(sighting.cluster(), format, extent);
         if (format == Format.PRETTY) {
-            return members + backups + ClusterText.silence(sighting.silence());
+            return members
+                    + ClusterText.blockedWrites(sighting.cluster(), sighting.silence())
+                    + backups
+                    + ClusterText.silence(sighting.silence());
         }
         sighting.silence().ifPresent(commandContext.terminal()::warn);
         return members;

@@ -6,6 +6,7 @@ import io.regent.ctl.output.NamedCluster.Part;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Initialization;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.RestoreRecord;
@@ -13,6 +14,7 @@ import io.regent.dcs.wire.Wire;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.restapi.summary.Advice;
+import io.regent.restapi.summary.Troubles;
 import io.regent.restapi.summary.Troubles.Store;
 import java.util.Optional;
 import java.util.function.Function;
@@ -70,6 +72,18 @@ public final class ClusterText {
     public static String silence(Optional<String> reason) {
         return reason.map(what -> " %s. This is what the members say themselves\n".formatted(onOneLine(what)))
                 .orElse("");
+    }
+
+    /** What stands below the table for programs. A cluster of Patroni alone is shown as {@code patronictl} shows it. */
+    public static String blockedWrites(NamedCluster shown, Optional<String> silence) {
+        Store store = silence.isPresent() ? Store.SILENT : Store.ANSWERS;
+        return below(
+                shown,
+                cluster -> Troubles.blockedWrites(cluster, store)
+                        .filter(_ -> store == Store.SILENT
+                                || cluster.members().stream().anyMatch(Member::isRegent))
+                        .map(blocked -> " %s\n".formatted(onOneLine(blocked.sentence())))
+                        .orElse(""));
     }
 
     /** In the head of the table, where scripts look for name and identity. */

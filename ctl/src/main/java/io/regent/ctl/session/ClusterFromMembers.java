@@ -6,6 +6,7 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.wire.ClusterReader;
 import io.regent.dcs.wire.Json;
 import io.regent.restapi.client.RestAnswer;
@@ -35,6 +36,7 @@ final class ClusterFromMembers {
             "scheduled_restart",
             "stuck",
             "problem",
+            WritesBlocked.FIELD,
             "progress");
 
     private static final List<String> LEADING = List.of("primary", "master", "standby_leader");

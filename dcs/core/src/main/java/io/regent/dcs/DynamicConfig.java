@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The cluster-wide settings, one JSON object. Unknown keys are kept, in order.
@@ -26,5 +27,18 @@ public record DynamicConfig(Map<String, Object> document, Optional<String> exces
     /** Stands for a document that nobody reads. */
     public static DynamicConfig unread(String reason) {
         return new DynamicConfig(Map.of(), Optional.of(reason));
+    }
+
+    /** Whether the cluster is in maintenance mode. */
+    public boolean isPaused() {
+        return BooleanText.isOn(document.get("pause"));
+    }
+
+    /** Whether the cluster replicates another one: the section must say where the WAL comes from. */
+    public boolean isStandbyCluster() {
+        return document.get("standby_cluster") instanceof Map<?, ?> upstream
+                && Stream.of("host", "port", "restore_command")
+                        .map(upstream::get)
+                        .anyMatch(value -> value != null && !value.toString().isBlank());
     }
 }

@@ -106,6 +106,26 @@ public record Member(MemberName name, Map<String, Object> data) {
         return isTrue("commits_wait");
     }
 
+    /** Why clients cannot commit, where it leads and its state and role do not show that. */
+    public Optional<WritesBlocked> writesBlocked() {
+        return WritesBlocked.read(data.get(WritesBlocked.FIELD));
+    }
+
+    /** Whether it is a standby that gets neither WAL nor a connection from the host of that leader. */
+    public boolean cannotReach(MemberName leader) {
+        return text("unreachable_leader").filter(leader.value()::equals).isPresent();
+    }
+
+    /** The free bytes on its fullest volume, which a standby publishes only while the leader's disk is full. */
+    public Optional<Long> spareBytes() {
+        return number("spare_bytes");
+    }
+
+    /** Whether its agent is Regent, and not Patroni. */
+    public boolean isRegent() {
+        return text("regent").isPresent();
+    }
+
     /** The other standbys that it reaches, which it says when commits wait on the leader. */
     public List<MemberName> reaches() {
         return data.get("reaches") instanceof List<?> names

@@ -101,7 +101,7 @@ public final class AlertDrill {
 
         awaitSilence();
         var client = new FutureTask<>(() -> Sql.query(leader, "SELECT pg_logical_emit_message(true, 'drill', '')"));
-        fires("RegentCommitsWait", () -> {
+        fire(Set.of("RegentCommitsWait", "RegentWritesBlocked"), () -> {
             parameter("synchronous_standby_names", "\"absent\"");
             Thread.ofVirtual().start(client);
         });
@@ -127,6 +127,9 @@ public final class AlertDrill {
             leader.sendAgent(Pid.Signal.HUP);
         });
         reconfigure(leader, watching, "watchdog:");
+        awaitSilence();
+
+        fillVolumeOf(standby);
         awaitSilence();
 
         fires("RegentPaused", cluster::pause);
@@ -171,6 +174,20 @@ public final class AlertDrill {
             execute(standby, "SELECT pg_promote()");
         });
         fires("RegentCertificateEnds", () -> certify(standby, 5));
+    }
+
+    /** The agent measures whatever a link in {@code pg_tblspc} points to. Mounting the small volume needs root. */
+    private void fillVolumeOf(Node node) throws Exception {
+        Path volume = Files.createDirectory(workspace.path("volume"));
+        Path link = node.dataDirectory().resolve("pg_tblspc/99999");
+        Shell.run("mount", "-t", "tmpfs", "-o", "size=50m", "tmpfs", volume.toString())
+                .orFail();
+        workspace.closing(() -> Shell.run("umount", "-l", volume.toString()));
+        Files.createSymbolicLink(link, volume);
+        fires(
+                "RegentDiskSpaceLow",
+                () -> Shell.run("fallocate", "-l", "48m", volume + "/ballast").orFail());
+        Files.delete(link);
     }
 
     private void fires(String alert, Deed fault) throws Exception {

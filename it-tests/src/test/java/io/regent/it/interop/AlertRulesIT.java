@@ -38,6 +38,27 @@ class AlertRulesIT {
             new Fault("a cluster in order", NOBODY, 120, Map.of()),
             new Fault("a switchover", NOBODY, 3, Map.of(takeovers("switchover"), "0 1" + LATER)),
             new Fault("nobody leads", "RegentNoLeader", 2, Map.of("patroni_primary" + PG_1, "0" + LATER)),
+            new Fault(
+                    "the leader's disk is full",
+                    "RegentWritesBlocked",
+                    2,
+                    Map.of(blocked("pg-1", "disk_full"), "1" + LATER, blocked("pg-2", "disk_full"), "1" + LATER)),
+            new Fault(
+                    "the primary is unreachable",
+                    "RegentWritesBlocked",
+                    2,
+                    Map.of(blocked("pg-2", "primary_unreachable"), "1" + LATER, "regent_leader" + PG_1, "")),
+            new Fault(
+                    "only a standby has lost contact with the primary",
+                    NOBODY,
+                    2,
+                    Map.of(blocked("pg-2", "primary_unreachable"), "1" + LATER)),
+            new Fault("a volume is nearly full", "RegentDiskSpaceLow", 7, Map.of(volume("free_bytes"), "4" + LATER)),
+            new Fault(
+                    "a volume fills quickly",
+                    "RegentDiskSpaceLow",
+                    7,
+                    Map.of(volume("full_in_seconds"), "3600" + LATER)),
             new Fault("two lead", "RegentTwoLeaders", 2, Map.of("patroni_primary" + PG_2, "1" + LATER)),
             new Fault("an agent is silent", "RegentMemberSilent", 4, Map.of(up("pg-2"), "0" + LATER)),
             new Fault(
@@ -205,6 +226,10 @@ class AlertRulesIT {
         series.put("patroni_replica" + PG_2, "1" + LATER);
         series.put("patroni_postgres_streaming" + PG_2, "1" + LATER);
         series.put("patroni_xlog_received_location" + PG_2, "1000000+1000000" + LATER);
+        series.put("regent_leader" + PG_1, "1" + LATER);
+        series.put(blocked("pg-1", "disk_full"), "0" + LATER);
+        series.put(volume("free_bytes"), "20" + LATER);
+        series.put(volume("size_bytes"), "100" + LATER);
         series.put(slot("pg-1"), "1000" + LATER);
         series.put(takeovers("failover"), "0" + LATER);
         series.put(up("pg-1"), "1" + LATER);
@@ -214,6 +239,14 @@ class AlertRulesIT {
 
     private static String takeovers(String reason) {
         return "regent_takeovers_total{scope=\"demo\",name=\"pg-2\",reason=\"%s\"}".formatted(reason);
+    }
+
+    private static String blocked(String member, String cause) {
+        return "regent_writes_blocked{scope=\"demo\",name=\"%s\",cause=\"%s\"}".formatted(member, cause);
+    }
+
+    private static String volume(String measure) {
+        return "regent_volume_%s{scope=\"demo\",name=\"pg-2\",volume=\"wal\"}".formatted(measure);
     }
 
     private static String slot(String member) {

@@ -2,9 +2,11 @@ package io.regent.restapi.metrics;
 
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SyncFacts;
+import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.WorkProgress.Amount;
 import io.regent.postgres.wal.Lsn;
@@ -67,6 +69,8 @@ public final class Metrics {
         metrics.slots();
         metrics.lag(agent.history());
         metrics.waitingCommits();
+        metrics.blockedWrites();
+        metrics.volumes();
         metrics.addresses(agent.addresses());
         metrics.archive();
         BackupMetrics.add(status, metrics.text);
@@ -294,6 +298,39 @@ public final class Metrics {
                 "regent_waiting_commits_since",
                 "Epoch seconds since the first of these commits waits, 0 if none does.",
                 epoch(queue.map(SyncFacts.Queue::since)));
+    }
+
+    /** Every cause has a sample, so that a rule can tell a member that reports none from one that is not scraped. */
+    private void blockedWrites() {
+        var causes = new LinkedHashMap<String, Long>();
+        for (WritesBlocked.Cause cause : WritesBlocked.Cause.values()) {
+            causes.put(cause.word(), 0L);
+        }
+        status.writesBlocked().ifPresent(blocked -> causes.put(blocked.cause().word(), 1L));
+        text.gauges(
+                "regent_writes_blocked",
+                "Value is 1 for the cause that keeps clients of the cluster from committing, 0 otherwise.",
+                "cause",
+                causes);
+    }
+
+    private void volumes() {
+        var free = new LinkedHashMap<String, Long>();
+        var size = new LinkedHashMap<String, Long>();
+        var fullIn = new LinkedHashMap<String, Long>();
+        for (VolumeSpace space : status.volumes()) {
+            free.put(space.volume(), space.freeBytes());
+            size.put(space.volume(), space.sizeBytes());
+            space.fullIn().ifPresent(time -> fullIn.put(space.volume(), time.toSeconds()));
+        }
+        text.gauges(
+                "regent_volume_free_bytes", "Free space on the volumes for data, WAL and tablespaces.", "volume", free);
+        text.gauges("regent_volume_size_bytes", "Size of these volumes.", "volume", size);
+        text.gauges(
+                "regent_volume_full_in_seconds",
+                "Time until a volume is full at the rate of the last 15 minutes; no sample while its free space does not shrink.",
+                "volume",
+                fullIn);
     }
 
     private void addresses(Map<String, String> held) {

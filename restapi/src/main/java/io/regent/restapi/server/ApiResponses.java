@@ -191,7 +191,11 @@ final class ApiResponses {
 
     /** With what the server says now; waits for it. */
     ApiReply status() {
-        Map<String, @Nullable Object> document = NodeDocument.of(status.present(), clock.nanos());
+        StatusSnapshot present = status.present();
+        Map<String, @Nullable Object> document = NodeDocument.of(present, clock.nanos());
+        if (!present.volumes().isEmpty()) {
+            document.put("volumes", NodeDocument.volumes(present));
+        }
         RenewalDelay delay = status.renewalDelay();
         if (!delay.equals(RenewalDelay.UNKNOWN)) {
             document.put(RenewalDelay.FIELD, delay.fields());

@@ -5,6 +5,8 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.WritesBlocked;
+import io.regent.dcs.WritesBlocked.Cause;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.history.ClusterHistory;
 import io.regent.restapi.summary.Advice;
@@ -42,6 +44,8 @@ public final class ConsoleDocument {
         var troubles = new Troubles(cluster, new Advice(status.node().scope(), Optional.empty()));
         Optional<Trouble> silence = withStore(status, nowNanos);
         Store store = silence.isPresent() ? Store.SILENT : Store.ANSWERS;
+        Optional<WritesBlocked> blocked =
+                status.writesBlocked().or(() -> store == Store.ANSWERS ? WritesBlocked.in(cluster) : Optional.empty());
         var document = new LinkedHashMap<String, @Nullable Object>();
         document.put("scope", status.node().scope());
         document.put("member", status.node().name().value());
@@ -51,11 +55,12 @@ public final class ConsoleDocument {
         document.put("loop_wait", status.settings().loopWait().toSeconds());
         document.put(
                 "troubles",
-                Stream.concat(silence.stream(), troubles.all(store, history.missing(cluster)).stream())
+                Stream.concat(silence.stream(), troubles.all(store, history.missing(cluster), blocked).stream())
                         .sorted(Comparator.comparing(Trouble::severity))
                         .map(Trouble::fields)
                         .toList());
         cluster.leader().ifPresent(leader -> document.put("leader", leader.value()));
+        blocked.ifPresent(known -> document.put(WritesBlocked.FIELD, known.fields()));
         if (troubles.isTakingOver()) {
             document.put("taking_over", true);
         }
@@ -78,9 +83,25 @@ public final class ConsoleDocument {
         document.put(
                 "members",
                 cluster.members().stream()
-                        .map(member -> member(status, history, cluster, member, troubles))
+                        .map(member -> {
+                            var row = member(status, history, cluster, member, troubles);
+                            doubtedState(status, cluster, member, store).ifPresent(state -> row.put("state", state));
+                            return row;
+                        })
                         .toList());
         return document;
+    }
+
+    /** Replaces the state in another member's key when that key is known to be out of date. */
+    private static Optional<String> doubtedState(StatusSnapshot status, Cluster cluster, Member member, Store store) {
+        if (member.name().equals(status.node().name())) {
+            return Optional.empty();
+        }
+        boolean unreachable = cluster.isLedBy(member.name())
+                && status.writesBlocked()
+                        .filter(blocked -> blocked.cause() == Cause.PRIMARY_UNREACHABLE)
+                        .isPresent();
+        return unreachable ? Optional.of("unreachable") : Optional.of("unknown").filter(_ -> store == Store.SILENT);
     }
 
     private static Optional<Trouble> withStore(StatusSnapshot status, long nowNanos) {
@@ -110,7 +131,13 @@ public final class ConsoleDocument {
                 cluster.member(me).map(Member::data).orElse(Map.of()));
         fields.put("state", status.server().state().map(MemberState::words).orElse("unknown"));
         fields.put("role", status.server().role().word());
-        Stream.of("problem", "stuck", "progress").forEach(fields::remove);
+        Stream.of("problem", "stuck", "progress", WritesBlocked.FIELD).forEach(fields::remove);
+        status.server()
+                .facts()
+                .ifPresent(facts -> facts.replicationState()
+                        .ifPresentOrElse(
+                                state -> fields.put("replication_state", state),
+                                () -> fields.remove("replication_state")));
         status.problem().ifPresent(problem -> fields.put("problem", problem));
         status.stuck().ifPresent(stuck -> fields.put("stuck", stuck.reason()));
         status.progress().ifPresent(progress -> fields.put("progress", progress.fields()));

@@ -3,6 +3,7 @@ package io.regent.restapi.status;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
@@ -98,6 +99,7 @@ public final class NodeDocument {
         }
         status.stuck().ifPresent(stuck -> document.put("stuck", stuck.reason()));
         status.problem().ifPresent(problem -> document.put("problem", problem));
+        status.writesBlocked().ifPresent(blocked -> document.put(WritesBlocked.FIELD, blocked.fields()));
         status.progress().ifPresent(progress -> document.put("progress", progress.fields()));
         status.scheduledRestart().ifPresent(restart -> document.put("scheduled_restart", scheduled(restart)));
         putIf(document, "watchdog_failed", status.safeguards().watchdogFailed());
@@ -128,6 +130,13 @@ public final class NodeDocument {
             reasons.put(change.parameter(), values);
         });
         return reasons;
+    }
+
+    /** The space on each volume, by its name. */
+    public static Map<String, Object> volumes(StatusSnapshot status) {
+        var volumes = new LinkedHashMap<String, Object>();
+        status.volumes().forEach(space -> volumes.put(space.volume(), space.fields()));
+        return volumes;
     }
 
     /** A restart that waits for its time, as it was asked for. */

@@ -41,6 +41,12 @@ public record Advice(String scope, Optional<Integer> group) {
                 command("edit-config") + " -s synchronous_mode=false");
     }
 
+    Next freeSpace() {
+        return new Next(
+                "Free or add space, and never delete files in pg_wal. Check for slots and archiving that retain WAL:",
+                "regentctl doctor " + quoted(scope));
+    }
+
     Next stoppedRollout() {
         return new Next("Mend the cause and go on with it, or abort it:", command("rollout resume"));
     }

@@ -9,6 +9,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.TakeoverObstacle;
+import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.postgres.SlotName;
 import io.regent.restapi.summary.Trouble.Next;
@@ -65,12 +66,27 @@ public final class Troubles {
      * @param missing members that are known not to be there any more, and when they last were
      */
     public List<Trouble> all(Store store, Map<String, Instant> missing) {
+        return all(store, missing, blockedWrites(cluster, store));
+    }
+
+    /** Without the DCS the records are what the members have just answered, and that of a primary is the last word. */
+    public static Optional<WritesBlocked> blockedWrites(Cluster cluster, Store store) {
+        if (store == Store.ANSWERS) {
+            return WritesBlocked.in(cluster);
+        }
+        return cluster.leaderMember().map(List::of).orElseGet(cluster::members).stream()
+                .flatMap(member -> member.writesBlocked().stream())
+                .findFirst();
+    }
+
+    /** The same for an agent, which knows more of blocked writes than the DCS shows. */
+    public List<Trouble> all(Store store, Map<String, Instant> missing, Optional<WritesBlocked> blocked) {
         if (RestoreRecord.in(cluster).ownsPause()) {
             // servers are stopped on purpose, and the usual advice would get in the way
             return withRestore().stream().toList();
         }
         return Stream.of(
-                        withLeader(store).stream(),
+                        blocked.map(this::withWrites).or(() -> withLeader(store)).stream(),
                         cluster.members().stream().flatMap(member -> withMember(member).stream()),
                         missing.entrySet().stream().map(Troubles::withoutMember),
                         withoutOwnerOfSlot(missing.keySet()),
@@ -83,36 +99,44 @@ public final class Troubles {
                 .toList();
     }
 
-    private Optional<Trouble> withLeader(Store store) {
-        if (cluster.leader().isEmpty()) {
-            return store == Store.ANSWERS ? Optional.of(withoutLeader()) : Optional.empty();
-        }
-        String leader = cluster.leader().orElseThrow().value();
-        Optional<Member> member = cluster.leaderMember();
-        if (member.isEmpty()) {
-            return Optional.of(new Trouble(
-                    CRITICAL,
-                    leader + " leads, and its agent says nothing any more.",
-                    new Next("Wait: a standby takes over when its lease ends.")));
-        }
-        if (!member.get().isRunning()) {
-            return Optional.of(new Trouble(
-                    CRITICAL,
-                    "%s leads, and its server is not running (%s): clients cannot write."
-                            .formatted(leader, member.get().state().orElse("in no known state")),
-                    advice.explain()));
-        }
-        if (isTakingOver()) {
-            return Optional.of(new Trouble(
-                    CRITICAL,
-                    leader + " is taking over: clients can write as soon as it is promoted.",
-                    new Next("Wait a moment.")));
-        }
-        return member.filter(Member::commitsWait)
-                .map(_ -> new Trouble(
+    private Trouble withWrites(WritesBlocked blocked) {
+        String what = blocked.sentence() + ".";
+        return switch (blocked.cause()) {
+            case NO_LEADER -> withoutLeader(what);
+            case DCS_UNREACHABLE ->
+                new Trouble(CRITICAL, what, new Next("Check the DCS servers and the network to them."));
+            case PRIMARY_UNREACHABLE ->
+                new Trouble(
                         CRITICAL,
-                        "Clients wait for synchronous standbys that do not confirm their commits.",
-                        advice.synchronousStandby()));
+                        what,
+                        new Next(
+                                "Check its host. A standby is promoted when the leader lease expires, if the DCS is available."));
+            case DISK_FULL -> new Trouble(CRITICAL, what, advice.freeSpace());
+            case SYNC_STANDBY -> new Trouble(CRITICAL, what, advice.synchronousStandby());
+            case PRIMARY_STOPPED, NOT_PROMOTED, DISK_HUNG, POSTMASTER_HUNG ->
+                new Trouble(CRITICAL, what, advice.explain());
+        };
+    }
+
+    /** What is wrong with the leader although no writes are blocked, as in a standby cluster. */
+    private Optional<Trouble> withLeader(Store store) {
+        if (store == Store.SILENT) {
+            return Optional.empty();
+        }
+        if (cluster.leader().isEmpty()) {
+            return Optional.of(withoutLeader(
+                    modes.standbyCluster()
+                            ? "Nobody leads: nothing is replicated from the other cluster."
+                            : "No member holds the leader lease."));
+        }
+        return cluster.leader()
+                .filter(_ -> modes.standbyCluster()
+                        && cluster.leaderMember().filter(Member::isRunning).isEmpty())
+                .map(leader -> new Trouble(
+                        CRITICAL,
+                        "The standby leader %s is down: nothing is replicated from the other cluster."
+                                .formatted(leader),
+                        advice.explain()));
     }
 
     /** Whether the leader's server does not accept writes yet, because it is being promoted. */
@@ -124,7 +148,7 @@ public final class Troubles {
                         .isPresent();
     }
 
-    private Trouble withoutLeader() {
+    private Trouble withoutLeader(String what) {
         if (cluster.initialization() instanceof Initialization.InProgress) {
             return new Trouble(
                     CRITICAL, "The cluster is being set up: it has no primary yet.", new Next("Wait a moment."));
@@ -135,9 +159,6 @@ public final class Troubles {
                     "No agent of this cluster is heard of.",
                     new Next("Check the name of the cluster, and start its agents."));
         }
-        String what = modes.standbyCluster()
-                ? "Nobody leads: nothing is replicated from the other cluster."
-                : "Nobody leads: clients cannot write.";
         return modes.paused()
                 ? new Trouble(CRITICAL, what + " While the cluster is paused nobody takes over.", advice.resume())
                 : new Trouble(CRITICAL, what + " A member takes over as soon as one may.", advice.explain())

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.wal.Lsn;
 import io.regent.restapi.DecisionTrail;
@@ -97,6 +99,24 @@ class MetricsTest {
                         "regent_takeovers_total{scope=\"demo\",name=\"pg-1\",reason=\"failover\"} 1",
                         "regent_takeovers_total{scope=\"demo\",name=\"pg-1\",reason=\"forced\"} 0",
                         "regent_takeover_without_writes_seconds 0.412");
+    }
+
+    @Test
+    void a_full_disk_shows_as_the_cause_and_in_the_space_of_its_volume() {
+        var node = TestNode.leader()
+                .blocked(new WritesBlocked(WritesBlocked.Cause.DISK_FULL, "the data volume of pg-1 is full"))
+                .storingOn(
+                        new VolumeSpace("data", 0, 900),
+                        new VolumeSpace("wal", 70, 100, Optional.of(Duration.ofMinutes(2))));
+
+        assertThat(text(node).replace("scope=\"demo\",name=\"pg-1\",", "").lines())
+                .contains(
+                        "regent_writes_blocked{cause=\"disk_full\"} 1",
+                        "regent_writes_blocked{cause=\"no_leader\"} 0",
+                        "regent_volume_free_bytes{volume=\"data\"} 0",
+                        "regent_volume_size_bytes{volume=\"data\"} 900",
+                        "regent_volume_full_in_seconds{volume=\"wal\"} 120")
+                .noneMatch(line -> line.startsWith("regent_volume_full_in_seconds{volume=\"data\""));
     }
 
     @Test

@@ -150,7 +150,7 @@ class ConsoleBrowserTest {
         browser.awaitText("pg-2 leads");
 
         node = shown(Optional.empty(), standby("pg-1", 200_000_000), standby("pg-3", 0));
-        browser.awaitText("Nobody leads: clients cannot write.");
+        browser.awaitText("Writes are blocked (no_leader): no member holds the leader lease.");
         assertThat(browser.text())
                 .contains("pg-1: 190.7 MB behind, limit 1 MB", "Nothing is heard of pg-2 any more", "Last seen at");
 
@@ -158,7 +158,7 @@ class ConsoleBrowserTest {
                 Optional.of(new MemberName("pg-3")),
                 standby("pg-1", 200_000_000),
                 member("pg-3", Map.of("role", "promoted", "timeline", 3)));
-        browser.awaitText("pg-3 is taking over: clients can write as soon as it is promoted.");
+        browser.awaitText("Writes are blocked (not_promoted): pg-3 holds the leader lease, but is not promoted yet.");
         browser.awaitText("pg-3 takes over as the leader");
         assertThat(browser.text())
                 .contains("pg-2 lost the lead at ", "; pg-3 is taking over.", "Next: Start its host or its agent");

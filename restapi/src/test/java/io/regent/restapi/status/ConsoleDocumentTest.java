@@ -12,6 +12,7 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.WorkProgress.Work;
 import io.regent.restapi.Safeguards;
@@ -62,8 +63,9 @@ class ConsoleDocumentTest {
                         member("pg-3", Map.of("receive_lsn", 0x1000000L)))));
 
         assertThat(troubles)
-                .containsExactly("critical: Nobody leads: clients cannot write. A member takes over as soon as one may."
-                        + " [pg-2: it is tagged as nofailover, pg-3: 64 MB behind, limit 1 MB]");
+                .containsExactly(
+                        "critical: Writes are blocked (no_leader): no member holds the leader lease. A member takes over as soon as one may."
+                                + " [pg-2: it is tagged as nofailover, pg-3: 64 MB behind, limit 1 MB]");
     }
 
     @Test
@@ -71,14 +73,33 @@ class ConsoleDocumentTest {
         assertThat(troubles(TestNode.replica()
                         .withCluster(
                                 cluster(OTHER, member("pg-1", LEVEL), member("pg-2", Map.of("role", "promoted"))))))
-                .containsExactly("critical: pg-2 is taking over: clients can write as soon as it is promoted.");
+                .containsExactly(
+                        "critical: Writes are blocked (not_promoted): pg-2 holds the leader lease, but is not promoted yet.");
         assertThat(troubles(TestNode.replica()
                         .withCluster(
                                 cluster(OTHER, member("pg-1", LEVEL), member("pg-2", Map.of("state", "crashed"))))))
                 .containsExactly(
-                        "critical: pg-2 leads, and its server is not running (crashed): clients cannot write.");
+                        "critical: Writes are blocked (primary_stopped): pg-2 holds the leader lease, but PostgreSQL is down (crashed).");
         assertThat(troubles(TestNode.replica().withCluster(cluster(OTHER, member("pg-1", LEVEL)))))
-                .containsExactly("critical: pg-2 leads, and its agent says nothing any more.");
+                .containsExactly(
+                        "critical: Writes are blocked (primary_unreachable): pg-2 holds the leader lease, but its member key has expired.");
+    }
+
+    @Test
+    void an_unreachable_primary_is_not_shown_as_running_with_or_without_the_dcs() {
+        var blocked = WritesBlocked.unreachable(OTHER, List.of(ME));
+        var node = TestNode.replica()
+                .blocked(blocked)
+                .withCluster(cluster(OTHER, member("pg-1", LEVEL), member("pg-2", PRIMARY), member("pg-3", LEVEL)));
+        String trouble =
+                "critical: Writes are blocked (primary_unreachable): the primary pg-2 is unreachable from pg-1.";
+
+        assertThat(troubles(node)).containsExactly(trouble);
+        assertThat(troubles(node.withoutView())).contains(trouble);
+        assertThat(of(node)).containsEntry("writes_blocked", blocked.fields());
+        assertThat(members(of(node)))
+                .extracting(member -> String.valueOf(member.get("state")))
+                .containsExactly("streaming", "unreachable", "unknown");
     }
 
     @Test
@@ -92,7 +113,7 @@ class ConsoleDocumentTest {
 
         assertThat(troubles)
                 .containsExactly(
-                        "critical: Clients wait for synchronous standbys that do not confirm their commits.",
+                        "critical: Writes are blocked (sync_standby): commits on pg-1 wait for a synchronous standby.",
                         "warning: pg-2 is stuck: its log is gone",
                         "warning: pg-2: pg_hba.conf line 3",
                         "warning: No standby can take over when pg-1 fails. [pg-2: it is stuck: its log is gone]",

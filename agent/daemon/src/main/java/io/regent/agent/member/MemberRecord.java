@@ -1,6 +1,7 @@
 package io.regent.agent.member;
 
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.decision.explanation.BlockedWrites;
 import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.sync.WaitingCommits;
@@ -11,6 +12,7 @@ import io.regent.agent.view.View;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
@@ -79,6 +81,8 @@ public final class MemberRecord {
         if (WaitingCommits.areStuck(view)) {
             record.put("commits_wait", true);
         }
+        BlockedWrites.faultOfLeader(view).ifPresent(blocked -> record.put(WritesBlocked.FIELD, blocked.fields()));
+        BlockedWrites.unreachableLeader(view).ifPresent(leader -> record.put("unreachable_leader", leader.value()));
         if (!ReachableStandbys.toTell(view).isEmpty()) {
             record.put(
                     "reaches",

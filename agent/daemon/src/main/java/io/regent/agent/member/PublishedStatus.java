@@ -1,9 +1,11 @@
 package io.regent.agent.member;
 
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.decision.explanation.BlockedWrites;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.logging.Logging;
 import io.regent.agent.view.DcsView;
+import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.FailsafeNotice;
 import io.regent.agent.view.FailsafeVotes;
 import io.regent.agent.view.View;
@@ -12,6 +14,7 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.Tags;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
@@ -35,12 +38,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the API answers from. The loop's thread publishes, and any thread may say that this node leads no more; any thread
  * reads; nobody waits.
  */
 public final class PublishedStatus implements StatusSource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PublishedStatus.class);
 
     private final LiveSettings settings;
     private final RequestInbox requests;
@@ -51,6 +58,7 @@ public final class PublishedStatus implements StatusSource {
     private Deadline knownUntil;
     private Instant lastContact = Instant.EPOCH;
     private Takeovers takeovers = Takeovers.NONE;
+    private Optional<WritesBlocked> loggedFault = Optional.empty();
 
     /** A node of which nothing is known yet. */
     public PublishedStatus(LiveSettings settings, RequestInbox requests, long now) {
@@ -70,7 +78,9 @@ public final class PublishedStatus implements StatusSource {
                 Optional.empty(),
                 Optional.empty(),
                 LogBacklog.NONE,
-                Takeovers.NONE));
+                Takeovers.NONE,
+                Optional.empty(),
+                List.of()));
     }
 
     @Override
@@ -167,6 +177,8 @@ public final class PublishedStatus implements StatusSource {
             lastContact = contact.orElseThrow();
             knownUntil = Deadline.after(view.now(), ttl());
         }
+        Optional<WritesBlocked> blocked = BlockedWrites.of(view, StateNames.state(view));
+        logFault(view, blocked);
         Duration patience = view.isPrimary() ? ttl() : twiceTtl();
         Deadline aliveUntil = new Deadline(nextTurn.nanos() + patience.toNanos());
         published.updateAndGet(before -> new StatusSnapshot(
@@ -181,7 +193,24 @@ public final class PublishedStatus implements StatusSource {
                 StuckStandby.of(view),
                 MemberRecord.problem(view, settings),
                 Logging.backlog(),
-                takeovers));
+                takeovers,
+                blocked,
+                view.vitals().space().map(DiskSpace::volumes).orElse(List.of())));
+    }
+
+    /** Logs only what this member has observed itself. The steps of a switchover or failover are in the agent log as decisions. */
+    private void logFault(View view, Optional<WritesBlocked> blocked) {
+        boolean observed = BlockedWrites.faultOfLeader(view).isPresent()
+                || BlockedWrites.unreachableLeader(view).isPresent();
+        if (observed && blocked.isPresent() && !blocked.equals(loggedFault)) {
+            LOG.warn("{}. See: regentctl list", blocked.orElseThrow().sentence());
+            loggedFault = blocked;
+        } else if (blocked.isEmpty() && loggedFault.isPresent()) {
+            LOG.info(
+                    "Writes are no longer blocked ({})",
+                    loggedFault.orElseThrow().cause().word());
+            loggedFault = blocked;
+        }
     }
 
     private Safeguards safeguards(View view) {

@@ -1,6 +1,7 @@
 package io.regent.agent.observation;
 
-import java.util.Optional;
+import io.regent.postgres.VolumeSpace;
+import java.util.List;
 
 /** The disks of the data directory and of the log. */
 public interface DataDisk {
@@ -8,6 +9,6 @@ public interface DataDisk {
     /** Has each of them take a byte; hangs as long as they do. An error is an answer, too. */
     void write();
 
-    /** How many bytes are free on the disk of the log; empty when that is not known. */
-    Optional<Long> spaceForLog();
+    /** The space for data, WAL and each tablespace; a volume that cannot be measured is left out. */
+    List<VolumeSpace> volumes();
 }

@@ -2,11 +2,10 @@ package io.regent.agent.observation;
 
 import io.regent.agent.clock.MachineClock;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Writes to the disks of the data directory and of the log now and then, on a thread of its own that may hang with them, and
- * tells for how long none came through, and how much space there is left for the log.
+ * tells for how long none came through.
  *
  * <p>Only where a server runs: a file in a directory that is being emptied or filled would be in the way. An error is an answer too;
  * what it means PostgreSQL finds out by itself.
@@ -20,7 +19,6 @@ public final class DiskProbe implements AutoCloseable {
     private final RepeatedProbe looks;
     private volatile boolean serverRuns;
     private volatile long answeredAt;
-    private volatile Optional<Long> spaceForLog = Optional.empty();
 
     public DiskProbe(DataDisk disk, MachineClock clock) {
         this.disk = disk;
@@ -48,11 +46,6 @@ public final class DiskProbe implements AutoCloseable {
         return serverRuns ? Duration.ofNanos(clock.nanos() - answeredAt) : Duration.ZERO;
     }
 
-    /** How many bytes were free on the disk of the log some seconds ago; empty when that is not known. */
-    Optional<Long> spaceForLog() {
-        return serverRuns ? spaceForLog : Optional.empty();
-    }
-
     @Override
     public void close() {
         looks.close();
@@ -63,7 +56,6 @@ public final class DiskProbe implements AutoCloseable {
             return;
         }
         disk.write();
-        spaceForLog = disk.spaceForLog();
         answeredAt = clock.nanos();
     }
 }

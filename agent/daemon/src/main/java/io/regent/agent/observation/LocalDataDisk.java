@@ -1,5 +1,6 @@
 package io.regent.agent.observation;
 
+import io.regent.postgres.VolumeSpace;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,8 +8,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,11 +34,28 @@ public record LocalDataDisk(Supplier<Path> dataDirectory) implements DataDisk {
         }
     }
 
-    /** Where nothing is known, both sizes are 0. {@code FileStore} would read the table of all mounted disks each time. */
     @Override
-    public Optional<Long> spaceForLog() {
-        File directory = log().toFile();
-        return directory.getTotalSpace() == 0 ? Optional.empty() : Optional.of(directory.getUsableSpace());
+    public List<VolumeSpace> volumes() {
+        File data = dataDirectory.get().toFile();
+        var volumes = new ArrayList<VolumeSpace>();
+        measure(VolumeSpace.DATA, data).ifPresent(volumes::add);
+        measure(VolumeSpace.WAL, log().toFile()).ifPresent(volumes::add);
+        Stream.ofNullable(new File(data, "pg_tblspc").listFiles())
+                .flatMap(Arrays::stream)
+                .sorted()
+                .forEach(link -> measure("tablespace " + link.getName(), link).ifPresent(volumes::add));
+        return volumes;
+    }
+
+    /**
+     * A failed call returns 0. The size is read last, so that a directory that has just been removed does not count as full. {@code FileStore}
+     * would read the table of all mounted disks each time.
+     */
+    private static Optional<VolumeSpace> measure(String volume, File directory) {
+        boolean existed = directory.isDirectory();
+        long free = directory.getUsableSpace();
+        long size = directory.getTotalSpace();
+        return existed && size > 0 ? Optional.of(new VolumeSpace(volume, free, size)) : Optional.empty();
     }
 
     private Path log() {

@@ -4,7 +4,13 @@ import io.regent.agent.view.ServerHealth;
 import io.regent.postgres.PostgresState;
 
 /** What looks after the running server besides the cycle's own look. */
-public record ServerProbes(DiskProbe disk, ConnectionProbe connections, PostmasterWatch postmaster, StreamProbe stream)
+public record ServerProbes(
+        DiskProbe disk,
+        ConnectionProbe connections,
+        PostmasterWatch postmaster,
+        StreamProbe stream,
+        SpaceProbe space,
+        LeaderHostProbe leader)
         implements AutoCloseable {
 
     /** Begins to look. */
@@ -13,6 +19,8 @@ public record ServerProbes(DiskProbe disk, ConnectionProbe connections, Postmast
         connections.start();
         postmaster.start();
         stream.start();
+        space.start();
+        leader.start();
     }
 
     /** What they tell of the server that was seen. A server that starts or stops owes nobody an answer. */
@@ -24,12 +32,14 @@ public record ServerProbes(DiskProbe disk, ConnectionProbe connections, Postmast
         return new ServerHealth(
                 disk.silentFor(),
                 connections.failures(),
-                disk.spaceForLog(),
+                space.spaceForWal().filter(_ -> running),
                 stream.refusal(),
                 stream.delay(),
                 connections.hungFor(),
                 running && connections.isPostmasterStopped(),
-                stream.receiverFault());
+                stream.receiverFault(),
+                space.space(),
+                leader.unreachable());
     }
 
     @Override
@@ -38,5 +48,7 @@ public record ServerProbes(DiskProbe disk, ConnectionProbe connections, Postmast
         connections.close();
         postmaster.close();
         stream.close();
+        space.close();
+        leader.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.agent.view;
 
+import io.regent.dcs.MemberName;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,6 +16,8 @@ import java.util.Optional;
  * @param postmasterHungFor for how long the postmaster has not run although a client waits for it; empty unless that is too long
  * @param postmasterStopped whether a signal or a debugger has stopped the postmaster at this moment, for however short a time
  * @param receiverFault why a standby that does not stream cannot load the library of its WAL receiver; empty when it can
+ * @param space on the volumes; empty before the first measurement
+ * @param unreachableLeader the leader, while its host accepts no connection from this member
  */
 public record ServerHealth(
         Duration diskSilentFor,
@@ -24,7 +27,32 @@ public record ServerHealth(
         Optional<String> replayDelay,
         Optional<Duration> postmasterHungFor,
         boolean postmasterStopped,
-        Optional<String> receiverFault) {
+        Optional<String> receiverFault,
+        Optional<DiskSpace> space,
+        Optional<MemberName> unreachableLeader) {
+
+    /** Without the probes of disk space and of the leader. */
+    public ServerHealth(
+            Duration diskSilentFor,
+            int failedConnections,
+            Optional<Long> spaceForLog,
+            Optional<String> refusal,
+            Optional<String> replayDelay,
+            Optional<Duration> postmasterHungFor,
+            boolean postmasterStopped,
+            Optional<String> receiverFault) {
+        this(
+                diskSilentFor,
+                failedConnections,
+                spaceForLog,
+                refusal,
+                replayDelay,
+                postmasterHungFor,
+                postmasterStopped,
+                receiverFault,
+                Optional.empty(),
+                Optional.empty());
+    }
     /** Of a server whose postmaster runs. */
     public ServerHealth(
             Duration diskSilentFor,

@@ -4,7 +4,9 @@ import io.regent.agent.configuration.DataFile;
 import io.regent.agent.observation.DataDisk;
 import io.regent.agent.simulation.engine.SimulatedProcess;
 import io.regent.agent.simulation.server.SimulatedDisk;
+import io.regent.postgres.VolumeSpace;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** The disk of a host as one process reads and writes it: it hangs as long as the disk does. */
@@ -15,10 +17,11 @@ record HostDisk(SimulatedNode node, SimulatedProcess process) implements DataDis
         await();
     }
 
-    /** The simulated disk is full or it is not; PostgreSQL finds that out by itself. */
+    /** The simulated disk is full or empty. */
     @Override
-    public Optional<Long> spaceForLog() {
-        return Optional.empty();
+    public List<VolumeSpace> volumes() {
+        long size = 1L << 40;
+        return List.of(new VolumeSpace(VolumeSpace.DATA, node.disk().isFull() ? 0 : size, size));
     }
 
     @Override

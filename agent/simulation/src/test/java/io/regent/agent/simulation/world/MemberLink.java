@@ -58,7 +58,7 @@ final class MemberLink implements MemberApi {
         boolean reached = world.network().connects(node.name(), peer.name())
                 && !world.network().isSlow(node.name(), peer.name())
                 && peer.machine().frozenUntil() <= world.now();
-        process.sleep(reached ? chance.millis(1, 5) : promptly);
+        process.sleep(reached ? Duration.ofMillis(3) : promptly);
         return reached && peer.agent().flatMap(SimulatedAgent::api).isPresent();
     }
 

@@ -1,0 +1,104 @@
+package io.regent.agent.observation;
+
+import io.regent.agent.clock.MachineClock;
+import io.regent.agent.view.DiskSpace;
+import io.regent.postgres.VolumeSpace;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Measures the free space of the local volumes once per HA cycle, on a thread of its own that may hang with a disk, and estimates when each is full. */
+public final class SpaceProbe implements AutoCloseable {
+
+    /** Several checkpoints long, so that the rise and fall of WAL between them evens out. */
+    private static final Duration TREND_WINDOW = Duration.ofMinutes(15);
+
+    private static final Duration SHORTEST_TREND = Duration.ofMinutes(1);
+
+    private record Sample(long at, List<VolumeSpace> volumes) {}
+
+    /** The times are readings of the monotonic clock. */
+    private record Reading(Sample latest, Optional<Long> fullSince, Optional<Long> lastFullAt) {}
+
+    private final DataDisk disk;
+    private final MachineClock clock;
+    private final Runnable wakeLoop;
+    private final RepeatedProbe probe;
+    private final Deque<Sample> history = new ArrayDeque<>();
+    private volatile Optional<Reading> reading = Optional.empty();
+
+    /** @param wakeLoop called when a volume becomes full, and when none is any more */
+    public SpaceProbe(DataDisk disk, MachineClock clock, Supplier<Duration> loopWait, Runnable wakeLoop) {
+        this.disk = disk;
+        this.clock = clock;
+        this.wakeLoop = wakeLoop;
+        this.probe = new RepeatedProbe(clock, "space probe", loopWait, this::measure);
+    }
+
+    /** Begins to measure. */
+    public void start() {
+        probe.start();
+    }
+
+    /** Empty before the first measurement. A volume counts as full only for as long as it was seen to be. */
+    Optional<DiskSpace> space() {
+        return reading.map(known -> new DiskSpace(
+                known.latest().volumes(),
+                known.fullSince().map(since -> Duration.ofNanos(known.latest().at() - since)),
+                known.lastFullAt().map(at -> Duration.ofNanos(known.latest().at() - at))));
+    }
+
+    /** The free bytes on the WAL volume; empty when that is not known. */
+    Optional<Long> spaceForWal() {
+        return reading.flatMap(known -> free(known.latest(), VolumeSpace.WAL));
+    }
+
+    @Override
+    public void close() {
+        probe.close();
+    }
+
+    void measure() {
+        List<VolumeSpace> volumes = disk.volumes();
+        long now = clock.nanos();
+        remember(new Sample(now, volumes));
+        boolean full = volumes.stream().anyMatch(VolumeSpace::isFull);
+        Optional<Long> fullBefore = reading.flatMap(Reading::fullSince);
+        reading = Optional.of(new Reading(
+                new Sample(
+                        now,
+                        volumes.stream().map(space -> withTrend(space, now)).toList()),
+                full ? Optional.of(fullBefore.orElse(now)) : Optional.empty(),
+                full ? Optional.of(now) : reading.flatMap(Reading::lastFullAt)));
+        if (full != fullBefore.isPresent()) {
+            wakeLoop.run();
+        }
+    }
+
+    private void remember(Sample sample) {
+        history.removeIf(old -> sample.at() - old.at() > TREND_WINDOW.toNanos());
+        if (history.isEmpty() || sample.at() - history.getLast().at() >= SHORTEST_TREND.toNanos()) {
+            history.addLast(sample);
+        }
+    }
+
+    private VolumeSpace withTrend(VolumeSpace space, long now) {
+        Sample oldest = history.getFirst();
+        Duration elapsed = Duration.ofNanos(now - oldest.at());
+        Optional<Duration> fullIn = free(oldest, space.volume())
+                .map(before -> before - space.freeBytes())
+                .filter(used -> used > 0 && elapsed.compareTo(SHORTEST_TREND) >= 0)
+                .map(used -> Duration.ofSeconds(Math.round((double) space.freeBytes() / used * elapsed.toSeconds())));
+        return new VolumeSpace(space.volume(), space.freeBytes(), space.sizeBytes(), fullIn);
+    }
+
+    private static Optional<Long> free(Sample sample, String volume) {
+        return sample.volumes().stream()
+                .filter(space -> space.volume().equals(volume))
+                .findFirst()
+                .map(VolumeSpace::freeBytes);
+    }
+}

@@ -1,0 +1,139 @@
+package io.regent.dcs;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why clients cannot commit. {@code regentctl list}, the metrics, the alert and the console all derive their report from this value.
+ *
+ * @param detail names the member and what happened to it; no full stop
+ */
+public record WritesBlocked(Cause cause, String detail) {
+
+    /** Its name in a member key and in the REST API. */
+    public static final String FIELD = "writes_blocked";
+
+    /** The names are part of the REST API and of the metrics. */
+    public enum Cause {
+        NO_LEADER,
+        DCS_UNREACHABLE,
+        PRIMARY_UNREACHABLE,
+        PRIMARY_STOPPED,
+        NOT_PROMOTED,
+        DISK_FULL,
+        DISK_HUNG,
+        POSTMASTER_HUNG,
+        SYNC_STANDBY;
+
+        /** As JSON and the metrics' label have it. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** What a reading of the DCS shows. Empty while writes work, and in a standby cluster, which never accepts any. */
+    public static Optional<WritesBlocked> in(Cluster cluster) {
+        if (cluster.config().filter(config -> config.value().isStandbyCluster()).isPresent()) {
+            return Optional.empty();
+        }
+        if (cluster.leader().isEmpty()) {
+            return hasUnmanagedPrimary(cluster)
+                    ? Optional.empty()
+                    : Optional.of(new WritesBlocked(Cause.NO_LEADER, "no member holds the leader lease"));
+        }
+        MemberName name = cluster.leader().orElseThrow();
+        if (cluster.leaderMember().isEmpty()) {
+            return Optional.of(new WritesBlocked(
+                    Cause.PRIMARY_UNREACHABLE, name + " holds the leader lease, but its member key has expired"));
+        }
+        return unreachableForAll(cluster, name).or(() -> cluster.leaderMember().flatMap(WritesBlocked::ofLeader));
+    }
+
+    /** In maintenance mode a primary keeps accepting writes without the lease, even without its agent. */
+    private static boolean hasUnmanagedPrimary(Cluster cluster) {
+        return cluster.config().filter(config -> config.value().isPaused()).isPresent()
+                && cluster.members().stream()
+                        .filter(Member::isRunning)
+                        .anyMatch(member -> member.role().equals(Optional.of(MemberRole.PRIMARY))
+                                || member.replicationState().equals(Optional.of("streaming")));
+    }
+
+    /** While one standby still reaches the leader, the fault is in the network of the others. Patroni does not report this. */
+    private static Optional<WritesBlocked> unreachableForAll(Cluster cluster, MemberName leader) {
+        List<Member> witnesses = cluster.members().stream()
+                .filter(member -> !member.name().equals(leader) && member.isRegent() && member.isRunning())
+                .toList();
+        return !witnesses.isEmpty() && witnesses.stream().allMatch(member -> member.cannotReach(leader))
+                ? Optional.of(
+                        unreachable(leader, witnesses.stream().map(Member::name).toList()))
+                : Optional.empty();
+    }
+
+    /** The leader's own report comes first: a full disk is the reason why its server has stopped. */
+    private static Optional<WritesBlocked> ofLeader(Member leader) {
+        if (leader.writesBlocked().isPresent()) {
+            return leader.writesBlocked();
+        }
+        if (!leader.isRunning()) {
+            return Optional.of(stopped(leader.name(), leader.state().orElse("unknown")));
+        }
+        if (leader.role().filter(role -> role != MemberRole.PRIMARY).isPresent()) {
+            return Optional.of(notPromoted(leader.name()));
+        }
+        return leader.commitsWait() ? Optional.of(awaitingStandby(leader.name())) : Optional.empty();
+    }
+
+    /** Standbys get neither WAL nor a connection from the leader's host. */
+    public static WritesBlocked unreachable(MemberName leader, List<MemberName> from) {
+        return new WritesBlocked(
+                Cause.PRIMARY_UNREACHABLE,
+                "the primary %s is unreachable from %s"
+                        .formatted(
+                                leader,
+                                String.join(
+                                        ", ",
+                                        from.stream().map(MemberName::value).toList())));
+    }
+
+    /** The leader's server is down, in a state in the words of {@link MemberState}. */
+    public static WritesBlocked stopped(MemberName leader, String state) {
+        return new WritesBlocked(
+                Cause.PRIMARY_STOPPED,
+                "%s holds the leader lease, but PostgreSQL is down (%s)".formatted(leader, state));
+    }
+
+    /** The leader's server is still in recovery. */
+    public static WritesBlocked notPromoted(MemberName leader) {
+        return new WritesBlocked(Cause.NOT_PROMOTED, leader + " holds the leader lease, but is not promoted yet");
+    }
+
+    /** The leader's commits are not confirmed. */
+    public static WritesBlocked awaitingStandby(MemberName leader) {
+        return new WritesBlocked(Cause.SYNC_STANDBY, "commits on %s wait for a synchronous standby".formatted(leader));
+    }
+
+    /** Reads {@link #fields}. A cause that only a later release knows counts as absent. */
+    static Optional<WritesBlocked> read(@Nullable Object json) {
+        return json instanceof Map<?, ?> fields && fields.get("detail") instanceof String detail
+                ? Arrays.stream(Cause.values())
+                        .filter(cause -> cause.word().equals(fields.get("cause")))
+                        .findFirst()
+                        .map(cause -> new WritesBlocked(cause, detail))
+                : Optional.empty();
+    }
+
+    /** As JSON has it. */
+    public Map<String, Object> fields() {
+        return new TreeMap<>(Map.of("cause", cause.word(), "detail", detail));
+    }
+
+    /** For people; no full stop. */
+    public String sentence() {
+        return "Writes are blocked (%s): %s".formatted(cause.word(), detail);
+    }
+}

@@ -1,13 +1,20 @@
 package io.regent.it.torture;
 
+import io.regent.it.harness.Product;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Settings under which every promise must hold alike; the seed chooses them.
  *
  * @param raftOnDataDisk whether the embedded store shares the disk, and its troubles, with PostgreSQL
  * @param walSegment in MB
+ * @param walVolume whether {@code pg_wal} is on a volume of its own
+ * @param routes on each of which a client commits
  */
 record Circumstances(
         boolean failsafeMode,
@@ -15,19 +22,53 @@ record Circumstances(
         int synchronousNodes,
         boolean strict,
         boolean raftOnDataDisk,
-        int walSegment) {
+        int walSegment,
+        boolean walVolume,
+        Topology topology,
+        Set<Route> routes) {
 
-    static Circumstances chosenBy(Random chance) {
+    /** What the options fix is drawn all the same, so that the rest and the faults stay those of the seed. */
+    static Circumstances chosenBy(Random chance, Product product, Optional<Topology> topology, List<Route> routes) {
         return new Circumstances(
                 chance.nextBoolean(),
-                oneOf(chance, 300, 300, 0, 15),
-                oneOf(chance, 1, 1, 1, 2),
+                oneOf(chance, List.of(300, 300, 0, 15)),
+                oneOf(chance, List.of(1, 1, 1, 2)),
                 chance.nextInt(10) < 3,
                 chance.nextBoolean(),
-                oneOf(chance, 1, 4, 16));
+                oneOf(chance, List.of(1, 4, 16)),
+                chance.nextInt(3) == 0,
+                topology.orElse(oneOf(
+                        chance,
+                        List.of(Topology.THREE, Topology.THREE, Topology.NOFAILOVER, Topology.WITNESS, Topology.FIVE))),
+                routes(chance, product, routes));
     }
 
-    private static int oneOf(Random chance, Integer... choices) {
-        return List.of(choices).get(chance.nextInt(choices.length));
+    /** Some clusters have no pooler, because a switchover takes other steps without one. */
+    private static Set<Route> routes(Random chance, Product product, List<Route> wanted) {
+        boolean pooled = chance.nextInt(4) > 0;
+        return Stream.of(Route.values())
+                .filter(route -> wanted.isEmpty() ? pooled || route != Route.PGBOUNCER : wanted.contains(route))
+                .filter(route -> route.worksWith(product))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static <T> T oneOf(Random chance, List<T> choices) {
+        return choices.get(chance.nextInt(choices.size()));
+    }
+
+    @Override
+    public String toString() {
+        return ("members %s, routes %s, failsafe_mode %s, primary_start_timeout %d, synchronous_node_count %d,"
+                        + " synchronous_mode_strict %s, WAL segments of %d MB%s%s")
+                .formatted(
+                        topology,
+                        routes.stream().sorted().toList(),
+                        failsafeMode,
+                        primaryStartTimeout,
+                        synchronousNodes,
+                        strict,
+                        walSegment,
+                        walVolume ? " on their own volume" : "",
+                        raftOnDataDisk ? ", an embedded DCS shares the data volume" : "");
     }
 }

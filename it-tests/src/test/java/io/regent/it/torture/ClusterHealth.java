@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** Whether a cluster is well: one primary, both others stream from it, and clients can write. */
+/** Whether a cluster is well: one primary, all others stream from it, and clients can write. */
 final class ClusterHealth {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);

@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A machine made of namespaces: processes, network, mounts and shared memory of its own, two disks, and a cable. */
+/** A machine made of namespaces: processes, network, mounts and shared memory of its own, its disks, and a cable. */
 final class Host {
 
     private static final Duration START = Duration.ofSeconds(30);
@@ -37,12 +38,14 @@ final class Host {
     private final Path logs;
     private final Disk dataDisk;
     private final Disk storeDisk;
+    private final Disk walDisk;
     private final List<Service> services = new ArrayList<>();
     private final Set<Cut> cuts = EnumSet.noneOf(Cut.class);
     /** The one of {@code unshare}, which waits for process 1. */
     private @Nullable Process machine;
 
-    Host(int number, Network network, AddressWatch addresses, Path hosts, Path logs) {
+    /** @param walVolume whether {@code pg_wal} gets a disk of its own */
+    Host(int number, boolean walVolume, Network network, AddressWatch addresses, Path hosts, Path logs) {
         this.number = number;
         this.network = network;
         this.addresses = addresses;
@@ -51,6 +54,7 @@ final class Host {
         Shell.run("mkdir", "-p", folder.toString(), this.logs.toString()).orFail();
         dataDisk = new Disk(folder.resolve("data"), DATA_SIZE);
         storeDisk = new Disk(folder.resolve("store"), STORE_SIZE);
+        walDisk = walVolume ? new Disk(folder.resolve("wal"), DATA_SIZE) : dataDisk;
         Account.own(folder);
         Account.own(this.logs);
     }
@@ -77,6 +81,15 @@ final class Host {
 
     Disk storeDisk() {
         return storeDisk;
+    }
+
+    /** The disk that commits are written to: the data disk, unless {@code pg_wal} has its own. */
+    Disk walDisk() {
+        return walDisk;
+    }
+
+    List<Disk> disks() {
+        return Stream.of(dataDisk, storeDisk, walDisk).distinct().toList();
     }
 
     /** What starts with the host, in this order. */
@@ -134,8 +147,7 @@ final class Host {
     /** The machine stops at once, and its disks lose what was not written through. They are there again for the next start. */
     void cutPower() {
         stop();
-        dataDisk.mount();
-        storeDisk.mount();
+        disks().forEach(Disk::mount);
     }
 
     /** Ends it for good. */
@@ -143,8 +155,7 @@ final class Host {
         if (isUp()) {
             stop();
         } else {
-            dataDisk.unmount();
-            storeDisk.unmount();
+            disks().forEach(Disk::unmount);
         }
     }
 
@@ -162,8 +173,7 @@ final class Host {
     private void stop() {
         network.unplug(this);
         addresses.end(this);
-        dataDisk.cutPower();
-        storeDisk.cutPower();
+        disks().forEach(Disk::cutPower);
         services.forEach(Service::forget);
         var former = Objects.requireNonNull(machine);
         processOne().destroyForcibly();
@@ -171,8 +181,7 @@ final class Host {
         synchronized (this) {
             machine = null;
         }
-        dataDisk.unmount();
-        storeDisk.unmount();
+        disks().forEach(Disk::unmount);
     }
 
     /** Starts every service that does not run. */

@@ -53,15 +53,15 @@ class LedgerTest {
     void where_commits_wait_for_a_standby_nothing_may_be_lost() {
         var gone = List.of(tell(FIRST, 50, 1_000_100));
 
-        assertThat(new Loss(Mode.SYNC).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
+        assertThat(new Loss(Mode.SYNC, Setup.ORDINARY_TTL).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
                 .isFalse();
-        assertThat(new Loss(Mode.ASYNC).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
+        assertThat(new Loss(Mode.ASYNC, Setup.ORDINARY_TTL).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
                 .isTrue();
     }
 
     @Test
     void an_asynchronous_cluster_may_lose_what_came_after_the_position_that_the_store_knew_and_the_lag() {
-        var loss = new Loss(Mode.ASYNC);
+        var loss = new Loss(Mode.ASYNC, Setup.ORDINARY_TTL);
         var last = tell(FIRST, 50, 1_900_000);
         var ends = Map.of(1, 1_000_000L);
 

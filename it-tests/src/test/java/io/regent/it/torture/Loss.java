@@ -11,15 +11,17 @@ import java.util.OptionalLong;
  */
 final class Loss {
 
-    /** In seconds: a lease and one turn of the loop, in which the store hears nothing new. */
-    private static final int SILENCE = 25;
     /** The log between a row and the record of its commit, to which others may have added meanwhile. */
     private static final long BEFORE_THE_COMMIT = 65_536;
 
     private final Mode mode;
 
-    Loss(Mode mode) {
+    /** In seconds: a lease and one HA cycle, in which the DCS hears nothing new. */
+    private final int silence;
+
+    Loss(Mode mode, int ttl) {
         this.mode = mode;
+        silence = Math.max(ttl, Setup.ORDINARY_TTL) + Setup.LOOP_WAIT;
     }
 
     /**
@@ -36,7 +38,7 @@ final class Loss {
         long last = gone.stream().mapToLong(Commit::position).max().orElseThrow();
         double lastTold = gone.stream().mapToDouble(Commit::told).max().orElseThrow();
         OptionalLong known = all.stream()
-                .filter(commit -> commit.reign().equals(reign) && commit.told() < lastTold - SILENCE)
+                .filter(commit -> commit.reign().equals(reign) && commit.told() < lastTold - silence)
                 .mapToLong(Commit::position)
                 .max();
         long allowed = MemberFile.MAXIMUM_LAG + last - known.orElse(end);

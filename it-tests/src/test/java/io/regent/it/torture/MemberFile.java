@@ -10,6 +10,10 @@ final class MemberFile {
     /** What an asynchronous cluster may lose beyond what the store last knew, in bytes of the log. */
     static final long MAXIMUM_LAG = 200_000;
 
+    static final int MAX_CONNECTIONS = 150;
+    /** The file in a host's folder by which the agent tells its PgBouncer where the primary is. */
+    static final String POOLER_DATABASES = "primary.ini";
+
     private MemberFile() {}
 
     static String yaml(Host host, List<Host> hosts, Setup setup, Circumstances circumstances) {
@@ -21,16 +25,30 @@ final class MemberFile {
                 vip: {interface: eth0, address: [%s/24, '%s/64'], replica: {address: %s/24}}
                 """.formatted(SCOPE, host, host.address(), Network.LEADER, Network.LEADER_IPV6, Network.STANDBY)
                 + setup.store().section(host, hosts, circumstances)
-                + bootstrap(setup, circumstances)
-                + postgresql(host);
+                + bootstrap(host, setup, circumstances)
+                + postgresql(host, circumstances)
+                + (circumstances.routes().contains(Route.PGBOUNCER) ? pgbouncer(host) : "")
+                + (circumstances.topology() == Topology.NOFAILOVER && host == hosts.getLast()
+                        ? "tags: {nofailover: true}\n"
+                        : "");
     }
 
-    private static String bootstrap(Setup setup, Circumstances circumstances) {
+    private static String pgbouncer(Host host) {
+        return "pgbouncer: {username: regent, databases_file: %s}\n"
+                .formatted(host.folder().resolve(POOLER_DATABASES));
+    }
+
+    /** One more option for {@code initdb} and {@code pg_basebackup}, or nothing. */
+    private static String waldir(Host host, Circumstances circumstances) {
+        return circumstances.walVolume() ? ", waldir: " + host.walDisk().path("pg_wal") : "";
+    }
+
+    private static String bootstrap(Host host, Setup setup, Circumstances circumstances) {
         return """
                 bootstrap:
                   dcs:
                     ttl: %d
-                    loop_wait: 5
+                    loop_wait: %d
                     retry_timeout: 5
                     maximum_lag_on_failover: %d
                     synchronous_mode: %s
@@ -42,20 +60,28 @@ final class MemberFile {
                       use_pg_rewind: true
                       remove_data_directory_on_rewind_failure: true
                       remove_data_directory_on_diverged_timelines: true
-                      parameters: {max_connections: 60, shared_buffers: 32MB, max_wal_size: 64MB, min_wal_size: 32MB}
-                  initdb: [encoding: UTF8, data-checksums, wal-segsize: '%d']
+                      parameters:
+                        max_connections: %d
+                        shared_buffers: 32MB
+                        max_wal_size: 64MB
+                        min_wal_size: 32MB
+                        max_standby_streaming_delay: -1
+                  initdb: [encoding: UTF8, data-checksums, wal-segsize: '%d'%s]
                 """.formatted(
                         setup.ttl(),
+                        Setup.LOOP_WAIT,
                         MAXIMUM_LAG,
                         setup.mode().setting(),
                         circumstances.strict(),
                         circumstances.synchronousNodes(),
                         circumstances.failsafeMode(),
                         circumstances.primaryStartTimeout(),
-                        circumstances.walSegment());
+                        MAX_CONNECTIONS,
+                        circumstances.walSegment(),
+                        waldir(host, circumstances));
     }
 
-    private static String postgresql(Host host) {
+    private static String postgresql(Host host, Circumstances circumstances) {
         return """
                 postgresql:
                   listen: '*:5432'
@@ -63,7 +89,7 @@ final class MemberFile {
                   data_dir: %2$s
                   bin_dir: %3$s
                   pgpass: %4$s/pgpass
-                  basebackup: [checkpoint: fast]
+                  basebackup: [checkpoint: fast%7$s]
                   pg_hba:
                   - local all all trust
                   - host all all 127.0.0.1/32 trust
@@ -86,6 +112,7 @@ final class MemberFile {
                         PostgresBinaries.folder(),
                         host.folder(),
                         Network.ALL,
-                        host.logs());
+                        host.logs(),
+                        waldir(host, circumstances));
     }
 }

@@ -2,16 +2,20 @@ package io.regent.it.torture;
 
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
+import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 
 /** Somebody with the command line, who does not know what else is going on. */
 final class Operator {
@@ -21,19 +25,25 @@ final class Operator {
     /** Until the members have read a new setting, and know that they need a restart. */
     private static final Duration TO_BE_READ = Duration.ofSeconds(6);
 
+    private static final Pattern RESULT =
+            Pattern.compile("([Ss]witched over to \"|Success: restart on member )(h\\d)\"?");
+
     private final Product product;
+    private final List<Host> hosts;
+    private final List<String> unseenResults = new CopyOnWriteArrayList<>();
     private final int usualTtl;
     private final Path file;
     private final RunLog log;
     private final List<Thread> jobs = new ArrayList<>();
     private Mode mode;
-    private int connections = 60;
+    private int connections = MemberFile.MAX_CONNECTIONS;
     private int ttl;
     private boolean paused;
 
     /** @param folder gets the configuration file */
     Operator(Setup setup, List<Host> hosts, Path folder, RunLog log) {
         this.product = setup.product();
+        this.hosts = hosts;
         this.usualTtl = setup.ttl();
         this.ttl = usualTtl;
         this.mode = setup.mode();
@@ -50,7 +60,7 @@ final class Operator {
 
     /** Asks for something about the cluster, and does not wait for the answer. */
     void ask(String command, String... arguments) {
-        inBackground(() -> run(command, arguments));
+        inBackground(() -> verify(run(command, arguments).output()));
     }
 
     void pause() {
@@ -70,11 +80,11 @@ final class Operator {
 
     /** Changes a parameter that takes effect with a restart, and restarts who needs it. */
     void changeParameter() {
-        connections = 130 - connections;
+        connections = 2 * MemberFile.MAX_CONNECTIONS + 10 - connections;
         inBackground(() -> {
             run("edit-config", "--force", "--pg", "max_connections=" + connections);
             LockSupport.parkNanos(TO_BE_READ.toNanos());
-            run("restart", "--pending", "--force");
+            verify(run("restart", "--pending", "--force").output());
         });
     }
 
@@ -106,7 +116,39 @@ final class Operator {
         return run("list", "--extended").output();
     }
 
-    /** The same with tabs between the cells, and a line for each member however wide it is. */
+    /** {@code list} without options, as somebody types it first. */
+    Shell.Result table() {
+        return run("list");
+    }
+
+    /** Checks as a client, at once, each switchover and restart that the output of a command reports as done. */
+    void verify(String output) {
+        RESULT.matcher(output).results().forEach(result -> {
+            var host = hosts.stream()
+                    .filter(one -> one.toString().equals(result.group(2)))
+                    .findFirst()
+                    .orElseThrow();
+            boolean restarted = result.group(1).startsWith("Success:");
+            try (var connection = ServerConnections.connect(host)) {
+                if (!restarted
+                        || Sql.query(connection, "SELECT pg_is_in_recovery()").equals(List.of("f"))) {
+                    Sql.execute(connection, "INSERT INTO by_route VALUES ('operator')");
+                }
+            } catch (SQLException e) {
+                unseenResults.add("not truthful: the command said '%s', but a client there got: %s"
+                        .formatted(result.group(), e.getMessage()));
+            }
+        });
+    }
+
+    /** The reported successes that a client could not see, since the last call. */
+    List<String> takeUnseenResults() {
+        var taken = List.copyOf(unseenResults);
+        unseenResults.clear();
+        return taken;
+    }
+
+    /** The extended list with tabs between the cells, and a line for each member however wide it is. */
     String rows() {
         return run("list", "--extended", "--format", "tsv").output();
     }

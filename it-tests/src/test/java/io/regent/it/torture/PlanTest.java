@@ -7,7 +7,9 @@ import io.regent.it.harness.Product;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +22,36 @@ class PlanTest {
     @Test
     void a_seed_gives_the_same_faults_again_and_another_seed_gives_others() {
         assertThat(rounds(4711)).isEqualTo(rounds(4711)).isNotEqualTo(rounds(4712));
+    }
+
+    @Test
+    void seeds_draw_every_set_up() {
+        var setups = LongStream.range(0, 60)
+                .mapToObj(seed -> Setup.of(Product.REGENT, TortureStore.RAFT, Mode.SYNC, seed, Optional.empty()))
+                .toList();
+        var drawn = setups.stream()
+                .map(setup -> Circumstances.chosenBy(setup.chance(), Product.REGENT, Optional.empty(), List.of()))
+                .toList();
+
+        assertThat(setups).extracting(Setup::ttl).containsOnly(5, 20, 30);
+        assertThat(drawn).extracting(Circumstances::topology).containsOnly(Topology.values());
+        assertThat(drawn).extracting(Circumstances::walVolume).containsOnly(true, false);
+        assertThat(drawn).extracting(Circumstances::failsafeMode).containsOnly(true, false);
+        assertThat(drawn)
+                .extracting(Circumstances::routes)
+                .containsOnly(Set.of(Route.values()), Set.of(Route.LIBPQ, Route.HAPROXY, Route.VIP));
+    }
+
+    @Test
+    void options_fix_the_set_up_and_leave_the_rest_to_the_seed() {
+        var free = asynchronous(7).chance();
+        var fixed = asynchronous(7).chance();
+        Circumstances.chosenBy(free, Product.REGENT, Optional.empty(), List.of());
+        var chosen = Circumstances.chosenBy(fixed, Product.REGENT, Optional.of(Topology.FIVE), List.of(Route.VIP));
+
+        assertThat(chosen.topology()).isEqualTo(Topology.FIVE);
+        assertThat(chosen.routes()).containsExactly(Route.VIP);
+        assertThat(fixed.nextLong()).isEqualTo(free.nextLong());
     }
 
     @Test
@@ -72,6 +104,6 @@ class PlanTest {
     }
 
     private static Setup asynchronous(long seed) {
-        return new Setup(Product.REGENT, TortureStore.RAFT, Mode.ASYNC, seed, Setup.USUAL_TTL);
+        return new Setup(Product.REGENT, TortureStore.RAFT, Mode.ASYNC, seed, Setup.ORDINARY_TTL);
     }
 }

@@ -1,15 +1,20 @@
 package io.regent.it.torture;
 
+import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Breaks each promise on purpose, to see that the checks are not blind. */
 final class Proof {
 
     private static final Duration TO_BE_SEEN = Duration.ofSeconds(60);
+    /** In seconds: longer than the bound of any route without a fault, and than any report may take. */
+    private static final int BLOCKED_FOR = 30;
+
     private static final int TO_BE_REPAIRED = 180;
 
     private final Scene scene;
@@ -17,6 +22,8 @@ final class Proof {
     private final ClusterHealth clusterHealth;
     private final Comparison comparison;
     private final AddressWatch addresses;
+    private final Routes routes;
+    private final Supplier<Invariants> observation;
     private final RunLog log;
     private final List<String> unseen = new ArrayList<>();
 
@@ -26,7 +33,11 @@ final class Proof {
             ClusterHealth clusterHealth,
             Comparison comparison,
             AddressWatch addresses,
+            Routes routes,
+            Supplier<Invariants> observation,
             RunLog log) {
+        this.routes = routes;
+        this.observation = observation;
         this.scene = scene;
         this.clients = clients;
         this.clusterHealth = clusterHealth;
@@ -37,11 +48,49 @@ final class Proof {
 
     /** Returns what was not found. */
     List<String> run() throws SQLException {
+        blockWrites();
+        claimSwitchover();
+        stopPrimary();
         loseCommit();
         giveAddressToSecondHost();
         promoteSecondPrimary();
         keepStandbyFromPrimary();
         return unseen;
+    }
+
+    /** Regent cannot know of a lock that an application holds, so no report names it. */
+    private void blockWrites() throws SQLException {
+        log.say("blocking all writes with a lock, without a fault");
+        var invariants = observation.get();
+        routes.reset();
+        try (var connection = ServerConnections.connect(scene.leader())) {
+            connection.setAutoCommit(false);
+            Sql.execute(connection, "LOCK TABLE told, by_route");
+            comesTrue(() -> log.now() - routes.lastCommit() > BLOCKED_FOR);
+        }
+        var violations = invariants.violations(List.of());
+        routes.outages()
+                .keySet()
+                .forEach(route -> expect(violations, "no commit through " + route, "an outage through " + route));
+        expect(violations, "regentctl list", "a list that does not report the outage");
+        expect(violations, "the alert", "metrics that raise no alert");
+        expect(violations, "the console", "a console that does not report the outage");
+    }
+
+    private void claimSwitchover() {
+        log.say("reporting a switchover that did not happen");
+        var invariants = observation.get();
+        scene.operator().verify("Successfully switched over to \"%s\"".formatted(Target.STANDBY_1.in(scene)));
+        expect(invariants.violations(List.of()), "the command said", "a success that no client sees");
+    }
+
+    private void stopPrimary() {
+        log.say("stopping the primary without a fault");
+        var invariants = observation.get();
+        scene.leader().signalPostmaster("INT");
+        double stopped = log.now() + 1;
+        expect(clusterHealth.await(stopped, TO_BE_REPAIRED).isPresent(), "that the cluster is well again");
+        expect(invariants.violations(List.of()), "needless outage", "a needless outage");
     }
 
     private void loseCommit() throws SQLException {
@@ -92,6 +141,10 @@ final class Proof {
         } catch (AssertionError blind) {
             return false;
         }
+    }
+
+    private void expect(List<String> violations, String words, String what) {
+        expect(violations.stream().anyMatch(violation -> violation.contains(words)), what);
     }
 
     private void expect(boolean found, String what) {

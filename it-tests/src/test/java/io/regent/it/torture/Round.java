@@ -1,6 +1,7 @@
 package io.regent.it.torture;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -14,6 +15,7 @@ final class Round {
     private record Step(double at, Runnable action) {}
 
     private final PriorityQueue<Step> steps = new PriorityQueue<>(Comparator.comparingDouble(Step::at));
+    private final List<Hit> hits = new ArrayList<>();
     private final Scene scene;
     private final RunLog log;
 
@@ -22,8 +24,8 @@ final class Round {
         this.log = log;
     }
 
-    /** Returns when the last one is over. */
-    void inflict(List<PlannedFault> faults) {
+    /** Returns them as they happened, when the last one is over. */
+    List<Hit> inflict(List<PlannedFault> faults) {
         double beginning = log.now();
         faults.forEach(fault -> steps.add(new Step(beginning + fault.delay(), () -> begin(fault))));
         while (!steps.isEmpty()) {
@@ -33,11 +35,13 @@ final class Round {
             }
             next.action().run();
         }
+        return List.copyOf(hits);
     }
 
     private void begin(PlannedFault planned) {
         var host = planned.target().in(scene);
         log.detail("FAULT %s on %s".formatted(planned, host));
+        hits.add(new Hit(planned.fault(), host.toString(), scene.roleOf(host), planned.lasting()));
         var end = planned.fault().begin(scene, host);
         steps.add(new Step(log.now() + planned.lasting(), () -> {
             end.run();

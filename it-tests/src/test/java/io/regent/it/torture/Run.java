@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** One cluster of three hosts, from its first start to the verdict. */
+/** One cluster, from its first start to the verdict. */
 final class Run implements AutoCloseable {
 
     /** In seconds after the last fault: when a cluster has to be well. */
@@ -25,15 +25,20 @@ final class Run implements AutoCloseable {
     private static final int BUSY = 3;
 
     private static final Duration FIRST_START = Duration.ofMinutes(4);
-    private static final Duration RESTART = Duration.ofSeconds(5);
+    /** The number of the host with HAProxy and Prometheus. */
+    private static final int GATEWAY = 9;
+
     private static final int COMPARISONS = 3;
 
     private final Setup setup;
+    private final Circumstances circumstances;
     private final Path folder;
     private final RunLog log;
     private final AddressWatch addresses;
-    private final AddressClient addressClient;
     private final List<Host> hosts;
+    private final List<Host> members;
+    private final Host gateway;
+    private final Routes routes;
     private final Scene scene;
     private final Ledger ledger = new Ledger();
     private final Clients clients;
@@ -48,41 +53,48 @@ final class Run implements AutoCloseable {
      * @param folder where the hosts are made
      * @param logs is left behind, with a folder for each host
      */
-    Run(Setup setup, Network network, Path folder, Path logs, boolean verbose) {
+    Run(Setup setup, Circumstances circumstances, Network network, Path folder, Path logs, boolean verbose) {
+        this.circumstances = circumstances;
         this.setup = setup;
         this.folder = folder;
         log = new RunLog(logs.resolve("events.log"), verbose);
         addresses = new AddressWatch(log);
-        addressClient = new AddressClient(log);
-        hosts = IntStream.rangeClosed(1, 3)
-                .mapToObj(number -> new Host(number, network, addresses, folder, logs))
+        hosts = IntStream.rangeClosed(1, circumstances.topology().hosts())
+                .mapToObj(number -> new Host(number, circumstances.walVolume(), network, addresses, folder, logs))
                 .toList();
+        members = hosts.subList(0, circumstances.topology().members());
+        gateway = new Host(GATEWAY, false, network, addresses, folder, logs);
+        routes = new Routes(circumstances.routes(), members, gateway, log);
         var operator = new Operator(setup, hosts, logs, log);
-        scene = new Scene(hosts, setup.store(), operator, ledger);
-        clients = new Clients(hosts, ledger, log);
-        clusterHealth = new ClusterHealth(hosts, ledger, log, addressesMove());
-        comparison = new Comparison(hosts, ledger, new Loss(setup.mode()), log);
-        watch = new StateWatch(hosts, log);
+        scene = new Scene(hosts, members, setup.store(), operator, ledger);
+        clients = new Clients(members, ledger, log);
+        clusterHealth = new ClusterHealth(members, ledger, log, addressesMove());
+        comparison = new Comparison(members, ledger, new Loss(setup.mode(), setup.ttl()), log);
+        watch = new StateWatch(members, log);
     }
 
     /** Returns when clients write into a cluster that is well. */
-    void start(Circumstances circumstances) throws SQLException {
-        log.detail("%s, %s".formatted(setup, circumstances));
+    void start() throws SQLException {
+        log.say("ttl %d, %s".formatted(setup.ttl(), circumstances));
+        var programs = new Programs(setup, circumstances, hosts, log);
         for (Host host : hosts) {
-            host.install(services(host, circumstances));
+            host.install(programs.of(host));
             host.boot();
         }
+        gateway.install(programs.ofGateway(gateway));
+        gateway.boot();
         var primary = WaitFor.value("a cluster that is well", FIRST_START, () -> {
             var finding = clusterHealth.look();
             return finding.missing().isEmpty() ? finding.primary() : Optional.empty();
         });
-        ServerConnections.execute(primary, Client.TABLE);
+        ServerConnections.execute(primary, String.join(";", Client.TABLE, RouteClient.TABLE, LongQuery.TABLE));
         clients.start();
-        if (addressesMove()) {
-            ServerConnections.execute(primary, AddressClient.TABLE);
-            addressClient.start();
-        }
+        routes.start();
         clusterHealth.await(log.now(), PATIENCE);
+        var closed = routes.awaitCommits(0, FIRST_START);
+        if (!closed.isEmpty()) {
+            throw new IllegalStateException("no commit through %s before the first fault".formatted(closed));
+        }
     }
 
     /** Patroni leaves that to others. */
@@ -90,33 +102,23 @@ final class Run implements AutoCloseable {
         return setup.product() == Product.REGENT;
     }
 
-    private List<Service> services(Host host, Circumstances circumstances) {
-        var services = new ArrayList<Service>();
-        if (setup.store() == TortureStore.ETCD3) {
-            services.add(new Service(host, "etcd", TortureStore.etcd(host, hosts), RESTART, log));
-        }
-        var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup, circumstances));
-        services.add(
-                new Service(host, "agent", List.of(setup.product().agent().toString(), file.toString()), RESTART, log));
-        return services;
-    }
-
     /**
      * Rounds of faults until the time is over; one at least, and all that somebody has written down.
      *
      * @param goOn whether a broken promise does not end it
+     * @param ignoreBounds whether violations that a slow machine can cause are only reported
      */
-    void torture(Plan plan, Duration time, boolean goOn) {
+    void torture(Plan plan, Duration time, boolean goOn, boolean ignoreBounds) {
         double end = log.now() + time.toSeconds();
         do {
             rounds++;
-            round(plan.next());
+            round(plan.next(), ignoreBounds);
         } while ((log.now() < end || plan.isUnfinished()) && (goOn || verdict().good()));
     }
 
     /** Breaks each promise on purpose. What is not found makes the verdict a bad one. */
     TortureVerdict prove() throws SQLException {
-        var unseen = new Proof(scene, clients, clusterHealth, comparison, addresses, log).run();
+        var unseen = new Proof(scene, clients, clusterHealth, comparison, addresses, routes, this::observe, log).run();
         return new TortureVerdict(setup, 0, ledger.count(), 0, 0, 0, 0, unseen, 0);
     }
 
@@ -133,37 +135,60 @@ final class Run implements AutoCloseable {
                 outage);
     }
 
-    private void round(List<PlannedFault> faults) {
+    private void round(List<PlannedFault> faults, boolean ignoreBounds) {
         log.say("round %d: %s".formatted(rounds, FaultScript.text(faults)));
+        var invariants = setup.product() == Product.REGENT ? Optional.of(observe()) : Optional.<Invariants>empty();
         int before = ledger.count();
-        addressClient.forget();
+        routes.reset();
         var missing = CutOffLeader.isAllOf(faults, setup)
                 ? CompletableFuture.supplyAsync(new CutOffLeader(scene, watch)::missing)
                 : CompletableFuture.completedFuture(List.<String>of());
-        new Round(scene, log).inflict(faults);
+        var hits = new Round(scene, log).inflict(faults);
+        double load = load();
         missing.join().forEach(this::breakPromise);
         scene.heal();
         log.detail("HEALED");
         double healed = log.now();
         scene.operator().finish();
-        awaitWell(healed).ifPresent(primary -> {
+        var well = awaitWell(healed);
+        well.ifPresent(primary -> {
+            double took = log.now() - healed;
+            routes.awaitCommits(healed, Duration.ofSeconds(LIMIT + PATIENCE))
+                    .forEach(route -> breakPromise("no commit through %s after the last fault".formatted(route)));
             outage = Math.max(outage, ledger.outage());
-            log.say("  well %.0f s after the last fault, %s leads; %d commits, longest outage %.1f s%s"
-                    .formatted(
-                            log.now() - healed,
-                            primary,
-                            ledger.count() - before,
-                            ledger.outage(),
-                            addressesMove()
-                                    ? ", %.1f s for who knows one address".formatted(addressClient.outage())
-                                    : ""));
+            log.say("  well %.0f s after the last fault, %s leads; %d commits, longest outage %.1f s (%s)"
+                    .formatted(took, primary, ledger.count() - before, ledger.outage(), routes.summary()));
+        });
+        invariants.ifPresent(observed -> report(observed.violations(hits), Math.max(load, load()), ignoreBounds));
+        well.ifPresent(primary -> {
             compare(primary);
             if (addressesMove()) {
-                new AddressReports(hosts, scene.operator()).missing().forEach(this::breakPromise);
+                new AddressReports(members, scene.operator()).missing().forEach(this::breakPromise);
             }
         });
         findDoubleWriters();
         addresses.newPairs().forEach(this::breakPromise);
+    }
+
+    private Invariants observe() {
+        return new Invariants(setup, circumstances, scene, routes, gateway, log);
+    }
+
+    /** An overloaded machine delays commits, reports and lease renewals, and so can cause each of these violations. */
+    private void report(List<String> violations, double load, boolean ignoreBounds) {
+        for (String violation : violations) {
+            if (ignoreBounds || load > BUSY) {
+                log.say("  not counted, at a load of %.1f for each processor: %s".formatted(load, violation));
+            } else {
+                breakPromise(violation);
+            }
+        }
+    }
+
+    /** How many processes wait for each processor. */
+    private static double load() {
+        return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage()
+                / Runtime.getRuntime().availableProcessors();
     }
 
     private Optional<Host> awaitWell(double healed) {
@@ -173,8 +198,7 @@ final class Run implements AutoCloseable {
         }
         scene.operator().list();
         var late = clusterHealth.await(healed, LIMIT + PATIENCE);
-        double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage()
-                / Runtime.getRuntime().availableProcessors();
+        double load = load();
         if (late.isEmpty()) {
             scene.operator().list();
             breakPromise("not well after %d s: %s"
@@ -230,9 +254,10 @@ final class Run implements AutoCloseable {
     @Override
     public void close() {
         clients.end();
-        addressClient.end();
+        routes.end();
         watch.close();
         hosts.forEach(Host::remove);
+        gateway.remove();
         addresses.close();
         log.close();
         Shell.run("rm", "-rf", folder.toString());

@@ -1,12 +1,17 @@
 package io.regent.it.torture;
 
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What faults can lay hands on. */
-record Scene(List<Host> hosts, TortureStore store, Operator operator, Ledger ledger) {
+/**
+ * What faults can lay hands on.
+ *
+ * @param members the hosts that run PostgreSQL
+ */
+record Scene(List<Host> hosts, List<Host> members, TortureStore store, Operator operator, Ledger ledger) {
 
     /** Who has last told a client of a commit; the first host if nobody has. */
     Host leader() {
@@ -17,9 +22,21 @@ record Scene(List<Host> hosts, TortureStore store, Operator operator, Ledger led
                 .orElseGet(hosts::getFirst);
     }
 
-    /** The host after the given one. */
-    Host next(Host host) {
-        return hosts.get((hosts.indexOf(host) + 1) % hosts.size());
+    /** All hosts but the given one: the members after it in turn, then a witness. */
+    List<Host> others(Host host) {
+        int place = hosts.indexOf(host);
+        return hosts.stream()
+                .filter(other -> other != host)
+                .sorted(Comparator.comparing((Host other) -> !members.contains(other))
+                        .thenComparingInt(other -> Math.floorMod(hosts.indexOf(other) - place, hosts.size())))
+                .toList();
+    }
+
+    Hit.Role roleOf(Host host) {
+        if (host == leader()) {
+            return Hit.Role.PRIMARY;
+        }
+        return members.contains(host) ? Hit.Role.STANDBY : Hit.Role.WITNESS;
     }
 
     /** Makes one more cut. */
@@ -45,8 +62,7 @@ record Scene(List<Host> hosts, TortureStore store, Operator operator, Ledger led
         for (Host host : hosts) {
             if (host.isUp()) {
                 host.cut(Set.of(), hosts, store);
-                host.dataDisk().heal();
-                host.storeDisk().heal();
+                host.disks().forEach(Disk::heal);
                 host.thaw();
                 host.startServices();
             } else {

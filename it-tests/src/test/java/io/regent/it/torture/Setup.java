@@ -2,7 +2,9 @@ package io.regent.it.torture;
 
 import io.regent.it.harness.Product;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -14,7 +16,22 @@ import java.util.Set;
 record Setup(Product product, TortureStore store, Mode mode, long seed, int ttl) {
 
     /** The least that both products keep. */
-    static final int USUAL_TTL = 20;
+    static final int ORDINARY_TTL = 20;
+
+    /** In seconds; a short lease shortens it. */
+    static final int LOOP_WAIT = 5;
+
+    /** The seed chooses the {@code ttl} where none is given. */
+    static Setup of(Product product, TortureStore store, Mode mode, long seed, Optional<Integer> ttl) {
+        var choices = product == Product.REGENT ? List.of(5, 5, ORDINARY_TTL, 30) : List.of(ORDINARY_TTL, 30);
+        int drawn = choices.get(new Random(("ttl " + seed + store + mode).hashCode()).nextInt(1000) % choices.size());
+        return new Setup(product, store, mode, seed, ttl.orElse(drawn));
+    }
+
+    /** The length of an HA cycle, in seconds. */
+    double cycle() {
+        return Math.min(LOOP_WAIT, ttl / 3.0);
+    }
 
     /** The same chances for the same seed, whichever agent is tortured. */
     Random chance() {

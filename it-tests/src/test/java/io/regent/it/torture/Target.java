@@ -12,8 +12,8 @@ enum Target {
         var leader = scene.leader();
         return switch (this) {
             case LEADER -> leader;
-            case STANDBY_1 -> scene.next(leader);
-            case STANDBY_2 -> scene.next(scene.next(leader));
+            case STANDBY_1 -> scene.others(leader).getFirst();
+            case STANDBY_2 -> scene.others(leader).get(1);
         };
     }
 

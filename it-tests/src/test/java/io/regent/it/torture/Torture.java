@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         exitCodeOnExecutionException = 2,
         description =
-                "Three hosts made of namespaces, clients that write, and faults. Afterwards every commit that a client was told of"
+                "Hosts made of namespaces, clients that write, and faults. During a fault writes must resume within its bound, the"
+                        + " primary must not stop needlessly, and reports must be true. Afterwards every commit that a client was told of"
                         + " must be on all members, no two servers may have told of commits at the same time, and the cluster must be well"
                         + " within " + Run.LIMIT + " seconds.",
         footer =
@@ -66,8 +67,30 @@ public final class Torture implements Callable<Integer> {
     @Option(names = "--agent", paramLabel = "AGENT", description = "regent or patroni, Debian's (${DEFAULT-VALUE})")
     private Product product = Product.REGENT;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "of the clusters, from 3 on (${DEFAULT-VALUE})")
-    private int ttl = Setup.USUAL_TTL;
+    @Option(
+            names = "--ttl",
+            paramLabel = "SECONDS",
+            description = "of the clusters, from 3 on; by default the seed chooses 5, 20 or 30")
+    private Optional<Integer> ttl = Optional.empty();
+
+    @Option(
+            names = "--members",
+            paramLabel = "MEMBERS",
+            description = "three, nofailover, witness or five; by default the seed chooses")
+    private Optional<Topology> topology = Optional.empty();
+
+    @Option(
+            names = "--route",
+            paramLabel = "ROUTE",
+            description =
+                    "libpq, haproxy, pgbouncer or vip; by default all, and the seed chooses whether there is a PgBouncer")
+    private List<Route> routes = List.of();
+
+    @Option(
+            names = "--ignore-bounds",
+            description =
+                    "reports long outages, needless outages and untrue reports, but does not fail for them: for a shared machine")
+    private boolean ignoreBounds;
 
     @Option(names = "--go-on", description = "goes on with the next round after a broken promise")
     private boolean goOn;
@@ -122,7 +145,7 @@ public final class Torture implements Callable<Integer> {
         try (var _ = new DiskGuard(HOSTS)) {
             for (TortureStore tortureStore : stores) {
                 for (Mode mode : modes) {
-                    verdicts.add(run(new Setup(product, tortureStore, mode, seed, ttl), network));
+                    verdicts.add(run(Setup.of(product, tortureStore, mode, seed, ttl), network));
                 }
             }
         }
@@ -135,8 +158,15 @@ public final class Torture implements Callable<Integer> {
         if (minutes < 0 || minutes > LONGEST) {
             refuse("--minutes: %d is not allowed, it must be a whole number up to %d".formatted(minutes, LONGEST));
         }
-        if (ttl < 3 || ttl > Run.LIMIT) {
-            refuse("--ttl: %d is not allowed, it must be a whole number from 3 to %d".formatted(ttl, Run.LIMIT));
+        if (ttl.filter(seconds -> seconds < 3 || seconds > Run.LIMIT).isPresent()) {
+            refuse("--ttl: %d is not allowed, it must be a whole number from 3 to %d"
+                    .formatted(ttl.orElseThrow(), Run.LIMIT));
+        }
+        if (!routes.stream().allMatch(route -> route.worksWith(product))) {
+            refuse("--route: %s is not allowed with --agent patroni, it must be libpq or haproxy".formatted(routes));
+        }
+        if (prove && topology.equals(Optional.of(Topology.WITNESS))) {
+            refuse("--members witness: --prove needs two standbys; choose three, nofailover or five");
         }
         if (product == Product.PATRONI && stores.contains(TortureStore.RAFT)) {
             refuse("--agent patroni: it does not know the store raft; add --store etcd3");
@@ -153,15 +183,18 @@ public final class Torture implements Callable<Integer> {
         Shell.run("rm", "-rf", logs.toString()).orFail();
         Shell.run("mkdir", "-p", logs.toString()).orFail();
         var chance = setup.chance();
-        try (var run = new Run(setup, network, HOSTS, logs, verbose)) {
-            run.start(Circumstances.chosenBy(chance));
+        var circumstances = Circumstances.chosenBy(
+                chance, product, prove ? topology.or(() -> Optional.of(Topology.THREE)) : topology, routes);
+        try (var run = new Run(setup, circumstances, network, HOSTS, logs, verbose)) {
+            run.start();
             if (prove) {
                 return run.prove();
             }
             run.torture(
                     new Plan(chance, script, setup.impossible()),
                     Duration.ofMinutes(minutes).dividedBy((long) stores.size() * modes.size()),
-                    goOn);
+                    goOn,
+                    ignoreBounds);
             return run.verdict();
         }
     }

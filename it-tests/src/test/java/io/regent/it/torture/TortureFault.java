@@ -1,5 +1,6 @@
 package io.regent.it.torture;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -38,25 +39,27 @@ enum TortureFault {
     CUT_OTHERS(8, .8, cut(Cut.OTHERS)),
     CUT_SERVERS(4, .6, cut(Cut.SERVERS)),
     CUT_STORE(4, .7, cut(Cut.STORE)),
-    /** Two of three voters of the store are lost. */
+    /** A majority of the voters of the DCS is lost. */
     LOSE_MAJORITY(4, 1, (scene, host) -> {
-        var two = List.of(host, scene.next(host));
-        two.forEach(each -> scene.cut(each, Cut.STORE));
-        return () -> two.forEach(each -> scene.mend(each, Cut.STORE));
+        var lost = new ArrayList<>(scene.others(host).subList(0, scene.hosts().size() / 2));
+        lost.add(host);
+        lost.forEach(each -> scene.cut(each, Cut.STORE));
+        return () -> lost.forEach(each -> scene.mend(each, Cut.STORE));
     }),
     DISK_FULL(4, .6, (_, host) -> {
-        host.dataDisk().fill();
-        return () -> host.dataDisk().empty();
+        host.walDisk().fill();
+        return () -> host.walDisk().empty();
     }),
     DISK_HANGS(4, .8, (_, host) -> {
-        host.dataDisk().freeze();
-        return () -> host.dataDisk().thaw();
+        host.walDisk().freeze();
+        return () -> host.walDisk().thaw();
     }),
     /** Where the store of the agents, or the host's etcd, keeps its part. */
     STORE_DISK_HANGS(2, .7, (_, host) -> {
         host.storeDisk().freeze();
         return () -> host.storeDisk().thaw();
     }),
+    LONG_QUERY(4, 0, (scene, host) -> LongQuery.begin(host, scene.leader())),
 
     SWITCHOVER(8, 1, (scene, _) -> {
         scene.operator().ask("switchover", "--force");

@@ -36,6 +36,13 @@ class TortureIT {
                         Torture.class.getName(),
                         "--minutes=0",
                         "--seed=1",
+                        "--ttl=20",
+                        "--members=three",
+                        "--route=libpq",
+                        "--route=haproxy",
+                        "--route=vip",
+                        // other clusters share the machine
+                        "--ignore-bounds",
                         "--store=" + store,
                         "--mode=" + mode,
                         "--faults=" + faults),

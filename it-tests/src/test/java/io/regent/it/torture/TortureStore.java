@@ -1,5 +1,6 @@
 package io.regent.it.torture;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -50,7 +51,8 @@ enum TortureStore {
     abstract String section(Host host, List<Host> hosts, Circumstances circumstances);
 
     /** The command of the etcd on a host. */
-    static List<String> etcd(Host host, List<Host> hosts) {
+    static List<String> etcd(Host host, List<Host> hosts, int ttl) {
+        long election = electionTimeout(ttl).toMillis();
         String members = hosts.stream()
                 .map(each -> "%s=http://%s:2380".formatted(each, each.address()))
                 .collect(Collectors.joining(","));
@@ -63,10 +65,16 @@ enum TortureStore {
                 "--listen-peer-urls=http://%s:2380".formatted(host.address()),
                 "--initial-advertise-peer-urls=http://%s:2380".formatted(host.address()),
                 "--initial-cluster=" + members,
-                "--heartbeat-interval=200",
-                "--election-timeout=2000",
+                "--heartbeat-interval=" + election / 10,
+                "--election-timeout=" + election,
+                "--pre-vote",
                 "--log-level=warn",
                 "--logger=zap");
+    }
+
+    /** Of etcd: what docs/short-lease.md asks for with a short lease, and else enough for a busy machine. */
+    static Duration electionTimeout(int ttl) {
+        return Duration.ofMillis(ttl < 5 ? 500 : ttl < Setup.ORDINARY_TTL ? 1000 : 2000);
     }
 
     private static String addresses(List<Host> hosts, int port) {

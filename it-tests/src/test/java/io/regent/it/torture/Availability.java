@@ -1,0 +1,143 @@
+package io.regent.it.torture;
+
+import io.regent.it.torture.Hit.Role;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+
+/**
+ * Judges the invariants <i>Available</i> and <i>No needless outage</i> for one round. The bounds are those of docs/availability.md.
+ *
+ * @param hadCandidate whether a standby was eligible for promotion when the round began
+ */
+record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, boolean hadCandidate) {
+
+    /** In seconds: PostgreSQL's own time for the shutdown checkpoint, WAL replay and promotion. */
+    private static final int SERVER_TIME = 5;
+    /** In seconds: a client gives up its statement, and then tries the lost host again before it finds the new primary. */
+    private static final int CLIENT_TIME = RouteClient.STATEMENT_TIMEOUT + RouteClient.CONNECT_TIMEOUT;
+
+    private static final int DISK_PROBE_TIMEOUT = 60;
+
+    /** The routes on which writes stopped for longer than the faults allow, each as a sentence. */
+    List<String> exceeded(Map<Route, Double> outages) {
+        return bound().stream()
+                .boxed()
+                .flatMap(bound -> outages.entrySet().stream()
+                        .filter(outage -> outage.getValue() > limit(bound, outage.getKey()))
+                        .map(outage -> "not available: no commit through %s for %.1f s, the bound is %.1f s"
+                                .formatted(outage.getKey(), outage.getValue(), limit(bound, outage.getKey()))))
+                .toList();
+    }
+
+    private static double limit(double bound, Route route) {
+        return bound + SERVER_TIME + CLIENT_TIME + route.delay();
+    }
+
+    /** In seconds; empty where the faults may have left no DCS quorum or no eligible standby, or where automatic failover was off. */
+    OptionalDouble bound() {
+        boolean bounded = disruptions().isEmpty()
+                || (hadCandidate
+                        && isConfinedToOneHost()
+                        && !has(TortureFault.PAUSE)
+                        && !has(TortureFault.CHANGE_TTL)
+                        && disruptions().stream().noneMatch(hit -> stopsTheDcs(hit) || leavesNoStandby(hit)));
+        return bounded
+                ? OptionalDouble.of(hits.stream().mapToDouble(this::bound).sum())
+                : OptionalDouble.empty();
+    }
+
+    /** Whether a fault or a request of the round justifies a stop or a demotion of the primary. */
+    boolean primaryMayStop() {
+        return !isConfinedToOneHost()
+                || disruptions().stream().anyMatch(hit -> stopsTheDcs(hit) || stopsThePrimary(hit));
+    }
+
+    /** Whether a command's result could be seen: no other fault was there to undo it. */
+    boolean isUndisturbed() {
+        return disruptions().size() <= 1;
+    }
+
+    private double bound(Hit hit) {
+        double lease = setup.ttl() + setup.cycle();
+        // with a short lease, the times that are not about the lease count as with the shortest ordinary one
+        double ttl = Math.max(setup.ttl(), Setup.ORDINARY_TTL);
+        double synchronousStandby = setup.mode() == Mode.ASYNC ? 0 : 2 * ttl + 2 * Setup.LOOP_WAIT;
+        if (!hit.disrupts() || hit.role() == Role.WITNESS) {
+            return 0;
+        }
+        if (hit.role() == Role.STANDBY && !hit.spreads()) {
+            return synchronousStandby;
+        }
+        if (!stopsThePrimary(hit)) {
+            return 0;
+        }
+        return switch (hit.fault()) {
+            case KILL_POSTMASTER -> circumstances.primaryStartTimeout() + ttl + 2 * Setup.LOOP_WAIT;
+            case DISK_HANGS -> DISK_PROBE_TIMEOUT + ttl + 2 * Setup.LOOP_WAIT;
+            case DISK_FULL -> ttl + 3 * Setup.LOOP_WAIT;
+            case CUT_SERVERS -> synchronousStandby;
+            case SWITCHOVER, RESTART, REINIT, CHANGE_PARAMETER -> ttl + Setup.LOOP_WAIT;
+            case KILL_AGENT, KILL_AGENT_AND_POSTMASTER, FREEZE_AGENT, FREEZE_POSTMASTER -> lease;
+            default -> lease + etcdElection();
+        };
+    }
+
+    /** When the lost host also led etcd, the new leader of etcd starts every lease again. */
+    private double etcdElection() {
+        return setup.store() == TortureStore.ETCD3
+                ? 2 * TortureStore.electionTimeout(setup.ttl()).toMillis() / 1000.0 + setup.ttl()
+                : 0;
+    }
+
+    private boolean stopsThePrimary(Hit hit) {
+        boolean onPrimary = hit.role() == Role.PRIMARY;
+        return switch (hit.fault()) {
+            case POWER_CUT_EVERYWHERE, SWITCHOVER, CHANGE_PARAMETER -> true;
+            case LOSE_MAJORITY -> !circumstances.failsafeMode();
+            case CUT_STORE -> onPrimary && !circumstances.failsafeMode();
+            case CUT_SERVERS -> onPrimary && setup.mode() != Mode.ASYNC;
+            case FREEZE_AGENT -> onPrimary && hit.lasting() > setup.ttl() / 4;
+            default -> onPrimary;
+        };
+    }
+
+    private boolean stopsTheDcs(Hit hit) {
+        return switch (hit.fault()) {
+            case POWER_CUT_EVERYWHERE -> true;
+            case LOSE_MAJORITY -> !circumstances.failsafeMode();
+            // a leader of etcd whose disk hangs may stay the leader, and commit nothing
+            case STORE_DISK_HANGS -> setup.store() == TortureStore.ETCD3;
+            default -> false;
+        };
+    }
+
+    /** Of two members in a synchronous mode, one is left without a standby that confirms its commits. */
+    private boolean leavesNoStandby(Hit hit) {
+        if (circumstances.topology().members() > 2 || setup.mode() == Mode.ASYNC || hit.spreads()) {
+            return false;
+        }
+        return switch (hit.role()) {
+            case PRIMARY -> circumstances.strict() || hit.fault() == TortureFault.CUT_SERVERS;
+            case STANDBY -> true;
+            case WITNESS -> false;
+        };
+    }
+
+    /** Two faults on one host count as one, unless the primary should outlast one of them: together they may be too much. */
+    private boolean isConfinedToOneHost() {
+        var disruptions = disruptions();
+        return disruptions.size() <= 1
+                || (disruptions.stream().map(Hit::host).distinct().count() == 1
+                        && disruptions.stream().noneMatch(Hit::spreads)
+                        && disruptions.stream().noneMatch(hit -> hit.role() == Role.PRIMARY && !stopsThePrimary(hit)));
+    }
+
+    private List<Hit> disruptions() {
+        return hits.stream().filter(Hit::disrupts).toList();
+    }
+
+    private boolean has(TortureFault fault) {
+        return hits.stream().anyMatch(hit -> hit.fault() == fault);
+    }
+}

@@ -1,0 +1,115 @@
+package io.regent.it.torture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.it.harness.Product;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How long the faults of a round may stop writes, and whether they may stop the primary. */
+class AvailabilityTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # faults                                 | mode  | ttl | set-up         | bound | the primary may stop
+            power-cut                                | ASYNC | 30  | raft           | 35    | true
+            power-cut                                | SYNC  | 6   | raft           | 8     | true
+            power-cut                                | ASYNC | 20  | etcd           | 49    | true
+            kill-agent                               | ASYNC | 20  | etcd           | 25    | true
+            freeze-agent:leader:0:5                  | ASYNC | 20  | raft           | 0     | false
+            freeze-agent:leader:0:6                  | ASYNC | 20  | raft           | 25    | true
+            kill-postmaster                          | ASYNC | 20  | raft           | 45    | true
+            disk-hangs                               | ASYNC | 20  | raft           | 90    | true
+            cut-servers                              | ASYNC | 20  | raft           | 0     | false
+            cut-servers                              | SYNC  | 20  | raft           | 50    | true
+            cut-store                                | SYNC  | 20  | raft           | 25    | true
+            cut-store                                | SYNC  | 20  | failsafe       | 0     | false
+            lose-majority                            | SYNC  | 20  | failsafe       | 0     | false
+            lose-majority                            | SYNC  | 20  | raft           |       | true
+            power-cut-everywhere                     | SYNC  | 20  | failsafe       |       | true
+            power-cut:standby-1                      | ASYNC | 20  | raft           | 0     | false
+            power-cut:standby-1                      | SYNC  | 5   | raft           | 50    | false
+            power-cut:standby-1                      | SYNC  | 20  | witness        |       | false
+            power-cut:standby-2                      | SYNC  | 20  | witness        | 0     | false
+            power-cut                                | SYNC  | 20  | witness        | 25    | true
+            power-cut                                | SYNC  | 20  | witness strict |       | true
+            power-cut                                | SYNC  | 20  | no candidate   |       | true
+            store-disk-hangs:standby-1               | ASYNC | 20  | etcd           |       | true
+            store-disk-hangs:standby-1               | ASYNC | 20  | raft           | 0     | false
+            kill-agent,power-cut                     | ASYNC | 20  | raft           | 50    | true
+            cut-store,cut-servers                    | ASYNC | 20  | failsafe       |       | true
+            power-cut,power-cut:standby-1            | ASYNC | 20  | raft           |       | true
+            power-cut,pause                          | ASYNC | 20  | raft           |       | true
+            power-cut,switchover                     | ASYNC | 20  | raft           |       | true
+            long-query:standby-1,switchover          | ASYNC | 20  | raft           | 25    | true
+            pause,change-ttl                         | SYNC  | 20  | raft           | 0     | false
+            """)
+    void the_faults_and_the_set_up_decide(
+            String faults, Mode mode, int ttl, String setUp, @Nullable Double bound, boolean mayStop) {
+        var availability = availability(faults, mode, ttl, setUp);
+
+        assertThat(availability.bound()).isEqualTo(bound == null ? OptionalDouble.empty() : OptionalDouble.of(bound));
+        assertThat(availability.primaryMayStop()).isEqualTo(mayStop);
+    }
+
+    @Test
+    void each_route_is_judged_with_its_own_delay() {
+        var outages = Map.of(Route.LIBPQ, 38.0, Route.VIP, 38.1, Route.HAPROXY, 45.0);
+
+        assertThat(availability("power-cut", Mode.ASYNC, 20, "raft").exceeded(outages))
+                .containsExactly("not available: no commit through vip for 38.1 s, the bound is 38.0 s");
+        assertThat(availability("lose-majority", Mode.ASYNC, 20, "raft").exceeded(outages))
+                .isEmpty();
+    }
+
+    @Test
+    void only_another_disruption_excuses_a_success_that_no_client_sees() {
+        assertThat(availability("long-query:standby-1,switchover", Mode.ASYNC, 20, "raft")
+                        .isUndisturbed())
+                .isTrue();
+        assertThat(availability("power-cut:standby-1,switchover", Mode.ASYNC, 20, "raft")
+                        .isUndisturbed())
+                .isFalse();
+    }
+
+    private static Availability availability(String faults, Mode mode, int ttl, String setUp) {
+        var topology = setUp.contains("witness") ? Topology.WITNESS : Topology.THREE;
+        return new Availability(
+                new Setup(
+                        Product.REGENT, setUp.contains("etcd") ? TortureStore.ETCD3 : TortureStore.RAFT, mode, 1, ttl),
+                new Circumstances(
+                        setUp.contains("failsafe"),
+                        15,
+                        1,
+                        setUp.contains("strict"),
+                        false,
+                        16,
+                        false,
+                        topology,
+                        Set.of()),
+                hits(faults, topology),
+                !setUp.contains("no candidate"));
+    }
+
+    /** The faults of one round, with h1 as the primary. */
+    static List<Hit> hits(String faults, Topology topology) {
+        return FaultScript.parse(faults).rounds().getFirst().stream()
+                .map(planned -> switch (planned.target()) {
+                    case LEADER -> new Hit(planned.fault(), "h1", Hit.Role.PRIMARY, planned.lasting());
+                    case STANDBY_1 -> new Hit(planned.fault(), "h2", Hit.Role.STANDBY, planned.lasting());
+                    case STANDBY_2 ->
+                        new Hit(
+                                planned.fault(),
+                                "h3",
+                                topology == Topology.WITNESS ? Hit.Role.WITNESS : Hit.Role.STANDBY,
+                                planned.lasting());
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,32 @@
+package io.regent.it.torture;
+
+/**
+ * A fault as it happened.
+ *
+ * @param role of the host when the fault began
+ * @param lasting in seconds
+ */
+record Hit(TortureFault fault, String host, Role role, int lasting) {
+
+    enum Role {
+        PRIMARY,
+        STANDBY,
+        WITNESS
+    }
+
+    /** Whether it takes a host, a server or the DCS away; the other faults change a setting or add load. */
+    boolean disrupts() {
+        return switch (fault) {
+            case PAUSE, CHANGE_TTL, CHANGE_SYNCHRONOUS_MODE, LONG_QUERY -> false;
+            default -> true;
+        };
+    }
+
+    /** Whether it concerns more than its host. */
+    boolean spreads() {
+        return switch (fault) {
+            case POWER_CUT_EVERYWHERE, LOSE_MAJORITY, SWITCHOVER, CHANGE_PARAMETER -> true;
+            default -> false;
+        };
+    }
+}

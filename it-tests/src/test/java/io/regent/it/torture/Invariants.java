@@ -1,0 +1,83 @@
+package io.regent.it.torture;
+
+import io.regent.it.harness.WaitFor;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Observes one round from its creation on, and has <i>Available</i>, <i>No needless outage</i> and <i>Truthful</i> judged. */
+final class Invariants {
+
+    /** A standby that has just come back becomes a synchronous one within two HA cycles, and a member shows that a cycle later. */
+    private static final Duration TO_BE_CHOSEN = Duration.ofSeconds(3L * Setup.LOOP_WAIT);
+
+    private final Setup setup;
+    private final Circumstances circumstances;
+    private final Scene scene;
+    private final Routes routes;
+    private final RunLog log;
+    private final boolean hadCandidate;
+    private final Optional<String> postmaster;
+    private final ReportWatch reports;
+
+    Invariants(Setup setup, Circumstances circumstances, Scene scene, Routes routes, Host gateway, RunLog log) {
+        this.setup = setup;
+        this.circumstances = circumstances;
+        this.scene = scene;
+        this.routes = routes;
+        this.log = log;
+        hadCandidate = setup.mode() == Mode.ASYNC || awaitSynchronousCandidate();
+        postmaster = postmasterOf(scene.leader());
+        reports = new ReportWatch(
+                setup, scene, gateway, () -> Math.max(scene.ledger().lastTold(), routes.lastCommit()), log);
+    }
+
+    /** Ends the observation, and returns the violations. */
+    List<String> violations(List<Hit> hits) {
+        var said = reports.end();
+        var availability = new Availability(setup, circumstances, hits, hadCandidate);
+        log.detail(
+                "bound: %s, the primary may stop: %s".formatted(availability.bound(), availability.primaryMayStop()));
+        var violations = new ArrayList<>(availability.exceeded(routes.outages()));
+        var now = postmasterOf(scene.leader());
+        if (postmaster.isPresent() && now.isPresent() && !now.equals(postmaster) && !availability.primaryMayStop()) {
+            violations.add("needless outage: the primary was %s and is %s, although no fault required that"
+                    .formatted(postmaster.get(), now.get()));
+        }
+        violations.addAll(new Truthfulness(setup, hits, now.isPresent() && now.equals(postmaster)).untrue(said));
+        var unseen = scene.operator().takeUnseenResults();
+        if (availability.isUndisturbed()) {
+            violations.addAll(unseen);
+        }
+        return violations;
+    }
+
+    private boolean awaitSynchronousCandidate() {
+        try {
+            WaitFor.until(
+                    "a synchronous standby that may be promoted",
+                    TO_BE_CHOSEN,
+                    () -> ReportWatch.get(scene.leader(), "8008/cluster").stream()
+                            .flatMap(cluster -> cluster.path("members").valueStream())
+                            .anyMatch(member -> member.path("role").asText().matches("(sync|quorum)_standby")
+                                    && !member.at("/tags/nofailover").asBoolean()));
+            return true;
+        } catch (AssertionError none) {
+            return false;
+        }
+    }
+
+    /** Differs after every restart, crash and promotion: the checkpointer is started again even where the postmaster survives. */
+    private static Optional<String> postmasterOf(Host host) {
+        try {
+            return ServerConnections.query(host, """
+                    SELECT 'on timeline ' || ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int
+                        || ' since ' || backend_start::time(3)
+                    FROM pg_stat_activity WHERE backend_type = 'checkpointer'""").stream().findFirst().map(since -> host + " " + since);
+        } catch (SQLException noPrimary) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.regent.it.torture;
+
+import io.regent.it.harness.Distribution;
+import io.regent.it.harness.Product;
+import io.regent.it.harness.Prometheus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** What runs on each host, with its configuration. */
+record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, RunLog log) {
+
+    private static final Duration RESTART = Duration.ofSeconds(5);
+
+    /** For a host of the cluster. The agent, or what a witness has in its place, is the last. */
+    List<Service> of(Host host) {
+        var services = new ArrayList<Service>();
+        String agent = setup.product().agent().toString();
+        if (setup.store() == TortureStore.ETCD3) {
+            services.add(service(host, "etcd", TortureStore.etcd(host, hosts, setup.ttl())));
+        }
+        if (members().contains(host)) {
+            if (circumstances.routes().contains(Route.PGBOUNCER)) {
+                services.add(pgbouncer(host));
+            }
+            var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup, circumstances));
+            services.add(service(host, "agent", List.of(agent, file.toString())));
+        } else if (setup.store() == TortureStore.RAFT) {
+            var file = host.write("witness.yml", setup.store().section(host, hosts, circumstances));
+            services.add(service(host, "witness", List.of(agent, "raft-witness", file.toString())));
+        }
+        return services;
+    }
+
+    /** For the host beside the cluster, which no fault hits. */
+    List<Service> ofGateway(Host gateway) {
+        var services = new ArrayList<Service>();
+        if (circumstances.routes().contains(Route.HAPROXY)) {
+            services.add(haproxy(gateway));
+        }
+        if (setup.product() == Product.REGENT) {
+            services.add(prometheus(gateway));
+        }
+        return services;
+    }
+
+    /** As docs/poolers.md sets it up. */
+    private Service pgbouncer(Host host) {
+        var file = host.write("pgbouncer.ini", """
+                [databases]
+                %%include %s
+
+                [pgbouncer]
+                listen_addr = *
+                unix_socket_dir =
+                auth_type = trust
+                auth_file = %s
+                pool_mode = transaction
+                admin_users = regent
+                server_login_retry = 1
+                """.formatted(
+                        host.write(MemberFile.POOLER_DATABASES, ""),
+                        host.write("users.txt", "\"postgres\" \"\"\n\"regent\" \"\"\n")));
+        return service(host, "pgbouncer", List.of("pgbouncer", file.toString()));
+    }
+
+    /** The sample's section for writes, with the members of this cluster. */
+    private Service haproxy(Host gateway) {
+        String sample = read(Distribution.top().resolve("config-samples/haproxy.cfg"));
+        String servers = members().stream()
+                .map(host -> "    server %s %s:5432 maxconn 100 check port 8008\n".formatted(host, host.address()))
+                .collect(Collectors.joining());
+        var file = gateway.write("haproxy.cfg", sample.substring(0, sample.indexOf("    server ")) + servers);
+        return service(gateway, "haproxy", List.of("haproxy", "-db", "-f", file.toString()));
+    }
+
+    private Service prometheus(Host gateway) {
+        var file = gateway.write("prometheus.yml", """
+                global: {scrape_interval: 2s, evaluation_interval: 1s}
+                rule_files: [%s]
+                scrape_configs:
+                - {job_name: regent, static_configs: [{targets: [%s]}]}
+                """.formatted(
+                        gateway.write("alerts.yml", read(Prometheus.RULES)),
+                        members().stream()
+                                .map(host -> "'%s:8008'".formatted(host.address()))
+                                .collect(Collectors.joining(", "))));
+        return service(
+                gateway,
+                "prometheus",
+                List.of(
+                        "prometheus",
+                        "--config.file=" + file,
+                        "--storage.tsdb.path=" + gateway.dataDisk().path("prometheus")));
+    }
+
+    private List<Host> members() {
+        return hosts.subList(0, circumstances.topology().members());
+    }
+
+    private Service service(Host host, String name, List<String> command) {
+        return new Service(host, name, command, RESTART, log);
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.regent.it.torture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.it.harness.Shell;
+import io.regent.it.torture.Truthfulness.Report;
+import io.regent.it.torture.Truthfulness.Source;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Reads {@code regentctl list}, the alerts and every console whenever no client has committed for long, and keeps what they said. */
+final class ReportWatch {
+
+    private static final Pattern BLOCKED = Pattern.compile("Writes are blocked \\((\\w+)\\)");
+    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(250);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** A report may be ahead of the clients: it counts only if they cannot commit for this long after it either. */
+    private static final Duration TO_RECONNECT = Duration.ofSeconds(RouteClient.CONNECT_TIMEOUT + 1);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(TIMEOUT)
+            .build();
+
+    private final Setup setup;
+    private final DoubleSupplier lastCommit;
+    private final RunLog log;
+    private final List<Report> reports = new CopyOnWriteArrayList<>();
+    private volatile boolean ended;
+
+    /** @param lastCommit of any client, in seconds of the run */
+    ReportWatch(Setup setup, Scene scene, Host gateway, DoubleSupplier lastCommit, RunLog log) {
+        this.setup = setup;
+        this.lastCommit = lastCommit;
+        this.log = log;
+        watch(
+                Source.LIST,
+                Optional.empty(),
+                () -> Optional.of(causesIn(scene.operator().table())));
+        watch(Source.ALERT, Optional.empty(), () -> alerted(gateway));
+        scene.members().forEach(member -> watch(Source.CONSOLE, Optional.of(member.toString()), () -> shownBy(member)));
+    }
+
+    /** Stops reading, and returns the reports. */
+    List<Report> end() {
+        ended = true;
+        return List.copyOf(reports);
+    }
+
+    /** The causes that {@code regentctl list} names. Where it fails for lack of the DCS, that is the cause. */
+    static Set<String> causesIn(Shell.Result list) {
+        return list.code() != 0 && list.output().contains("DCS")
+                ? Set.of("dcs_unreachable")
+                : BLOCKED.matcher(list.output())
+                        .results()
+                        .map(found -> found.group(1))
+                        .collect(Collectors.toSet());
+    }
+
+    /** A JSON document; empty when the host is unreachable or answers with an error. */
+    static Optional<JsonNode> get(Host host, String portAndPath) {
+        var request = HttpRequest.newBuilder(URI.create("http://%s:%s".formatted(host.address(), portAndPath)))
+                .timeout(TIMEOUT)
+                .build();
+        try {
+            var answer = HTTP.send(request, BodyHandlers.ofString());
+            return answer.statusCode() == 200 ? Optional.of(JSON.readTree(answer.body())) : Optional.empty();
+        } catch (IOException unreachable) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
+    /** @param causes empty when the source cannot be read */
+    private void watch(Source source, Optional<String> member, Supplier<Optional<Set<String>>> causes) {
+        Thread.ofPlatform().daemon().start(() -> {
+            while (!ended) {
+                double since = lastCommit.getAsDouble();
+                double blockedFor = log.now() - since;
+                if (blockedFor > source.deadline(setup)) {
+                    var report = causes.get().map(named -> new Report(source, member, blockedFor, named));
+                    report.ifPresent(said -> log.detail("  " + said));
+                    LockSupport.parkNanos(TO_RECONNECT.toNanos());
+                    if (lastCommit.getAsDouble() <= since) {
+                        report.ifPresent(reports::add);
+                    }
+                }
+                LockSupport.parkNanos(BETWEEN_CHECKS.toNanos());
+            }
+        });
+    }
+
+    /** A pending alert counts, because its {@code for} is the operator's choice. Without an agent to scrape there are no metrics to judge. */
+    private static Optional<Set<String>> alerted(Host gateway) {
+        return get(gateway, "9090/api/v1/query?query=up%3D%3D1")
+                .filter(scraped -> !scraped.at("/data/result").isEmpty())
+                .flatMap(_ -> get(gateway, "9090/api/v1/alerts"))
+                .map(answer -> answer.at("/data/alerts")
+                        .valueStream()
+                        .filter(alert -> alert.at("/labels/alertname").asText().equals("RegentWritesBlocked"))
+                        .map(alert -> alert.at("/labels/cause").asText())
+                        .collect(Collectors.toSet()));
+    }
+
+    private static Optional<Set<String>> shownBy(Host member) {
+        return get(member, "8008/console/now")
+                .map(document -> document.at("/writes_blocked/cause"))
+                .map(cause -> cause.isMissingNode() ? Set.of() : Set.of(cause.asText()));
+    }
+}

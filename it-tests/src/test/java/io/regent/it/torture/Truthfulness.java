@@ -1,0 +1,128 @@
+package io.regent.it.torture;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Judges the invariant <i>Truthful</i> for one round: while no client can commit, every report says so and names a cause that the faults explain.
+ *
+ * @param primaryKept whether the same postmaster was the primary throughout
+ */
+record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
+
+    /** In seconds: two requests to an unreachable primary time out before it is reported. */
+    private static final int TO_DETECT = 4;
+
+    private static final int TO_DETECT_HUNG_DISK = 10;
+    /** In seconds: Prometheus scrapes, and then evaluates its rules. */
+    private static final int TO_SCRAPE = 3;
+
+    /** Where an operator looks. */
+    enum Source {
+        LIST("regentctl list"),
+        ALERT("the alert RegentWritesBlocked"),
+        CONSOLE("the console");
+
+        private final String words;
+
+        Source(String words) {
+            this.words = words;
+        }
+
+        /** In seconds: how long no client must have committed before it has to say so. A standby's console repeats the leader's member key. */
+        double deadline(Setup setup) {
+            return 2 * setup.cycle()
+                    + TO_DETECT
+                    + switch (this) {
+                        case LIST -> 0;
+                        case ALERT -> TO_SCRAPE;
+                        case CONSOLE -> setup.cycle();
+                    };
+        }
+    }
+
+    /**
+     * What a source said while no client could commit.
+     *
+     * @param member whose console it is
+     * @param blockedFor in seconds, when the source was asked
+     * @param causes as {@code writes_blocked} names them; empty when it reported nothing
+     */
+    record Report(Source source, Optional<String> member, double blockedFor, Set<String> causes) {}
+
+    /** The first untrue report of each source, as a sentence. */
+    List<String> untrue(List<Report> reports) {
+        var seen = new HashSet<Source>();
+        var possible = possibleCauses();
+        return reports.stream()
+                .filter(this::isDue)
+                .filter(report -> report.causes().isEmpty() || !possible.containsAll(report.causes()))
+                .filter(report -> seen.add(report.source()))
+                .map(report -> "not truthful: after %.0f s without a commit, %s%s %s"
+                        .formatted(
+                                report.blockedFor(),
+                                report.source().words,
+                                report.member().map(name -> " of " + name).orElse(""),
+                                report.causes().isEmpty()
+                                        ? "reported nothing"
+                                        : "named %s, but the faults explain only %s"
+                                                .formatted(new TreeSet<>(report.causes()), possible)))
+                .toList();
+    }
+
+    /** A member that a fault has hit may know nothing of the others. */
+    private boolean isDue(Report report) {
+        boolean diskHangs = hits.stream().anyMatch(hit -> hit.fault() == TortureFault.DISK_HANGS);
+        return report.blockedFor() > report.source().deadline(setup) + (diskHangs ? TO_DETECT_HUNG_DISK - TO_DETECT : 0)
+                && hits.stream()
+                        .filter(Hit::disrupts)
+                        .noneMatch(hit -> report.member().equals(Optional.of(hit.host())));
+    }
+
+    private Set<String> possibleCauses() {
+        var causes = new TreeSet<String>();
+        hits.forEach(hit -> causes.addAll(causesOf(hit.fault())));
+        if (!primaryKept) {
+            causes.addAll(Set.of("no_leader", "not_promoted", "primary_stopped"));
+        }
+        if (setup.mode() != Mode.ASYNC) {
+            causes.add("sync_standby");
+        }
+        return causes;
+    }
+
+    /** The embedded DCS fails with its agent, and with the disk that it may share with PostgreSQL. */
+    private static Set<String> causesOf(TortureFault fault) {
+        return switch (fault) {
+            case KILL_AGENT,
+                    KILL_AGENT_AND_POSTMASTER,
+                    POWER_CUT,
+                    POWER_CUT_EVERYWHERE,
+                    FREEZE_AGENT,
+                    FREEZE_HOST,
+                    CUT_BOTH,
+                    CUT_IN,
+                    CUT_OUT,
+                    CUT_OTHERS,
+                    CUT_STORE,
+                    LOSE_MAJORITY,
+                    STORE_DISK_HANGS -> Set.of("primary_unreachable", "dcs_unreachable");
+            case CUT_SERVERS -> Set.of("primary_unreachable");
+            case FREEZE_POSTMASTER -> Set.of("postmaster_hung");
+            case DISK_FULL -> Set.of("disk_full", "dcs_unreachable");
+            case DISK_HANGS -> Set.of("disk_hung", "postmaster_hung", "dcs_unreachable");
+            case KILL_POSTMASTER,
+                    LONG_QUERY,
+                    SWITCHOVER,
+                    RESTART,
+                    REINIT,
+                    PAUSE,
+                    CHANGE_TTL,
+                    CHANGE_SYNCHRONOUS_MODE,
+                    CHANGE_PARAMETER -> Set.of();
+        };
+    }
+}

@@ -1,0 +1,85 @@
+package io.regent.it.torture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.it.harness.Product;
+import io.regent.it.harness.Shell;
+import io.regent.it.torture.Truthfulness.Report;
+import io.regent.it.torture.Truthfulness.Source;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which reports are true while no client can commit. */
+class TruthfulnessTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # fault     | mode  | primary kept | source  | member | seconds | cause               | true
+            disk-full   | ASYNC | true         | LIST    |        | 15      | disk_full           | true
+            disk-full   | ASYNC | true         | LIST    |        | 15      |                     | false
+            disk-full   | ASYNC | true         | LIST    |        | 14      |                     | true
+            disk-full   | ASYNC | true         | ALERT   |        | 17      |                     | true
+            disk-full   | ASYNC | true         | ALERT   |        | 18      |                     | false
+            disk-full   | ASYNC | true         | LIST    |        | 15      | primary_stopped     | false
+            disk-full   | ASYNC | false        | LIST    |        | 15      | primary_stopped     | true
+            disk-full   | ASYNC | false        | LIST    |        | 15      | disk_hung           | false
+            disk-hangs  | ASYNC | true         | LIST    |        | 20      |                     | true
+            disk-hangs  | ASYNC | true         | LIST    |        | 21      |                     | false
+            cut-servers | SYNC  | true         | LIST    |        | 15      | sync_standby        | true
+            cut-servers | ASYNC | true         | LIST    |        | 15      | sync_standby        | false
+            power-cut   | ASYNC | false        | CONSOLE | h2     | 20      | primary_unreachable | true
+            power-cut   | ASYNC | false        | CONSOLE | h2     | 20      |                     | false
+            cut-others  | ASYNC | false        | CONSOLE | h1     | 20      |                     | true
+            """)
+    void a_report_has_to_name_a_cause_that_the_faults_explain_in_time(
+            String fault,
+            Mode mode,
+            boolean primaryKept,
+            Source source,
+            @Nullable String member,
+            int seconds,
+            @Nullable String cause,
+            boolean isTrue) {
+        var report = new Report(source, Optional.ofNullable(member), seconds, cause == null ? Set.of() : Set.of(cause));
+
+        assertThat(truthfulness(fault, mode, primaryKept).untrue(List.of(report)))
+                .hasSize(isTrue ? 0 : 1);
+    }
+
+    @Test
+    void each_source_is_named_once() {
+        var reports = List.of(
+                new Report(Source.LIST, Optional.empty(), 15, Set.of()),
+                new Report(Source.LIST, Optional.empty(), 19, Set.of()),
+                new Report(Source.CONSOLE, Optional.of("h2"), 20, Set.of("no_leader")));
+
+        assertThat(truthfulness("freeze-postmaster", Mode.ASYNC, true).untrue(reports))
+                .containsExactly(
+                        "not truthful: after 15 s without a commit, regentctl list reported nothing",
+                        "not truthful: after 20 s without a commit, the console of h2 named [no_leader],"
+                                + " but the faults explain only [postmaster_hung]");
+    }
+
+    @Test
+    void the_cause_is_read_from_the_list_or_from_its_error() {
+        assertThat(ReportWatch.causesIn(
+                        new Shell.Result(0, "| h1 | Leader |\nWrites are blocked (disk_full): 0 B free")))
+                .containsExactly("disk_full");
+        assertThat(ReportWatch.causesIn(new Shell.Result(1, "Error: the DCS is unreachable")))
+                .containsExactly("dcs_unreachable");
+        assertThat(ReportWatch.causesIn(new Shell.Result(0, "| h1 | Leader | running |")))
+                .isEmpty();
+    }
+
+    private static Truthfulness truthfulness(String fault, Mode mode, boolean primaryKept) {
+        return new Truthfulness(
+                new Setup(Product.REGENT, TortureStore.RAFT, mode, 1, Setup.ORDINARY_TTL),
+                AvailabilityTest.hits(fault, Topology.THREE),
+                primaryKept);
+    }
+}

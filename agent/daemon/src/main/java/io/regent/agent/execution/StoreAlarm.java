@@ -1,6 +1,7 @@
 package io.regent.agent.execution;
 
 import io.regent.agent.view.DcsView;
+import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
 import java.time.Duration;
@@ -15,7 +16,26 @@ final class StoreAlarm {
 
     private OptionalLong silentSince = OptionalLong.empty();
 
+    private boolean leaseUnconfirmed;
+
     void look(View view) {
+        lookAtReads(view);
+        lookAtLease(view);
+    }
+
+    /** A DCS that is out of space, or has lost its quorum a moment ago, answers reads and grants no lease. */
+    private void lookAtLease(View view) {
+        if (view.dcs() instanceof DcsView.Seen && view.lease() instanceof Lease.Unanswered(String cause)) {
+            if (!leaseUnconfirmed) {
+                LOG.warn("The DCS answers reads, but has not granted the leader lease: {}", cause);
+            }
+            leaseUnconfirmed = true;
+        } else {
+            leaseUnconfirmed = false;
+        }
+    }
+
+    private void lookAtReads(View view) {
         switch (view.dcs()) {
             case DcsView.Silent(String cause, Cluster _)
             when silentSince.isEmpty() -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.regent.agent.fake.LogLines;
+import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -13,6 +14,19 @@ class StoreAlarmTest extends PerformerUnderTest {
 
     @AutoClose
     private final LogLines log = new LogLines(StoreAlarm.class, Level.INFO);
+
+    @Test
+    void the_reason_why_a_dcs_that_answers_reads_grants_no_lease_is_logged_once() {
+        var alarm = new StoreAlarm();
+        View full = given.leading().with(new Lease.Unanswered("database space exceeded"));
+
+        alarm.look(full);
+        alarm.look(full);
+
+        assertThat(log.texts())
+                .containsExactly(
+                        "The DCS answers reads, but has not granted the leader lease: database space exceeded");
+    }
 
     @Test
     void the_cause_of_a_silence_is_told_once_and_its_end_too() {

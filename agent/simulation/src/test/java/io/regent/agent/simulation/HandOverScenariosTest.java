@@ -147,6 +147,24 @@ class HandOverScenariosTest {
         }
     }
 
+    /** Nobody can take the lease then, not even the former leader; nothing but free space is needed to go on. */
+    @Test
+    void a_dcs_that_fills_up_right_after_the_release_delays_the_switchover_and_loses_nothing() {
+        play(stage -> {
+            stage.happen(Kind.SWITCHOVER, standby(stage).name(), Duration.ZERO);
+            assertThat(stage.runUntil(() -> stage.leader().isEmpty(), MINUTES)).isTrue();
+
+            stage.world().storeFull(true);
+            assertThat(stage.runUntil(() -> writer(stage).isPresent(), MINUTES)).isFalse();
+            stage.world().storeFull(false);
+
+            assertThat(stage.runUntil(() -> writer(stage).isPresent(), Play.TTL))
+                    .describedAs(stage::story)
+                    .isTrue();
+            assertThat(becomesHealthy(stage)).describedAs(stage::story).isTrue();
+        });
+    }
+
     /** The lease was given up a second or more after the store has become full, or its holder makes no use of it. */
     private static final class Loss implements BooleanSupplier {
 

@@ -147,6 +147,15 @@ groups:
           description: "Look at the servers of the DCS, and at the network between."
           manual: monitoring.md#regentstoresilent
 
+      - alert: RegentVoterMissing
+        expr: max by (scope, voter) (regent_dcs_voter_up) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Voter {{ $labels.voter }} of the embedded DCS of {{ $labels.scope }} is unreachable"
+          description: "The next loss may stop the DCS. Start the voter. If it is gone for good: `regentctl raft remove {{ $labels.voter }}`."
+          manual: monitoring.md#regentvotermissing
+
       - alert: RegentFailsafe
         expr: max by (scope) (patroni_failsafe_mode_is_active) == 1
         for: 1m

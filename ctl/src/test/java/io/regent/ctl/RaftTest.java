@@ -72,6 +72,21 @@ class RaftTest {
     }
 
     @Test
+    void the_list_of_a_cluster_names_an_unreachable_voter_until_it_is_removed() throws IOException {
+        String second = start(first);
+        await(() -> run("", "add", second).output(), "Success");
+        String third = start(first);
+        await(() -> run("", "add", third).output(), "Success");
+
+        members.removeLast().close();
+
+        await(this::list, "Voter %s of the embedded DCS is unreachable. 2 of 3 voters are up".formatted(third));
+        await(this::list, "regentctl raft remove " + third);
+        await(() -> run("", "remove", third, "--force").output(), "Success");
+        assertThat(list()).doesNotContain(third);
+    }
+
+    @Test
     void a_backup_is_restored_when_the_operator_agrees() {
         String file = folder.resolve("backup.json").toString();
 

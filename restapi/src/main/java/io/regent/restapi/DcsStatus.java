@@ -2,6 +2,7 @@ package io.regent.restapi;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.Quorum;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,8 +13,9 @@ import java.util.Optional;
  * @param knownUntil until when the reading counts as a view of the cluster: {@code ttl} after it was made; afterwards the
  *     view is lost
  * @param lastContact the last successful contact, {@link Instant#EPOCH} when there was none
+ * @param quorum the voters of the embedded DCS; empty with any other
  */
-public record DcsStatus(Optional<Cluster> lastRead, Deadline knownUntil, Instant lastContact) {
+public record DcsStatus(Optional<Cluster> lastRead, Deadline knownUntil, Instant lastContact, Optional<Quorum> quorum) {
 
     /** The view of the cluster at the given reading of the clock; empty when it is lost. */
     public Optional<Cluster> viewAt(long nowNanos) {

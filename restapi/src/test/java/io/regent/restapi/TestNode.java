@@ -10,6 +10,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
 import io.regent.dcs.Tags;
@@ -67,6 +68,7 @@ public final class TestNode {
     private Deadline knownUntil = Deadline.after(NOW, Duration.ofSeconds(20));
     private Optional<Cluster> cluster = Optional.of(cluster(OTHER, List.of()));
     private SettingsInForce settings = settings(false, false, Mode.OFF);
+    private Optional<Quorum> quorum = Optional.empty();
     private Safeguards safeguards = Safeguards.NONE;
     private Optional<ScheduledRestart> scheduledRestart = Optional.empty();
     private Optional<WorkProgress> progress = Optional.empty();
@@ -183,6 +185,14 @@ public final class TestNode {
         return this;
     }
 
+    /** With an embedded DCS whose voters are a:2222, b:2222 and c:2222. */
+    public TestNode withUnreachableVoters(String... addresses) {
+        var missing = new TreeMap<String, String>();
+        List.of(addresses).forEach(address -> missing.put(address, "is unreachable"));
+        quorum = Optional.of(new Quorum(List.of("a:2222", "b:2222", "c:2222"), missing));
+        return this;
+    }
+
     public TestNode withoutView() {
         knownUntil = new Deadline(NOW);
         return this;
@@ -289,7 +299,7 @@ public final class TestNode {
         return new StatusSnapshot(
                 new NodeIdentity(ME, "demo", "0.1.0", "0.1.0", tags, SystemIdentifier.of("7268616322854375442")),
                 new ServerStatus(state, remembered, facts, pending),
-                new DcsStatus(cluster, knownUntil, contact),
+                new DcsStatus(cluster, knownUntil, contact, quorum),
                 settings,
                 new Heartbeat(leaderUntil, aliveUntil),
                 safeguards,

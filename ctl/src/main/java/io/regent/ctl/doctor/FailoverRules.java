@@ -7,6 +7,7 @@ import static io.regent.ctl.doctor.finding.Check.NO_CANDIDATE;
 import static io.regent.ctl.doctor.finding.Check.NO_LEADER;
 import static io.regent.ctl.doctor.finding.Check.PAUSED;
 import static io.regent.ctl.doctor.finding.Check.RESTORE_OPEN;
+import static io.regent.ctl.doctor.finding.Check.SHORT_LEASE_NO_FAILSAFE;
 
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
@@ -16,6 +17,9 @@ import io.regent.dcs.Member;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.postgres.wal.ByteCount;
+import io.regent.settings.LeaseTiming;
+import io.regent.settings.ShortLease;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -124,13 +128,24 @@ final class FailoverRules {
     }
 
     private static Optional<Finding> failsafe(Observations seen) {
-        return seen.knowsShared() && !seen.shared().flag("failsafe_mode", false)
-                ? Optional.of(new Finding(
-                        FAILSAFE_OFF,
-                        "failsafe_mode is off: without the DCS the primary goes read-only, even if all members are"
-                                + " well",
-                        new Remedies(seen).share(new SuggestedSetting("failsafe_mode", true))))
-                : Optional.empty();
+        if (!seen.knowsShared() || seen.shared().flag("failsafe_mode", false)) {
+            return Optional.empty();
+        }
+        RemedyStep remedy = new Remedies(seen).share(new SuggestedSetting("failsafe_mode", true));
+        long ttl = seen.shared().seconds("ttl", LeaseTiming.DEFAULT.ttl().toSeconds());
+        return Optional.of(
+                ShortLease.isShort(Duration.ofSeconds(ttl))
+                        ? new Finding(
+                                SHORT_LEASE_NO_FAILSAFE,
+                                ("ttl is %d s and failsafe_mode is off: an election in the DCS, a slow disk there or a"
+                                                + " defragmentation of etcd can outlast the leader lease")
+                                        .formatted(ttl),
+                                remedy)
+                        : new Finding(
+                                FAILSAFE_OFF,
+                                "failsafe_mode is off: without the DCS the primary goes read-only, even if all members are"
+                                        + " well",
+                                remedy));
     }
 
     /** A synchronous standby is level whatever the limit says. */

@@ -7,6 +7,7 @@ import static io.regent.ctl.doctor.finding.Check.DCS_MEMBERS_DIFFER;
 import static io.regent.ctl.doctor.finding.Check.DCS_OPEN;
 import static io.regent.ctl.doctor.finding.Check.DCS_SINGLE;
 import static io.regent.ctl.doctor.finding.Check.DCS_TOGETHER;
+import static io.regent.ctl.doctor.finding.Check.DCS_VOTER_MISSING;
 
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
@@ -34,6 +35,7 @@ final class StoreRules {
     static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
             StoreRules::clear,
             StoreRules::open,
+            StoreRules::voters,
             StoreRules::even,
             StoreRules::members,
             StoreRules::single,
@@ -121,6 +123,16 @@ final class StoreRules {
                         new RemedyStep("on the host of each member", "systemctl start regent"),
                         remedies.run("resume", "--wait"))
                 : List.of(write);
+    }
+
+    private static Optional<Finding> voters(Observations seen) {
+        return seen.embedded()
+                .flatMap(RaftStatus::quorum)
+                .flatMap(quorum -> quorum.problem()
+                        .map(problem -> new Finding(
+                                DCS_VOTER_MISSING,
+                                problem,
+                                new RemedyStep(quorum.advice(), seen.site().program() + " " + quorum.command()))));
     }
 
     private static Optional<Finding> even(Observations seen) {

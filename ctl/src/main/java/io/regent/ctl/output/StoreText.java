@@ -44,10 +44,16 @@ public final class StoreText {
     /** What is to be known of the store below the members of a cluster that it keeps, each line ended; mostly nothing. */
     public static String below(RaftStatus status) {
         String voters = addresses(status.voters());
-        return status.voteless().stream()
-                .map(member -> " %1$s has no vote in the embedded store (%2$s): run regentctl raft add %1$s\n"
-                        .formatted(member.address().text(), voters))
-                .collect(Collectors.joining());
+        String missing = status.quorum()
+                .flatMap(quorum -> quorum.problem()
+                        .map(problem ->
+                                " %s\n %s: regentctl %s\n".formatted(problem, quorum.advice(), quorum.command())))
+                .orElse("");
+        return missing
+                + status.voteless().stream()
+                        .map(member -> " %1$s has no vote in the embedded store (%2$s): run regentctl raft add %1$s\n"
+                                .formatted(member.address().text(), voters))
+                        .collect(Collectors.joining());
     }
 
     private static String addresses(List<RaftStatus.Member> members) {

@@ -18,12 +18,17 @@ public final class EmbeddedStore {
 
     /** How its members see it now; empty when another store is configured, or none of them answers soon. */
     public static Optional<RaftStatus> glance(CtlConfig config) {
+        return glance(config, PATIENCE);
+    }
+
+    /** The same for a command that can give each of them more time. */
+    public static Optional<RaftStatus> glance(CtlConfig config, Duration patience) {
         Optional<DcsSection> section = config.dcs().filter(dcs -> dcs.name().equals(RaftSettings.SECTION));
         if (section.isEmpty()) {
             return Optional.empty();
         }
-        try (RaftAdmin store = RaftAdmin.open(RaftSettings.of(section.get().settings()), PATIENCE)) {
-            return Optional.of(store.glance(PATIENCE));
+        try (RaftAdmin store = RaftAdmin.open(RaftSettings.of(section.get().settings()), patience)) {
+            return Optional.of(store.glance(patience));
         } catch (RaftFailure | InvalidDcsSettings e) {
             return Optional.empty();
         }

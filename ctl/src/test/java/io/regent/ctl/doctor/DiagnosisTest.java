@@ -163,6 +163,11 @@ class DiagnosisTest {
                         "failsafe_mode is off",
                         "bootstrap:\n  dcs:\n    failsafe_mode: true"),
                 new Ill(
+                        Check.SHORT_LEASE_NO_FAILSAFE,
+                        ill -> ill.shared("failsafe_mode", false).shared("ttl", 5),
+                        "ttl is 5 s and failsafe_mode is off",
+                        "edit-config demo -s failsafe_mode=true"),
+                new Ill(
                         Check.LAG_LIMIT,
                         ill -> ill.shared("maximum_lag_on_failover", 0),
                         "maximum_lag_on_failover is 0 bytes",
@@ -247,6 +252,21 @@ class DiagnosisTest {
 
     private static List<Ill> embeddedStore() {
         return List.of(
+                new Ill(
+                        Check.DCS_VOTER_MISSING,
+                        ill -> ill.embedded(Map.of()).voters(List.of("a", "b", "c", "d"), "d"),
+                        "Voter d:2222 of the embedded DCS is unreachable. 3 of 4 voters are up: the DCS survives no further loss",
+                        "regentctl -c /etc/regent/regent.yml raft remove d:2222"),
+                new Ill(
+                        Check.DCS_VOTER_MISSING,
+                        ill -> ill.embedded(Map.of()).voters(List.of("a", "b", "c", "d", "e"), "e"),
+                        "the DCS survives 1 further loss",
+                        "raft remove e:2222"),
+                new Ill(
+                        Check.DCS_VOTER_MISSING,
+                        ill -> ill.embedded(Map.of()).voters(List.of("a", "b", "c"), "b", "c"),
+                        "the quorum is lost",
+                        "raft recover"),
                 new Ill(
                         Check.DCS_EVEN,
                         ill -> ill.embedded(Map.of("partner_addrs", List.of("10.0.0.2:2222"))),

@@ -294,6 +294,24 @@ final class Patient {
         return this;
     }
 
+    /** The embedded DCS has voters on these hosts, and some are unreachable. */
+    Patient voters(List<String> hosts, String... unreachable) {
+        votes = Optional.of(new RaftStatus(
+                Optional.empty(),
+                1,
+                hosts.stream()
+                        .map(host -> new RaftStatus.Member(
+                                new HostPort(host, 2222),
+                                true,
+                                !List.of(unreachable).contains(host),
+                                Optional.empty(),
+                                1,
+                                1,
+                                hosts))
+                        .toList()));
+        return this;
+    }
+
     Patient storeOpen() {
         storeIsOpen = true;
         return this;

@@ -2,6 +2,7 @@ package io.regent.dcs;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** One configured store, as one cluster sees it. */
 public interface DcsStore extends LeaseStore, ClusterStore, ClusterWatch, AutoCloseable {
@@ -17,6 +18,11 @@ public interface DcsStore extends LeaseStore, ClusterStore, ClusterWatch, AutoCl
      * @throws InvalidDcsSettings when a setting is missing or cannot be used; the old credentials stay in use
      */
     default void credentials(Map<String, Object> settings) {}
+
+    /** What was last found out about the voters; never waits. Empty for a DCS that Regent does not run itself, and while nothing is known. */
+    default Optional<Quorum> quorum() {
+        return Optional.empty();
+    }
 
     /** Ends the watch and closes connections. Leases are left to expire. Does not throw. */
     @Override

@@ -3,6 +3,7 @@ package io.regent.it.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.regent.it.harness.AgentsStore;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +67,25 @@ public final class AlertDrill {
         this.prometheus = Prometheus.start(workspace, cluster.nodes(), hurried(rules));
     }
 
+    /** Three members on the embedded DCS. */
+    private AlertDrill(Workspace workspace, String rules, AgentsStore store) throws IOException {
+        this.workspace = workspace;
+        this.cluster = ProcessCluster.prepare(
+                workspace, store::section, SettingsOfCluster.QUICK, Collections.nCopies(3, Product.REGENT));
+        cluster.startAgents();
+        this.prometheus = Prometheus.start(workspace, cluster.nodes(), hurried(rules));
+    }
+
+    /** The alerts that fired in a cluster on the embedded DCS. */
+    private static Set<String> faultsOfVoters(String rules) throws Exception {
+        try (var workspace = new Workspace(Distribution.top().resolve("target/alerts-embedded"))) {
+            var drill = new AlertDrill(workspace, rules, new AgentsStore(workspace, 3));
+            drill.awaitSilence();
+            drill.fires("RegentVoterMissing", drill.cluster.replicas().getFirst()::killBoth);
+            return drill.seen;
+        }
+    }
+
     /** Ends with an exception when an alert does not do what it should. */
     public static void main(String[] arguments) throws Exception {
         String rules = Files.readString(Prometheus.RULES);
@@ -72,6 +93,7 @@ public final class AlertDrill {
             var drill = new AlertDrill(workspace, rules);
             drill.faultsOfServers();
             drill.faultsOfHostsAndStore();
+            drill.seen.addAll(faultsOfVoters(rules));
             assertThat(drill.seen)
                     .as("every alert has its fault")
                     .containsExactlyInAnyOrderElementsOf(Pattern.compile("alert: (\\w+)")

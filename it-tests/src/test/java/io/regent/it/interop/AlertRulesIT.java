@@ -113,6 +113,11 @@ class AlertRulesIT {
             new Fault(
                     "the store is silent", "RegentStoreSilent", 5, Map.of("patroni_dcs_last_seen" + PG_2, "0" + LATER)),
             new Fault(
+                    "a voter is gone",
+                    "RegentVoterMissing",
+                    7,
+                    Map.of("regent_dcs_voter_up{scope=\"demo\",name=\"pg-1\",voter=\"c:2222\"}", "0" + LATER)),
+            new Fault(
                     "the members consent",
                     "RegentFailsafe",
                     2,

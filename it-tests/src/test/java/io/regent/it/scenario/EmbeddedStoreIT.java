@@ -10,6 +10,7 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
+import io.regent.it.harness.Rest;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
@@ -58,6 +59,11 @@ class EmbeddedStoreIT {
             leaderOfBoth.killBoth();
             var heir = processCluster.awaitLeaderOtherThan(leaderOfBoth);
             assertThat(writer.missingOn(heir)).isEmpty();
+            String lostVoter = "voter=\"%s\"} 0".formatted(store.address(leaderOfBoth.name()));
+            WaitFor.until(
+                    "the metrics to name the lost voter",
+                    PATIENCE,
+                    () -> Rest.get(heir.url("/metrics")).body().contains(lostVoter));
 
             witness.close();
             WaitFor.until(

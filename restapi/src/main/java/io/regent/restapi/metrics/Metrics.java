@@ -2,6 +2,7 @@ package io.regent.restapi.metrics;
 
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
@@ -65,6 +66,7 @@ public final class Metrics {
         metrics.standby();
         metrics.versionAndTimeline();
         metrics.modes();
+        status.dcs().quorum().ifPresent(metrics::quorum);
         metrics.state();
         metrics.slots();
         metrics.lag(agent.history());
@@ -170,6 +172,20 @@ public final class Metrics {
                 "patroni_postgres_in_archive_recovery",
                 "Value is 1 if Postgres is replicating from archive, 0 otherwise.",
                 state.filter("in archive recovery"::equals).isPresent());
+    }
+
+    private void quorum(Quorum quorum) {
+        var up = new TreeMap<String, Long>();
+        quorum.voters().forEach(voter -> up.put(voter, quorum.missing().containsKey(voter) ? 0L : 1L));
+        text.gauges(
+                "regent_dcs_voter_up",
+                "Value is 1 if this voter of the embedded DCS is reachable and votes, 0 otherwise.",
+                "voter",
+                up);
+        text.gauge(
+                "regent_dcs_tolerated_failures",
+                "How many more voters of the embedded DCS may fail, negative if the quorum is lost.",
+                quorum.toleratedFailures());
     }
 
     private void modes() {

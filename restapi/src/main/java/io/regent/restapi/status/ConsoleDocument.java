@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,11 @@ public final class ConsoleDocument {
         document.put("loop_wait", status.settings().loopWait().toSeconds());
         document.put(
                 "troubles",
-                Stream.concat(silence.stream(), troubles.all(store, history.missing(cluster), blocked).stream())
+                Stream.of(
+                                silence.stream(),
+                                withVoters(status).stream(),
+                                troubles.all(store, history.missing(cluster), blocked).stream())
+                        .flatMap(Function.identity())
                         .sorted(Comparator.comparing(Trouble::severity))
                         .map(Trouble::fields)
                         .toList());
@@ -102,6 +107,16 @@ public final class ConsoleDocument {
                         .filter(blocked -> blocked.cause() == Cause.PRIMARY_UNREACHABLE)
                         .isPresent();
         return unreachable ? Optional.of("unreachable") : Optional.of("unknown").filter(_ -> store == Store.SILENT);
+    }
+
+    private static Optional<Trouble> withVoters(StatusSnapshot status) {
+        return status.dcs()
+                .quorum()
+                .flatMap(quorum -> quorum.problem()
+                        .map(problem -> new Trouble(
+                                quorum.isLost() ? Severity.CRITICAL : Severity.WARNING,
+                                problem,
+                                new Next(quorum.advice() + ":", "regentctl " + quorum.command()))));
     }
 
     private static Optional<Trouble> withStore(StatusSnapshot status, long nowNanos) {

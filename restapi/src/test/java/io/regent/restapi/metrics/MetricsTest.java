@@ -70,6 +70,15 @@ class MetricsTest {
     }
 
     @Test
+    void the_voters_of_the_embedded_dcs_are_reported() {
+        assertThat(text(TestNode.leader().withUnreachableVoters("c:2222")))
+                .contains("voter=\"a:2222\"} 1", "voter=\"c:2222\"} 0");
+        assertThat(lines(TestNode.leader().withUnreachableVoters())).contains("regent_dcs_tolerated_failures 1");
+        assertThat(lines(TestNode.leader().withUnreachableVoters("b:2222", "c:2222")))
+                .contains("regent_dcs_tolerated_failures -1");
+    }
+
+    @Test
     void what_a_slot_keeps_is_told_in_bytes() {
         var behind = ReplicationSlot.physical("pg_2", Optional.of(new Lsn(LEADER_AT.position() - 1_048_576)));
         var ahead = ReplicationSlot.physical("pg_3", Optional.of(LEADER_AT));

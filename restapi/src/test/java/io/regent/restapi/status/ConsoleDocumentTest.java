@@ -193,6 +193,24 @@ class ConsoleDocumentTest {
                         Map.of("at", "2999-01-01T00:00:00+00:00", "from", "pg-1", "to", "pg-2"));
     }
 
+    @Test
+    void an_unreachable_voter_is_named_with_the_command_for_it() {
+        assertThat(of(TestNode.leader().withUnreachableVoters()).get("troubles"))
+                .asString()
+                .doesNotContain("Voter");
+        assertThat(of(TestNode.leader().withUnreachableVoters("c:2222")).get("troubles"))
+                .asString()
+                .contains(
+                        "severity=warning, text=Voter c:2222 of the embedded DCS is unreachable",
+                        "survives no further loss",
+                        "command=regentctl raft remove c:2222");
+        assertThat(of(TestNode.leader().withUnreachableVoters("b:2222", "c:2222"))
+                        .get("troubles"))
+                .asString()
+                .contains(
+                        "severity=critical, text=Voter b:2222", "the quorum is lost", "command=regentctl raft recover");
+    }
+
     private Map<String, @Nullable Object> of(TestNode node) {
         return ConsoleDocument.of(node.snapshot(), history, NOW);
     }

@@ -230,6 +230,7 @@ public final class ActionExecutor implements Performer {
         Optional<WorkProgress> progress = progress(view);
         tellStore(view, decision, endOfTurnTasks, tags, progress);
         settleLease(view, decision);
+        board.quorum(agentComponents.store().quorum());
         board.takenOver(takeovers.after(view));
         board.publish(
                 view,

@@ -13,6 +13,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.Tags;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.PostgresState;
@@ -57,6 +58,7 @@ public final class PublishedStatus implements StatusSource {
     private Optional<Cluster> lastRead = Optional.empty();
     private Deadline knownUntil;
     private Instant lastContact = Instant.EPOCH;
+    private Optional<Quorum> quorum = Optional.empty();
     private Takeovers takeovers = Takeovers.NONE;
     private Optional<WritesBlocked> loggedFault = Optional.empty();
 
@@ -155,6 +157,11 @@ public final class PublishedStatus implements StatusSource {
     /** What has happened to the server since the cycle looked at it counts more than what was seen. */
     private ServerStatus present(ServerStatus seen) {
         return (serverHasEnded ? ended(seen) : seen).hanging(serverHangs);
+    }
+
+    /** The voters of the embedded DCS; reported with what is published next. */
+    public void quorum(Optional<Quorum> latest) {
+        quorum = latest;
     }
 
     /** How this member came to lead; told with what is published next. */
@@ -269,7 +276,7 @@ public final class PublishedStatus implements StatusSource {
     }
 
     private DcsStatus dcs() {
-        return new DcsStatus(lastRead, knownUntil, lastContact);
+        return new DcsStatus(lastRead, knownUntil, lastContact, quorum);
     }
 
     private SettingsInForce cluster() {

@@ -7,6 +7,7 @@ import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MonotonicClock;
 import io.regent.dcs.Precondition;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.WriteAnswer;
 import java.time.Duration;
@@ -123,6 +124,11 @@ public final class PatientStore implements DcsStore {
     @Override
     public void credentials(Map<String, Object> settings) {
         store.credentials(settings);
+    }
+
+    @Override
+    public Optional<Quorum> quorum() {
+        return store.quorum();
     }
 
     @Override

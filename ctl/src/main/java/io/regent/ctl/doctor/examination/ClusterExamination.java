@@ -109,7 +109,9 @@ public final class ClusterExamination {
                 cluster,
                 silence,
                 isAnswering && isOpen(),
-                isAnswering ? EmbeddedStore.glance(commandContext.config()) : Optional.empty(),
+                cluster instanceof NotAsked<Cluster>
+                        ? Optional.empty()
+                        : EmbeddedStore.glance(commandContext.config(), isAnswering ? USUALLY : SOON),
                 members,
                 servers,
                 new HostExamination(

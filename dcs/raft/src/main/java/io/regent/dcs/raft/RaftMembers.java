@@ -10,6 +10,7 @@ import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
 import io.regent.dcs.raft.link.RequestKind;
+import io.regent.dcs.raft.member.PartnerViews;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +51,11 @@ final class RaftMembers implements AutoCloseable {
             order.removeIf(member -> !members.contains(member) && !configured.contains(member));
             members.stream().filter(member -> !order.contains(member)).forEach(order::add);
         }
+    }
+
+    /** Asks all of them for their state. */
+    PartnerViews views() {
+        return PartnerViews.ask(inOrder(), memberConnections);
     }
 
     /** Asks for an answer; each member has its share of the time. */

@@ -1,8 +1,10 @@
 package io.regent.dcs.raft;
 
 import io.regent.dcs.HostPort;
+import io.regent.dcs.Quorum;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +23,19 @@ public record RaftStatus(Optional<HostPort> leader, long term, List<Member> memb
     /** The members that vote. */
     public List<Member> voters() {
         return members.stream().filter(Member::isVoter).toList();
+    }
+
+    /**
+     * Which voters are missing. Empty before there are voters, and when too few have answered for a quorum although there is a leader: then the
+     * fault is between them and whoever has asked.
+     */
+    public Optional<Quorum> quorum() {
+        var missing = new TreeMap<String, String>();
+        voters().forEach(voter ->
+                voter.fault().ifPresent(fault -> missing.put(voter.address().text(), fault)));
+        var quorum = new Quorum(
+                voters().stream().map(voter -> voter.address().text()).toList(), missing);
+        return voters().isEmpty() || (quorum.isLost() && leader.isPresent()) ? Optional.empty() : Optional.of(quorum);
     }
 
     /** Members that run and have no vote, in a store that there is: it outlives less than their number promises. */
@@ -59,6 +74,10 @@ public record RaftStatus(Optional<HostPort> leader, long term, List<Member> memb
 
         public Member {
             names = List.copyOf(names);
+        }
+
+        private Optional<String> fault() {
+            return isReachable ? waitsFor.map("does not vote (%s)"::formatted) : Optional.of("is unreachable");
         }
     }
 }

@@ -7,6 +7,7 @@ import io.regent.dcs.DcsStore;
 import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
@@ -21,6 +22,7 @@ import io.regent.dcs.wire.ClusterReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +37,7 @@ final class RaftStore implements DcsStore {
     private final ClusterPath path;
     private final String leader;
     private final RaftWatch watch;
+    private final QuorumProbe quorumProbe;
     private volatile Duration deadline = FIRST_DEADLINE;
 
     RaftStore(RaftMembers raftMembers, ClusterPath path) {
@@ -42,6 +45,7 @@ final class RaftStore implements DcsStore {
         this.path = path;
         this.leader = path.of(ClusterKey.LEADER);
         this.watch = new RaftWatch(raftMembers, path);
+        this.quorumProbe = new QuorumProbe(raftMembers::views);
     }
 
     @Override
@@ -99,6 +103,11 @@ final class RaftStore implements DcsStore {
             throw new IllegalArgumentException("a deadline must be longer than zero, not " + deadline);
         }
         this.deadline = deadline;
+    }
+
+    @Override
+    public Optional<Quorum> quorum() {
+        return quorumProbe.latest();
     }
 
     @Override

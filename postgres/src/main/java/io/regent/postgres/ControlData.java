@@ -16,6 +16,8 @@ import java.util.Map;
  * @param recoveryEnd the minimum position that recovery must reach; {@link Lsn#NONE} on a former primary
  * @param backupLabel whether the directory is a base backup that no server has recovered yet: its state is the one of the server
  *     that it was copied from, and says nothing about this directory
+ * @param lastSegmentClosed whether the WAL segment with the shutdown checkpoint was given to the archive under its full name. A primary that
+ *     went on writing it would archive other contents under the same name, so the server becomes a primary only on a new timeline
  * @param settings the shared-memory settings the server last ran with, by parameter name ({@code max_connections} …)
  */
 public record ControlData(
@@ -25,6 +27,7 @@ public record ControlData(
         Lsn checkpoint,
         WalPosition recoveryEnd,
         boolean backupLabel,
+        boolean lastSegmentClosed,
         Map<String, Integer> settings) {
 
     /** "Database cluster state". */
@@ -63,12 +66,17 @@ public record ControlData(
             Lsn checkpoint,
             WalPosition recoveryEnd,
             Map<String, Integer> settings) {
-        this(state, system, timeline, checkpoint, recoveryEnd, false, settings);
+        this(state, system, timeline, checkpoint, recoveryEnd, false, false, settings);
     }
 
     /** The same, with the knowledge whether the directory holds a {@code backup_label}. */
     public ControlData withBackupLabel(boolean present) {
-        return new ControlData(state, system, timeline, checkpoint, recoveryEnd, present, settings);
+        return new ControlData(state, system, timeline, checkpoint, recoveryEnd, present, lastSegmentClosed, settings);
+    }
+
+    /** The same, with the knowledge whether the last WAL segment was given to the archive. */
+    public ControlData withLastSegmentClosed(boolean closed) {
+        return new ControlData(state, system, timeline, checkpoint, recoveryEnd, backupLabel, closed, settings);
     }
 
     /** The newest timeline that the data is known to be on. */

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param replay a standby's progress; empty on a primary
  * @param sync whom commits wait for
  * @param upstream where {@code primary_conninfo} and {@code primary_slot_name} point now; empty without either
- * @param archiveFails whether the log could not be archived when that was last tried
+ * @param archiveFails whether the log could not be archived when that was last tried; on a standby of a standby cluster, whether WAL from
+ *     before its start still waits for the archive
  */
 public record ServerFacts(
         Role role,
@@ -58,6 +59,24 @@ public record ServerFacts(
                 slots,
                 pendingRestart,
                 archiveFails);
+    }
+
+    /** The same server with what is known of its WAL archiving. */
+    public ServerFacts withArchiveFails(boolean fails) {
+        return new ServerFacts(
+                role,
+                system,
+                version,
+                postmasterStart,
+                timeline,
+                flushed,
+                replay,
+                upstream,
+                sync,
+                senders,
+                slots,
+                pendingRestart,
+                fails);
     }
 
     /** The same standby, whose log was found to end there. */

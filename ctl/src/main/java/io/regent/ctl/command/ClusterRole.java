@@ -114,6 +114,9 @@ final class ClusterRole {
             now = recorded.read();
         }
         terminal().sayWithTime("cluster is successfully " + change.done);
+        now.leaderMember()
+                .ifPresent(member ->
+                        member.problem().ifPresent(problem -> terminal().warn(member.name() + ": " + problem)));
         Selection.show(recorded.named(now), terminal());
     }
 

@@ -76,7 +76,7 @@ public final class WriteHold {
                 .or(() -> cluster.leaderMember().filter(leader -> !isHeld(leader)));
     }
 
-    /** One whose archive takes nothing stays stopped, and tries to hand over its last segment. */
+    /** A leader is stopped between its shutdown as the primary and its start as a standby. */
     private static boolean isHeld(Member leader) {
         return isStopped(leader)
                 || (leader.isRunning() && leader.role().equals(Optional.of(MemberRole.STANDBY_LEADER)));

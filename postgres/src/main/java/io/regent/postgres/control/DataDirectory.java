@@ -163,6 +163,17 @@ public record DataDirectory(Path path) {
                                         control.checkpoint(), length, layout.blockBytes(), layout.segmentBytes()))));
     }
 
+    /** Whether the WAL segment in which a cleanly stopped primary would go on writing is archived, or is marked to be. */
+    public boolean isLastSegmentClosed(ControlFields layout) {
+        Path status = wal().resolve("archive_status");
+        return shutdownCheckpoint(layout)
+                .map(last -> WalSegment.at(new WalPosition(last.timeline(), last.end()), layout.segmentBytes())
+                        .fileName(layout.segmentBytes()))
+                .filter(name ->
+                        Files.exists(status.resolve(name + ".ready")) || Files.exists(status.resolve(name + ".done")))
+                .isPresent();
+    }
+
     /** A record begins with its length, and those four bytes are never torn apart by the end of a page. */
     private Optional<Integer> recordLength(ControlFile control, int segmentBytes) {
         return log(new WalPosition(control.timeline(), control.checkpoint()), Integer.BYTES, segmentBytes)

@@ -7,6 +7,7 @@ import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.server.ArchiveComplaint;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.wal.Lsn;
@@ -14,13 +15,16 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
 import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,8 +36,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandArchive.class);
     private static final Duration LOOK_LIMIT = Duration.ofSeconds(10);
-    /** Longer than any segment takes that arrives at all; nobody can tell from here whether the archive's host is gone. */
-    private static final Duration SEGMENT_LIMIT = Duration.ofMinutes(10);
+    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(250);
 
     private static final Pattern PLACE = Pattern.compile("%[pf%]");
     private static final String READY = ".ready";
@@ -49,7 +52,31 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     }
 
     @Override
-    public Outcome takeShutdownCheckpoint() {
+    public int backlog() {
+        try {
+            return pending().size();
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("Cannot read {}: {}", status(), e.toString());
+            return 0;
+        }
+    }
+
+    /** Whether the oldest WAL file that waits to be archived has waited since before that time. */
+    boolean waitsSinceBefore(Instant time) {
+        try {
+            List<String> pending = pending();
+            return !pending.isEmpty()
+                    && Files.getLastModifiedTime(status().resolve(pending.getFirst() + READY))
+                            .toInstant()
+                            .isBefore(time);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("Cannot read {}", status(), e);
+            return false;
+        }
+    }
+
+    @Override
+    public Outcome takeShutdownCheckpoint(Supplier<Optional<String>> objection) {
         return Cancellable.work(() -> {
             var tools = new Tools(settings);
             Optional<ShutdownCheckpoint> end = tools.shutdownCheckpoint();
@@ -66,7 +93,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
             var segments = new TreeSet<>(pending);
             segments.addAll(segments(end.get(), fields.get().segmentBytes()));
             for (String segment : segments) {
-                Outcome taken = take(segment, command);
+                Outcome taken = take(segment, program(command, segment).unless(BETWEEN_CHECKS, objection));
                 if (!(taken instanceof Outcome.Done)) {
                     return taken;
                 }
@@ -96,8 +123,10 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     /**
      * Hands over what a server had not come to, because a recovery in single-user mode and a rewind may remove it. What
      * the archive does not take stays where it is, and holds nobody up.
+     *
+     * @param limit for each segment
      */
-    void takePending() throws IOException, InterruptedException {
+    void takePending(Duration limit) throws IOException, InterruptedException {
         List<String> segments = pending();
         String command =
                 segments.isEmpty() || !isOn() ? "" : value("archive_command").orElse("");
@@ -105,7 +134,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
             return;
         }
         for (String segment : segments) {
-            if (take(segment, command) instanceof Outcome.Failed(String reason)) {
+            if (take(segment, program(command, segment).within(limit)) instanceof Outcome.Failed(String reason)) {
                 LOG.warn("Segments stay out of the archive from {} on: {}", segment, reason);
                 return;
             }
@@ -135,29 +164,37 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
         return wal().resolve("archive_status");
     }
 
-    /** Marks the segment as the server itself does, so that nobody hands it over a second time. */
-    private Outcome take(String segment, String command) throws IOException, InterruptedException {
-        Path status = status();
-        Path done = status.resolve(segment + ".done");
+    /**
+     * Keeps the status files as the server does. An asynchronous archiver finds its work by the {@code .ready} file. That file is written
+     * first for a second reason: a command that fails, or is killed, may have stored the segment all the same.
+     */
+    private Outcome take(String segment, Program archiver) throws IOException, InterruptedException {
+        Path ready = status().resolve(segment + READY);
+        Path done = status().resolve(segment + ".done");
         if (Files.exists(done)) {
             return new Outcome.Done();
         }
-        Program.Result result = Program.of(List.of(
+        if (!Files.exists(ready)) {
+            AtomicFile.write(ready, "", false);
+        }
+        Program.Result result = archiver.run();
+        if (!result.succeeded()) {
+            return new Outcome.Failed("archive_command for %s: %s".formatted(segment, ArchiveComplaint.of(result)));
+        }
+        AtomicFile.write(done, "", false);
+        Files.deleteIfExists(ready);
+        return new Outcome.Done();
+    }
+
+    private Program program(String command, String segment) {
+        return Program.of(List.of(
                         "sh",
                         "-c",
                         "cd \"$1\" && eval \"$2\"",
                         "sh",
                         settings.dataDir().toString(),
                         filledIn(command, wal().getFileName().toString(), segment)))
-                .inOwnLocale()
-                .within(SEGMENT_LIMIT)
-                .run();
-        if (!result.succeeded()) {
-            return new Outcome.Failed("archive_command for %s: %s".formatted(segment, result.lastWords()));
-        }
-        AtomicFile.write(done, "", false);
-        Files.deleteIfExists(status.resolve(segment + READY));
-        return new Outcome.Done();
+                .inOwnLocale();
     }
 
     /** {@code %p} is the path below the data directory, {@code %f} the name, {@code %%} a percent sign. */

@@ -371,7 +371,7 @@ public final class LocalPostgres implements Postgres {
     public Outcome recoverInSingleUserMode() {
         return withoutServer(() -> {
             PreparedSettings now = prepared();
-            new CommandArchive(settings).takePending();
+            new CommandArchive(settings).takePending(settings.startTimeout());
             return now.refusal().isPresent()
                     ? now.refusal().get()
                     : new SingleUserRecovery(settings, now.files()).run();
@@ -417,6 +417,11 @@ public final class LocalPostgres implements Postgres {
         Optional<Outcome> refusal = prepared().refusal();
         if (refusal.isPresent()) {
             return refusal.get();
+        }
+        if (role instanceof StartAs.Primary
+                && control().filter(ControlData::lastSegmentClosed).isPresent()) {
+            return new Outcome.Failed(
+                    "the last WAL segment was given to the archive, so the server must start as a standby and be promoted");
         }
         RoleConfiguration.Start start = roleConfiguration.forStart(settings, role);
         start.warnings().forEach(LOG::warn);

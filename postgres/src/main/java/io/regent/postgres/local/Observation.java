@@ -93,13 +93,21 @@ final class Observation {
             case Monitor.Answer.Known(ServerFacts facts) -> {
                 lastAnswer = Optional.of(new LastAnswer(pid, facts));
                 lastSilence = "";
-                yield new PostgresState.Running(endOfLog.addedTo(facts, settings));
+                yield new PostgresState.Running(withUnarchivedWal(endOfLog.addedTo(facts, settings), settings));
             }
             case Monitor.Answer.NotAccepting() when lastAnswer.isEmpty() -> starting(settings, data);
             case Monitor.Answer.NotAccepting() ->
                 silent(settings, started, "it does not accept sessions any more", false);
             case Monitor.Answer.Silent(String reason) -> silent(settings, started, reason, false);
         };
+    }
+
+    /** A standby does not archive what it wrote as the primary, and the other site may depend on that WAL. */
+    private static ServerFacts withUnarchivedWal(ServerFacts facts, PostgresSettings settings) {
+        return facts.role() == Role.STANDBY && settings.remote().isPresent()
+                ? facts.withArchiveFails(new CommandArchive(settings)
+                        .waitsSinceBefore(facts.postmasterStart().toInstant()))
+                : facts;
     }
 
     private PostgresState withoutPostmaster(PostgresSettings settings, DataDirectory data) throws InterruptedException {

@@ -15,6 +15,9 @@ import java.util.List;
 /** Brings the server's data back to a leader's history: stops it, saves what only it has, and rewinds. */
 final class RewoundServer {
 
+    /** A rewind removes what is not archived, and no primary waits for it, so a slow archive gets much time. */
+    private static final Duration SEGMENT_LIMIT = Duration.ofMinutes(10);
+
     private final PreparedSettings now;
     private final PostgresSettings settings;
     private final ProgressMeter.Run run;
@@ -43,13 +46,13 @@ final class RewoundServer {
             return stopped;
         }
         var archive = new CommandArchive(settings);
-        archive.takePending();
+        archive.takePending(SEGMENT_LIMIT);
         var rewinder = new Rewinder(settings, now.files(), now.marker(), now.majorVersion(), run);
         Outcome ready = rewinder.prepare(leader);
         if (!(ready instanceof Outcome.Done)) {
             return ready;
         }
-        archive.takePending();
+        archive.takePending(SEGMENT_LIMIT);
         return rewinder.run(leader, arguments);
     }
 }

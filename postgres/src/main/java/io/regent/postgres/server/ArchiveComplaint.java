@@ -15,6 +15,9 @@ public final class ArchiveComplaint {
     /** The server puts two blanks after the severity, and a tab before the further lines of a message; tools do neither. */
     private static final Pattern OF_THE_SERVER = Pattern.compile("\t.*|.*\\b[A-Z]+[1-5]?:  .*");
 
+    /** After an unexpected error pgBackRest prints a rule of dashes, its options and its stack trace. */
+    private static final Pattern DIAGNOSTICS = Pattern.compile("-{10,}|stack trace:");
+
     private static final int LINES = 4;
 
     private ArchiveComplaint() {}
@@ -24,21 +27,36 @@ public final class ArchiveComplaint {
         return in(new ServerLog(settings).linesSince(ServerLog.Position.BEGINNING));
     }
 
-    /** What the command has printed stands right before the server's own line. Its hints would crowd the error out. */
+    /** Of an {@code archive_command} that the agent has run itself. */
+    public static String of(Program.Result result) {
+        String said = reason((result.errors().isBlank() ? result.output() : result.errors())
+                .lines()
+                .toList());
+        return result.exitCode() < 0 ? said : "exit code " + result.exitCode() + (said.isEmpty() ? "" : ": " + said);
+    }
+
+    /** What the command has printed stands right before the server's own line. */
     static Optional<String> in(List<String> lines) {
         for (int at = lines.size() - 1; at >= 0; at--) {
             Matcher failed = FAILED.matcher(lines.get(at));
             if (failed.matches()) {
-                List<String> said = lines.subList(0, at).reversed().stream()
+                String said = reason(lines.subList(0, at).reversed().stream()
                         .takeWhile(line -> !OF_THE_SERVER.matcher(line).matches())
-                        .map(String::strip)
-                        .filter(line -> !line.isEmpty() && !line.contains("INFO: ") && !line.startsWith("HINT: "))
-                        .limit(LINES)
                         .toList()
-                        .reversed();
-                return Optional.of(failed.group(1) + (said.isEmpty() ? "" : ": " + String.join("; ", said)));
+                        .reversed());
+                return Optional.of(failed.group(1) + (said.isEmpty() ? "" : ": " + said));
             }
         }
         return Optional.empty();
+    }
+
+    /** The last lines that a tool has printed, without the hints and diagnostics that would crowd its error out. */
+    private static String reason(List<String> printed) {
+        List<String> said = printed.stream()
+                .map(String::strip)
+                .takeWhile(line -> !DIAGNOSTICS.matcher(line).matches())
+                .filter(line -> !line.isEmpty() && !line.contains("INFO: ") && !line.startsWith("HINT: "))
+                .toList();
+        return String.join("; ", said.subList(Math.max(0, said.size() - LINES), said.size()));
     }
 }

@@ -113,7 +113,7 @@ public record Program(
     }
 
     /** The same program, ended as soon as there is an objection, which is asked for after each pause. */
-    Program unless(Duration pause, Supplier<Optional<String>> objection) {
+    public Program unless(Duration pause, Supplier<Optional<String>> objection) {
         return new Program(command, environment, ownLocale, limit, listener, Optional.of(new Watch(pause, objection)));
     }
 

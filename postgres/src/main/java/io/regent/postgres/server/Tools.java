@@ -88,7 +88,11 @@ public record Tools(PostgresSettings settings) {
 
     /** What the fields say of the directory. */
     public Optional<ControlData> data(ControlFields fields) {
-        return fields.data().map(data -> data.withBackupLabel(new DataDirectory(settings.dataDir()).hasBackupLabel()));
+        var directory = new DataDirectory(settings.dataDir());
+        return fields.data()
+                .map(data -> data.withBackupLabel(directory.hasBackupLabel())
+                        .withLastSegmentClosed(
+                                data.state() == ControlData.State.SHUT_DOWN && directory.isLastSegmentClosed(fields)));
     }
 
     /**

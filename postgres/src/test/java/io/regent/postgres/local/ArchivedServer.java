@@ -3,6 +3,7 @@ package io.regent.postgres.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.postgres.BootstrapPlan;
+import io.regent.postgres.ControlData;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
@@ -45,6 +46,9 @@ final class ArchivedServer {
                     List.of(),
                     Optional.empty())));
             story.aCommandIsGivenAllThatItHasRefused();
+            story.afterTheLastSegmentOnlyAPromotionMakesAPrimary();
+            story.aHangingCommandIsEndedAndAnAsynchronousOneFindsItsWork();
+            story.afterTheLastSegmentOnlyAPromotionMakesAPrimary();
             story.aLibraryHasTakenAllButTheLastRecord();
             System.out.println("ALL IS WELL");
         } finally {
@@ -58,13 +62,48 @@ final class ArchivedServer {
         write("one");
         write("two");
         done(server.stop(StopMode.FAST, LIMIT, checkpoint -> {}));
-        assertThat(server.archive().takeShutdownCheckpoint()).isInstanceOf(Outcome.Failed.class);
+        assertThat(server.archive().takeShutdownCheckpoint(Optional::empty)).isInstanceOf(Outcome.Failed.class);
         assertThat(archive).isEmptyDirectory();
+        assertThat(server.archive().backlog()).isPositive();
+        assertThat(server.control().orElseThrow().lastSegmentClosed()).isFalse();
 
         Files.createFile(folder.resolve("archive_is_open"));
 
-        done(server.archive().takeShutdownCheckpoint());
+        done(server.archive().takeShutdownCheckpoint(Optional::empty));
         assertThat(names(archive)).containsExactlyElementsOf(segmentsUpToTheEnd());
+    }
+
+    private void afterTheLastSegmentOnlyAPromotionMakesAPrimary() throws Exception {
+        ControlData before = server.control().orElseThrow();
+        assertThat(before.lastSegmentClosed()).isTrue();
+        assertThat(server.start(new StartAs.Primary())).isInstanceOf(Outcome.Failed.class);
+
+        done(server.start(new StartAs.Standby(Optional.empty())));
+        done(server.promote(LIMIT));
+        done(server.stop(StopMode.FAST, LIMIT, checkpoint -> {}));
+
+        ControlData after = server.control().orElseThrow();
+        assertThat(before.timeline().isBefore(after.timeline())).isTrue();
+        assertThat(after.lastSegmentClosed()).isFalse();
+        assertThat(server.archive().backlog()).isZero();
+    }
+
+    private void aHangingCommandIsEndedAndAnAsynchronousOneFindsItsWork() throws Exception {
+        archivesWith("sleep 600");
+        assertThat(server.archive().takeShutdownCheckpoint(() -> Optional.of("time is up")))
+                .isInstanceOfSatisfying(
+                        Outcome.Failed.class,
+                        failed -> assertThat(failed.reason()).endsWith(": time is up"));
+        assertThat(server.control().orElseThrow().lastSegmentClosed()).isTrue();
+
+        archivesWith("test -f pg_wal/archive_status/%f.ready");
+        done(server.archive().takeShutdownCheckpoint(Optional::empty));
+    }
+
+    private void archivesWith(String command) {
+        var parameters = new LinkedHashMap<>(settings.parameters());
+        parameters.put("archive_command", command);
+        done(server.reload(settings.withParameters(parameters)));
     }
 
     private void aLibraryHasTakenAllButTheLastRecord() throws Exception {
@@ -79,7 +118,7 @@ final class ArchivedServer {
         write("three");
         done(server.stop(StopMode.FAST, LIMIT, checkpoint -> {}));
 
-        done(server.archive().takeShutdownCheckpoint());
+        done(server.archive().takeShutdownCheckpoint(Optional::empty));
 
         List<String> log = segmentsUpToTheEnd();
         assertThat(names(archive)).endsWith(log.get(log.size() - 2)).doesNotContain(log.getLast());

@@ -30,4 +30,25 @@ class ArchiveComplaintTest {
         assertThat(ArchiveComplaint.in(List.of("LOG:  checkpoint starting: time")))
                 .isEmpty();
     }
+
+    @Test
+    void the_reason_of_a_tool_is_reported_and_not_its_stack_trace() {
+        String printed = """
+                ERROR: [025]: no WAL files to process
+                       --------------------------------------------------------------------
+                       version: 2.45
+                       stack trace:
+                       push.c:one:1
+                       push.c:two:2
+                       main.c:main:3
+                       --------------------------------------------------------------------
+                """;
+
+        assertThat(ArchiveComplaint.of(new Program.Result(25, "", printed)))
+                .isEqualTo("exit code 25: ERROR: [025]: no WAL files to process");
+        assertThat(ArchiveComplaint.in((printed + "LOG:  archive command failed with exit code 25")
+                        .lines()
+                        .toList()))
+                .contains("archive command failed with exit code 25: ERROR: [025]: no WAL files to process");
+    }
 }

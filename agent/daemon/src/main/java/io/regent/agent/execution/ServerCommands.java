@@ -27,7 +27,6 @@ import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.StartAs;
-import io.regent.postgres.StopMode;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.settings.BootstrapSettings;
@@ -284,14 +283,12 @@ final class ServerCommands {
 
     /** The stop may take as long as it likes, and outlast the lease. */
     private Outcome restartedUnderTheLease() {
-        return after(
-                postgres.stop(StopMode.FAST, UNLIMITED, end -> {}),
-                () -> writable(underTheLease(() -> postgres.start(new StartAs.Primary()))));
+        return after(stop.beforeRestart(), () -> writable(underTheLease(() -> postgres.start(new StartAs.Primary()))));
     }
 
     /** The stop that somebody else began; the server is started again by the next turn, in the role that it may have then. */
     void finishStop() {
-        slot.start(Task.RESTART, progress -> postgres.stop(StopMode.FAST, UNLIMITED, end -> {}));
+        slot.start(Task.RESTART, progress -> stop.beforeRestart());
     }
 
     /** One demotion at a time: a later trigger joins it, unless it cannot wait for a graceful stop. */

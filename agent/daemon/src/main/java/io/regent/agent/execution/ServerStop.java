@@ -17,7 +17,10 @@ import io.regent.postgres.StopMode;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,7 @@ final class ServerStop {
     private static final Duration UNLIMITED = Duration.ofDays(1);
 
     private static final Duration BETWEEN_ARCHIVINGS = Duration.ofSeconds(5);
+    private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(1);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
 
     private final Postgres postgres;
@@ -78,7 +82,7 @@ final class ServerStop {
 
     /**
      * The server is to follow another cluster. Where the log is archived, what the other side needs is complete only when the segment
-     * with the shutdown checkpoint is there as well; until then the lease stays, and it is tried for as long as it takes.
+     * with the shutdown checkpoint is there as well; until then the lease stays, for as long as {@link ArchiveWait} allows.
      *
      * @param progress told of the shutdown checkpoint only where nothing is archived
      * @param reload brings a corrected {@code archive_command} to the configuration files
@@ -88,18 +92,67 @@ final class ServerStop {
         if (!archive.isOn()) {
             return postgres.stop(StopMode.FAST, UNLIMITED, resting(progress::shutDownAt));
         }
-        Outcome stopped = postgres.stop(StopMode.FAST, UNLIMITED, resting(end -> {}));
+        var wait = new ArchiveWait(archive, settings, clock);
+        Outcome stopped = despiteArchiver(wait::beforeStandbyCluster, this::resting);
         if (!(stopped instanceof Outcome.Done) || postgres.shutdownCheckpoint().isEmpty()) {
             return stopped;
         }
-        Outcome taken = archive.takeShutdownCheckpoint();
-        while (taken instanceof Outcome.Failed(String reason) && !Thread.interrupted()) {
-            LOG.error("The end of the log is not archived yet, it is tried again: {}", reason);
+        while (!wait.isCalledOff()) {
+            Optional<String> objection = wait.beforeStandbyCluster();
+            if (objection.isPresent()) {
+                LOG.error(
+                        "Starting as a standby although the archive lacks the last WAL: {}. Promote the other site only after it has"
+                                + " streamed that WAL, or fix archive_command and run regentctl promote-cluster here",
+                        objection.get());
+                break;
+            }
+            Outcome taken = postgres.archive().takeShutdownCheckpoint(wait::beforeStandbyCluster);
+            if (!(taken instanceof Outcome.Failed(String reason))) {
+                return taken;
+            }
+            LOG.error("Cannot archive the last WAL: {}", reason);
             clock.park(BETWEEN_ARCHIVINGS);
-            reload.run();
-            taken = postgres.archive().takeShutdownCheckpoint();
+            if (Thread.interrupted() || reload.run() instanceof Outcome.Cancelled) {
+                return new Outcome.Cancelled();
+            }
         }
-        return taken instanceof Outcome.Failed ? new Outcome.Cancelled() : taken;
+        return stopped;
+    }
+
+    /** The fast stop of a server that starts again in place. */
+    Outcome beforeRestart() {
+        return despiteArchiver(
+                new ArchiveWait(postgres.archive(), settings, clock)::beforeRestart, told -> told::accept);
+    }
+
+    /**
+     * After its shutdown checkpoint a primary waits for its archiver, however long {@code archive_command} hangs. An immediate shutdown at that
+     * point loses nothing: the control file says "shut down", and the segments stay marked for archiving.
+     */
+    private Outcome despiteArchiver(
+            Supplier<Optional<String>> objection, Function<Consumer<ShutdownCheckpoint>, StopListener> listener) {
+        var shutDown = new AtomicBoolean();
+        Deadline nextReport =
+                Deadline.after(clock.nanos(), settings.cluster().server().pgCtlTimeout());
+        while (true) {
+            Outcome stopped = postgres.stop(StopMode.FAST, BETWEEN_CHECKS, listener.apply(_ -> shutDown.set(true)));
+            if (!(stopped instanceof Outcome.StillUnderWay)) {
+                return stopped;
+            }
+            Optional<String> reason =
+                    shutDown.get() && postgres.archive().backlog() > 0 ? objection.get() : Optional.empty();
+            if (reason.isPresent()) {
+                LOG.warn(
+                        "PostgreSQL has written its shutdown checkpoint, and is stopped without waiting for its archiver: {}",
+                        reason.get());
+                return atOnce();
+            }
+            if (nextReport.passedAt(clock.nanos())) {
+                LOG.warn("PostgreSQL is still stopping, it waits for: {}", SlowStopReport.blockers(postgres.process()));
+                nextReport = Deadline.after(
+                        clock.nanos(), settings.cluster().server().pgCtlTimeout());
+            }
+        }
     }
 
     /** Where every commit that counts is on another member as well, a stop need not wait for ever. */

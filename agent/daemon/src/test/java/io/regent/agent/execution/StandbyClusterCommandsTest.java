@@ -16,6 +16,7 @@ import io.regent.postgres.Divergence;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.settings.SynchronousSettings;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,69 @@ class StandbyClusterCommandsTest extends PerformerUnderTest {
         node.postgres.ends("archive", new Outcome.Done());
         node.idle();
         assertThat(node.slot.look()).isEqualTo(new BackgroundWork.Succeeded(Task.DEMOTE));
+    }
+
+    @Test
+    void an_archiver_that_hangs_holds_the_demotion_up_for_a_limited_time() {
+        beginWithBacklog(new Action.Demote(Demotion.TO_STANDBY_CLUSTER));
+
+        letTimePassUntilIdle();
+
+        assertThat(node.postgres.calls()).endsWith("stop IMMEDIATE");
+        assertThat(node.slot.look()).isEqualTo(new BackgroundWork.Succeeded(Task.DEMOTE));
+    }
+
+    @Test
+    void an_archive_that_makes_progress_is_waited_for() {
+        View view = given.leading();
+        var wait = new ArchiveWait(node.postgres.archive(), node.settings, node.clock);
+        assertThat(view.isStandbyCluster()).isTrue();
+
+        for (int backlog = 5; backlog > 0; backlog--) {
+            node.postgres.hasBacklog(backlog);
+            assertThat(wait.beforeStandbyCluster()).isEmpty();
+            node.clock.advance(Duration.ofSeconds(61));
+        }
+
+        assertThat(wait.beforeStandbyCluster()).contains("no WAL segment was archived within pg_ctl_timeout (60 s)");
+    }
+
+    @Test
+    void the_wait_for_the_archive_ends_when_the_cluster_is_to_have_a_primary_again() {
+        given.leading();
+        var wait = new ArchiveWait(node.postgres.archive(), node.settings, node.clock);
+        assertThat(wait.beforeStandbyCluster()).isEmpty();
+
+        node.initialized().view();
+
+        assertThat(wait.isCalledOff()).isTrue();
+        assertThat(wait.beforeStandbyCluster()).isEmpty();
+        node.clock.advance(Duration.ofSeconds(3));
+        assertThat(wait.beforeStandbyCluster()).contains("standby_cluster was removed from the configuration");
+    }
+
+    @Test
+    void an_archiver_that_hangs_holds_a_stop_before_a_restart_up_for_a_limited_time() {
+        beginWithBacklog(new Action.FinishStop());
+
+        letTimePassUntilIdle();
+
+        assertThat(node.postgres.calls()).endsWith("stop IMMEDIATE");
+    }
+
+    private void beginWithBacklog(Action.Command command) {
+        node.postgres.is(Samples.primary(1));
+        node.postgres.archives();
+        node.postgres.endsCleanly();
+        node.postgres.hasBacklog(2);
+        given.performer.carryOut(command, given.leading());
+    }
+
+    private void letTimePassUntilIdle() {
+        Await.until(() -> {
+            node.clock.advance(Duration.ofSeconds(10));
+            return node.slot.running().isEmpty();
+        });
     }
 
     @Test

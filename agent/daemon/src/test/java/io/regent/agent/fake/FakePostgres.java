@@ -47,6 +47,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** A server that does as the test says, and notes what it was told. */
 public final class FakePostgres implements Postgres {
@@ -73,6 +75,7 @@ public final class FakePostgres implements Postgres {
     private volatile Optional<PostgresSettings> settings = Optional.empty();
     private volatile List<String> refusedParameters = List.of();
     private volatile boolean archives;
+    private volatile int backlog;
     private volatile Optional<ShutdownCheckpoint> end = Optional.empty();
     private volatile Optional<WorkProgress> progress = Optional.empty();
     private volatile Optional<ListenAddresses> listen = Optional.empty();
@@ -117,6 +120,11 @@ public final class FakePostgres implements Postgres {
     /** The log is handed to an archive. */
     public void archives() {
         archives = true;
+    }
+
+    /** So many segments wait for the archive; a fast stop gets no further than the shutdown checkpoint while any does. */
+    public void hasBacklog(int segments) {
+        backlog = segments;
     }
 
     /** How the method ends from now on; {@link Outcome.Done} unless told else. */
@@ -208,6 +216,11 @@ public final class FakePostgres implements Postgres {
     @Override
     public Outcome stop(StopMode mode, Duration timeout, StopListener listener) {
         Outcome outcome = call("stop", mode.name());
+        if (outcome instanceof Outcome.Done && mode == StopMode.FAST && backlog > 0) {
+            listener.shutDownAt(END);
+            LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
+            return Thread.interrupted() ? new Outcome.Cancelled() : new Outcome.StillUnderWay();
+        }
         if (outcome instanceof Outcome.Done) {
             process.vanish();
             listener.shutDownAt(END);
@@ -290,7 +303,12 @@ public final class FakePostgres implements Postgres {
             }
 
             @Override
-            public Outcome takeShutdownCheckpoint() {
+            public int backlog() {
+                return backlog;
+            }
+
+            @Override
+            public Outcome takeShutdownCheckpoint(Supplier<Optional<String>> objection) {
                 return call("archive", "");
             }
         };

@@ -144,6 +144,8 @@ public enum Rule {
             "LES-056", "released the leader lock, PostgreSQL crashed too often and another member can take over"),
     RECOVER("D-086", "doing crash recovery in a single user mode"),
     START_READ_ONLY("D-087", "starting as readonly because i had the session lock"),
+    START_FOR_NEW_TIMELINE(
+            "HA-156", "starting as a standby to be promoted, because the last WAL segment was given to the archive"),
     AWAIT_PROMOTION("D-103", "waiting for {leader} to become the primary"),
     LET_OTHERS_WIN("D-131", "PostgreSQL is stopped, waiting for a new leader"),
     COMPARE_BEFORE_START("D-088", "comparing histories with the leader before starting"),

@@ -35,6 +35,7 @@ final class SilentRules {
     static final Map<Rule, String> REASONS = new TreeMap<>();
 
     static {
+        because(ONE_SITE, Rule.START_FOR_NEW_TIMELINE);
         because(PEACE, Rule.ABANDON_AT_STOP, Rule.BOOTSTRAP_WITHOUT_DCS, Rule.BOOTSTRAP_FAILED);
         because(
                 ONE_CLUSTER,

@@ -45,8 +45,20 @@ public final class MemberProblem {
             case Unresponsive _ when view.work() instanceof BackgroundWork.Running -> Optional.empty();
             case Unresponsive silent -> Optional.of("PostgreSQL does not answer: " + silent.reason());
             case Stopped _ -> failure(view).or(() -> StuckStandby.diverged(view));
-            case NoData _, HalfDone _, Starting _, Running _ -> failure(view).or(() -> StuckStandby.delay(view));
+            case NoData _, HalfDone _, Starting _, Running _ ->
+                failure(view).or(() -> StuckStandby.delay(view)).or(() -> unarchivedWal(view));
         };
+    }
+
+    private static Optional<String> unarchivedWal(View view) {
+        boolean left = view.isStandbyLeader()
+                && !view.isPrimary()
+                && view.postgres() instanceof Running(var facts)
+                && facts.archiveFails();
+        return left
+                ? Optional.of(
+                        "its last WAL as the primary is not archived, so a site that has only the archive may lack commits; see the agent log")
+                : Optional.empty();
     }
 
     private static Optional<String> failure(View view) {

@@ -6,6 +6,8 @@ import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.sync.SyncBeforeWriting;
 import io.regent.agent.view.View;
+import io.regent.postgres.ControlData;
+import io.regent.postgres.PostgresState;
 import io.regent.postgres.wal.Lsn;
 import java.util.Optional;
 
@@ -14,8 +16,11 @@ public final class StartInPlace {
 
     private StartInPlace() {}
 
-    /** Starts it if the watchdog allows a primary. */
+    /** Starts it if the watchdog allows a primary. One whose last WAL segment is closed needs a new timeline, which a promotion begins. */
     public static Optional<Decision> decide(View view, Rule rule) {
+        if (view.postgres() instanceof PostgresState.Stopped(ControlData control) && control.lastSegmentClosed()) {
+            return Decisions.does(new Action.StartStandby(Optional.empty()), Rule.START_FOR_NEW_TIMELINE);
+        }
         var withoutWatchdog = new Decision(new Action.ReleaseLease(endOfLog(view)), Rule.RELEASE_WITHOUT_WATCHDOG);
         return WatchdogArming.decide(view, withoutWatchdog)
                 .or(() -> SyncBeforeWriting.started(view))

@@ -36,6 +36,17 @@ class NotRunningTest {
         is(crashed().whileLeaseIsMine(), new Action.StartPrimary(), Rule.RESTART_CRASHED);
     }
 
+    @Spec("HA-156")
+    @Test
+    void a_primary_whose_last_segment_went_to_the_archive_is_not_started_on_its_timeline() {
+        var closed = Servers.control(Views.SYSTEM, ControlData.State.SHUT_DOWN).withLastSegmentClosed(true);
+
+        is(
+                crashed().with(new PostgresState.Stopped(closed)).whileLeaseIsMine(),
+                new Action.StartStandby(Optional.empty()),
+                Rule.START_FOR_NEW_TIMELINE);
+    }
+
     @Spec({"D-083", "CFG-013"})
     @Test
     void a_crashed_primary_hands_over_where_the_operator_has_no_patience() {
@@ -231,6 +242,7 @@ class NotRunningTest {
                 known.checkpoint(),
                 new WalPosition(new Timeline(2), Lsn.parse("0/3025C50")),
                 true,
+                false,
                 known.settings());
 
         isWait(

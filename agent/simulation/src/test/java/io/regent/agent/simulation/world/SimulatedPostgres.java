@@ -46,6 +46,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The server of one host as one run of its agent drives it: what {@code LocalPostgres} promises, on a server that is simulated. */
 final class SimulatedPostgres implements Postgres {
@@ -285,7 +286,12 @@ final class SimulatedPostgres implements Postgres {
             }
 
             @Override
-            public Outcome takeShutdownCheckpoint() {
+            public int backlog() {
+                return 0;
+            }
+
+            @Override
+            public Outcome takeShutdownCheckpoint(Supplier<Optional<String>> objection) {
                 return DONE;
             }
         };

@@ -1,0 +1,71 @@
+package io.regent.agent.execution;
+
+import io.regent.agent.clock.MachineClock;
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.dcs.Deadline;
+import io.regent.postgres.LogArchive;
+import java.time.Duration;
+import java.util.Optional;
+
+/** How long a primary that has written its shutdown checkpoint waits for WAL archiving. The time counts from the first question. */
+final class ArchiveWait {
+
+    /** A command that is killed may leave half a file in the archive, so the one that runs gets a moment to finish. */
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private final LogArchive archive;
+    private final LiveSettings settings;
+    private final MachineClock clock;
+    private Optional<Deadline> stalledAt = Optional.empty();
+    private Optional<Deadline> graceEnds = Optional.empty();
+    private int smallestBacklog = Integer.MAX_VALUE;
+
+    ArchiveWait(LogArchive archive, LiveSettings settings, MachineClock clock) {
+        this.archive = archive;
+        this.settings = settings;
+        this.clock = clock;
+    }
+
+    /** Why a restart waits no longer: the server archives the rest when it runs again. Empty while it may wait. */
+    Optional<String> beforeRestart() {
+        return isStalled()
+                ? Optional.of("pg_ctl_timeout of %d s is over".formatted(limit().toSeconds()))
+                : Optional.empty();
+    }
+
+    /**
+     * Why a demotion to a standby cluster waits no longer; empty while it may wait. The other site may have nothing but the archive, so
+     * each archived segment starts the time again.
+     */
+    Optional<String> beforeStandbyCluster() {
+        if (isCalledOff()) {
+            graceEnds = graceEnds.or(() -> Optional.of(Deadline.after(clock.nanos(), GRACE)));
+            return graceEnds
+                    .filter(end -> end.passedAt(clock.nanos()))
+                    .map(_ -> "standby_cluster was removed from the configuration");
+        }
+        graceEnds = Optional.empty();
+        int backlog = archive.backlog();
+        if (backlog < smallestBacklog) {
+            smallestBacklog = backlog;
+            stalledAt = Optional.empty();
+        }
+        return isStalled()
+                ? Optional.of("no WAL segment was archived within pg_ctl_timeout (%d s)".formatted(limit().toSeconds()))
+                : Optional.empty();
+    }
+
+    /** Whether the cluster is to have a primary again. */
+    boolean isCalledOff() {
+        return settings.cluster().standbyCluster().isEmpty();
+    }
+
+    private boolean isStalled() {
+        stalledAt = stalledAt.or(() -> Optional.of(Deadline.after(clock.nanos(), limit())));
+        return stalledAt.orElseThrow().passedAt(clock.nanos());
+    }
+
+    private Duration limit() {
+        return settings.cluster().server().pgCtlTimeout();
+    }
+}

@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
  * @param configDir where the configuration files are, absolute; the data directory unless set
  * @param configBaseName {@code postgresql} for {@code postgresql.conf}
  * @param customConf {@code custom_conf}: the file included instead of {@code postgresql.base.conf}
+ * @param connectHost the host of {@code postgresql.connect_address}, which the server's certificate may name in place of the local address
  * @param database the database of the agent's own connections
  * @param pgpass the password file that the agent writes
  * @param serverLog takes what the server says on its standard output and error, which outlive the agent
@@ -43,6 +44,7 @@ public record PostgresSettings(
         Optional<Path> customConf,
         Programs programs,
         ListenAddresses listen,
+        Optional<String> connectHost,
         String database,
         Authentication authentication,
         Path pgpass,
@@ -125,6 +127,7 @@ public record PostgresSettings(
                 customConf,
                 programs,
                 listen,
+                connectHost,
                 database,
                 authentication,
                 pgpass,

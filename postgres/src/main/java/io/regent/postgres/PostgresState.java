@@ -1,6 +1,7 @@
 package io.regent.postgres;
 
 import java.time.OffsetDateTime;
+import java.util.Optional;
 
 /** What the local server is doing, as far as one look can tell. */
 public sealed interface PostgresState {
@@ -37,14 +38,31 @@ public sealed interface PostgresState {
     record Running(ServerFacts facts) implements PostgresState {}
 
     /**
-     * A postmaster runs, and the monitoring query was not answered in time.
+     * A postmaster runs, and the monitoring query was not answered: not in time, or because the agent cannot log in.
      *
      * @param lastKnown the role it had when it last answered
      * @param postmasterStart identifies the process that does not answer
      * @param reason for the operator
      * @param toldToStop whether it is stopping, or waits for its sessions to end before it does; it lets nobody in any more
+     * @param loginFailure present when the server answers and the agent cannot log in; clients may be served as usual
      */
     record Unresponsive(
-            Role lastKnown, OffsetDateTime postmasterStart, ControlData control, String reason, boolean toldToStop)
-            implements PostgresState {}
+            Role lastKnown,
+            OffsetDateTime postmasterStart,
+            ControlData control,
+            String reason,
+            boolean toldToStop,
+            Optional<LoginFailure> loginFailure)
+            implements PostgresState {
+
+        /** A server that has not refused a login. */
+        public Unresponsive(
+                Role lastKnown,
+                OffsetDateTime postmasterStart,
+                ControlData control,
+                String reason,
+                boolean toldToStop) {
+            this(lastKnown, postmasterStart, control, reason, toldToStop, Optional.empty());
+        }
+    }
 }

@@ -87,6 +87,7 @@ public final class SampleSettings {
                 Optional.empty(),
                 new Programs(programs, Map.of()),
                 new ListenAddresses(List.of("127.0.0.1", "::1"), 5433),
+                Optional.empty(),
                 "postgres",
                 new Authentication(role("postgres"), role("replicator"), Optional.of(role("rewinder"))),
                 folder.resolve("pgpass"),

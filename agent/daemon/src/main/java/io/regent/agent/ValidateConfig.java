@@ -51,6 +51,9 @@ final class ValidateConfig {
                     new DynamicConfig(Map.of("postgresql", settings.postgresql().overrides())),
                     version,
                     problems);
+            if (problems.faults().isEmpty()) {
+                LoginCheck.run(settings, environment, problems);
+            }
             ValidationReport.lines(problems).forEach(err::println);
             boolean valid = problems.faults().isEmpty();
             if (valid && agentArguments.has("--print")) {

@@ -1,5 +1,7 @@
 package io.regent.ctl.doctor;
 
+import static io.regent.ctl.doctor.finding.Check.AGENT_LOGIN_REFUSED;
+import static io.regent.ctl.doctor.finding.Check.AGENT_TLS_FAILS;
 import static io.regent.ctl.doctor.finding.Check.DCS_SILENT;
 import static io.regent.ctl.doctor.finding.Check.MEMBER_SILENT;
 import static io.regent.ctl.doctor.finding.Check.NOT_EXAMINED;
@@ -11,7 +13,10 @@ import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.Sight;
 import io.regent.ctl.doctor.observation.StoreSettings;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.LoginFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +26,13 @@ import java.util.function.Function;
 /** What could not be looked at, which may be anything but healthy. */
 final class Visibility {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES =
-            List.of(Visibility::store, Visibility::members, Visibility::servers, Visibility::configuration);
+    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+            Visibility::store,
+            Visibility::members,
+            Visibility::servers,
+            seen -> lockedOut(seen, AGENT_LOGIN_REFUSED, LoginFailure.REFUSED),
+            seen -> lockedOut(seen, AGENT_TLS_FAILS, LoginFailure.TLS),
+            Visibility::configuration);
 
     private Visibility() {}
 
@@ -48,6 +58,25 @@ final class Visibility {
 
     private static Optional<Finding> servers(Observations seen) {
         return silent(SERVER_SILENT, seen.servers(), "journalctl -e -u regent -u patroni");
+    }
+
+    /** By what each agent publishes: the login of this program comes from another host, or with another file. */
+    private static Optional<Finding> lockedOut(Observations seen, Check check, LoginFailure failure) {
+        var evidence = new ArrayList<String>();
+        var remedy = new ArrayList<RemedyStep>();
+        for (Member member : seen.cluster().seen().map(Cluster::members).orElse(List.of())) {
+            member.problem()
+                    .filter(problem -> problem.contains(failure.words()))
+                    .ifPresent(problem -> {
+                        evidence.add(member.name() + ": " + problem);
+                        remedy.add(new RemedyStep(
+                                "on the host of %s, fix the settings until this passes, then reload the agent"
+                                        .formatted(member.name()),
+                                "regent --validate-config --ignore-listen-port "
+                                        + seen.site().file()));
+                    });
+        }
+        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, remedy));
     }
 
     private static <T> Optional<Finding> silent(Check check, Map<MemberName, Sight<T>> asked, String command) {

@@ -334,6 +334,16 @@ class DiagnosisTest {
 
     private static List<Ill> servers() {
         return List.of(
+                new Ill(
+                        Check.AGENT_LOGIN_REFUSED,
+                        ill -> ill.member(PG_1, "problem", "PostgreSQL refuses the login: no password"),
+                        "pg-1: PostgreSQL refuses the login: no password",
+                        "--validate-config"),
+                new Ill(
+                        Check.AGENT_TLS_FAILS,
+                        ill -> ill.member(PG_1, "problem", "TLS verification with PostgreSQL fails: expired"),
+                        "pg-1: TLS verification with PostgreSQL fails: expired",
+                        "--validate-config"),
                 new Ill(Check.SERVER_SILENT, ill -> ill.serverSilent(PG_2), "pg-2: connection refused", "journalctl"),
                 new Ill(Check.UNSAFE_WRITES, ill -> ill.setting(PG_1, "fsync", "off"), "pg-1", "fsync=on"),
                 new Ill(

@@ -15,6 +15,7 @@ import io.regent.postgres.server.ControlAnswer;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.Monitor;
+import io.regent.postgres.sql.SessionFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -98,7 +99,7 @@ final class Observation {
             case Monitor.Answer.NotAccepting() when lastAnswer.isEmpty() -> starting(settings, data);
             case Monitor.Answer.NotAccepting() ->
                 silent(settings, started, "it does not accept sessions any more", false);
-            case Monitor.Answer.Silent(String reason) -> silent(settings, started, reason, false);
+            case Monitor.Answer.Failed(SessionFailure failure) -> unresponsive(settings, started, failure, false);
         };
     }
 
@@ -137,16 +138,27 @@ final class Observation {
 
     private PostgresState silent(PostgresSettings settings, OptionalLong startedAt, String reason, boolean toldToStop)
             throws InterruptedException {
-        if (!reason.equals(lastSilence)) {
-            LOG.warn("the server does not answer: {}", reason);
-            lastSilence = reason;
+        return unresponsive(settings, startedAt, new SessionFailure(Optional.empty(), reason), toldToStop);
+    }
+
+    private PostgresState unresponsive(
+            PostgresSettings settings, OptionalLong startedAt, SessionFailure failure, boolean toldToStop)
+            throws InterruptedException {
+        if (!failure.reason().equals(lastSilence)) {
+            LOG.warn("{}{}", failure.login().isPresent() ? "" : "the server does not answer: ", failure.words());
+            lastSilence = failure.reason();
         }
         return controlled(settings, control -> {
-            Role role = lastAnswer.map(last -> last.facts().role()).orElse(roleOf(control));
+            // A standby may have been promoted since it last answered.
+            Role role = lastAnswer
+                    .filter(_ -> control.state() != ControlData.State.IN_PRODUCTION)
+                    .map(last -> last.facts().role())
+                    .orElse(roleOf(control));
             OffsetDateTime started = lastAnswer
                     .map(last -> last.facts().postmasterStart())
                     .orElse(Instant.ofEpochSecond(startedAt.orElse(0)).atOffset(ZoneOffset.UTC));
-            return new PostgresState.Unresponsive(role, started, control, reason, toldToStop);
+            return new PostgresState.Unresponsive(
+                    role, started, control, failure.reason(), toldToStop, failure.login());
         });
     }
 

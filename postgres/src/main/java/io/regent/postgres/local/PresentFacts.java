@@ -35,7 +35,7 @@ final class PresentFacts {
             return switch (monitor.ask(settings, Map.of())) {
                 case Monitor.Answer.Known(ServerFacts facts) ->
                     Optional.of(endOfLog.addedTo(facts, settings)).filter(ServerFacts::knowsEndOfLog);
-                case Monitor.Answer.NotAccepting _, Monitor.Answer.Silent _ -> Optional.empty();
+                case Monitor.Answer.NotAccepting _, Monitor.Answer.Failed _ -> Optional.empty();
             };
         } finally {
             turn.unlock();

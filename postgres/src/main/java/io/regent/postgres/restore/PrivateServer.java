@@ -87,6 +87,7 @@ final class PrivateServer {
                 Optional.empty(),
                 live.programs(),
                 live.listen(),
+                Optional.empty(),
                 live.database(),
                 new Authentication(superuser, superuser, Optional.empty()),
                 live.pgpass(),

@@ -2,7 +2,6 @@ package io.regent.postgres.sql;
 
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ServerFacts;
-import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -37,8 +36,8 @@ public final class Monitor {
         /** It says that it accepts no sessions yet. */
         record NotAccepting() implements Answer {}
 
-        /** It did not answer, or not in time. */
-        record Silent(String reason) implements Answer {}
+        /** It gave the agent no session, or no answer in time. */
+        record Failed(SessionFailure failure) implements Answer {}
     }
 
     /** Asks once, and a second time if the role changed within the query or the session had ended since the last one. */
@@ -55,10 +54,7 @@ public final class Monitor {
                 return ask(settings, wanted);
             }
             LOG.debug("the monitoring query failed", e);
-            return new Answer.Silent(
-                    e.getCause() instanceof SocketTimeoutException
-                            ? "it did not answer in time"
-                            : String.valueOf(e.getMessage()));
+            return new Answer.Failed(SessionFailure.of(e));
         }
     }
 

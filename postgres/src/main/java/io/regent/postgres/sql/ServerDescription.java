@@ -32,7 +32,13 @@ public record ServerDescription(
         private final boolean wantsPassword;
 
         Refused(SQLException cause) {
-            super(cause.getMessage(), cause);
+            super(
+                    SessionFailure.of(cause)
+                                    .login()
+                                    .map(kind -> kind.words() + ": ")
+                                    .orElse("")
+                            + cause.getMessage(),
+                    cause);
             this.wantsPassword = LOGIN_INCOMPLETE.equals(cause.getSQLState());
         }
 

@@ -215,10 +215,10 @@ public final class Sessions {
     private static boolean isAnswered(PostgresSettings settings, Predicate<SQLException> refusalCounts) {
         try (var sqlSession = local(settings, Optional.of(CONNECT_LIMIT))) {
             return sqlSession.isOpen();
-        } catch (PSQLException e) {
-            return e.getServerErrorMessage() != null && refusalCounts.test(e);
         } catch (SQLException e) {
-            return false;
+            boolean answered = (e instanceof PSQLException said && said.getServerErrorMessage() != null)
+                    || SessionFailure.of(e).login().isPresent();
+            return answered && refusalCounts.test(e);
         }
     }
 
@@ -326,6 +326,8 @@ public final class Sessions {
         if (bySocket) {
             server.socket().ifPresent(socket -> connectThrough(properties, socket));
         }
+        // The agent reaches its own server at localhost, which a certificate for other hosts seldom names.
+        LibpqSocketFactory.verifyName(properties, server.settings().connectHost());
         return open(server.host(), server.port(), database, properties);
     }
 
@@ -335,6 +337,7 @@ public final class Sessions {
 
     private static SqlSession open(List<Upstream.Address> addresses, String database, Properties properties)
             throws SQLException {
+        LibpqSocketFactory.verifyName(properties, Optional.empty());
         String places = addresses.stream().map(Sessions::place).collect(Collectors.joining(","));
         return new SqlSession(DriverManager.getConnection(
                 "jdbc:postgresql://%s/%s".formatted(places, encoded(database)), properties));

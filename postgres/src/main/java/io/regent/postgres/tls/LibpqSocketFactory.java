@@ -3,8 +3,10 @@ package io.regent.postgres.tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.util.Optional;
 import java.util.Properties;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.postgresql.ssl.WrappedFactory;
 
 /**
@@ -16,6 +18,9 @@ import org.postgresql.ssl.WrappedFactory;
  */
 public final class LibpqSocketFactory extends WrappedFactory {
 
+    /** Present when the certificate must name the host; its value is another name that will do as well, or empty. */
+    static final String VERIFIED_ALIAS = "regentVerifiedAlias";
+
     private final Properties connection;
 
     /** @param connection its properties, those for TLS under libpq's names */
@@ -23,15 +28,30 @@ public final class LibpqSocketFactory extends WrappedFactory {
         this.connection = connection;
     }
 
+    /**
+     * With {@code sslmode=verify-full}, has this factory compare the name in the certificate in place of the driver, which knows only the
+     * host that it connects to.
+     *
+     * @param alias another name of the same server
+     */
+    public static void verifyName(Properties connection, Optional<String> alias) {
+        if ("verify-full".equals(connection.getProperty("sslmode"))) {
+            connection.setProperty(VERIFIED_ALIAS, alias.orElse(""));
+            connection.setProperty("sslmode", "verify-ca");
+        }
+    }
+
     /** The files are read here and not before, because here the driver passes on what is wrong with them. */
     @Override
     public Socket createSocket(Socket socket, String host, int port, boolean autoClose) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(ClientCertificate.of(connection), ServerTrust.of(connection), null);
+            context.init(ClientCertificate.of(connection), ServerTrust.of(connection, host), null);
             factory = context.getSocketFactory();
         } catch (GeneralSecurityException e) {
-            throw new IOException("the files of TLS cannot be used: " + e.getMessage(), e);
+            throw new SSLException("the files of TLS cannot be used: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new SSLException(e.getMessage(), e);
         }
         return super.createSocket(socket, host, port, autoClose);
     }

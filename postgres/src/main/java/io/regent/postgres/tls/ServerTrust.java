@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -29,7 +30,7 @@ import org.postgresql.ssl.NonValidatingFactory.NonValidatingTM;
 
 /**
  * Which servers are believed: {@code sslrootcert}, {@code sslcrl} and {@code sslcrldir}, as far as {@code sslmode} asks for it. The name in the
- * certificate is the driver's to compare.
+ * certificate is compared by {@link ServerName}.
  */
 final class ServerTrust {
 
@@ -42,7 +43,7 @@ final class ServerTrust {
      * With {@code require} a server has to prove itself when there is a file of authorities; with weaker words it never has to, for a
      * connection without TLS would do as well.
      */
-    static TrustManager[] of(Properties connection) throws IOException, GeneralSecurityException {
+    static TrustManager[] of(Properties connection, String host) throws IOException, GeneralSecurityException {
         String mode = connection.getProperty("sslmode", "prefer");
         TlsFile authorities = TlsFile.of(connection, "sslrootcert", "root.crt");
         boolean system = authorities.path().toString().equals(OF_THE_SYSTEM);
@@ -58,7 +59,15 @@ final class ServerTrust {
                 CertStore.getInstance("Collection", new CollectionCertStoreParameters(revocations(lists))));
         var factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(new CertPathTrustManagerParameters(parameters));
-        return factory.getTrustManagers();
+        String alias = connection.getProperty(LibpqSocketFactory.VERIFIED_ALIAS);
+        if (alias == null) {
+            return factory.getTrustManagers();
+        }
+        List<String> hosts = Stream.of(host, alias)
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+        return new TrustManager[] {new ServerName((X509TrustManager) factory.getTrustManagers()[0], hosts)};
     }
 
     private static Set<TrustAnchor> ofTheSystem() throws GeneralSecurityException {

@@ -41,6 +41,7 @@ final class LocalServerSettings {
                 Optional.empty(),
                 programs,
                 new ListenAddresses(List.of("127.0.0.1"), FreePorts.next()),
+                Optional.empty(),
                 "postgres",
                 new Authentication(role("postgres"), role("replicator"), Optional.of(role("rewinder"))),
                 folder.resolve(name + ".pgpass"),

@@ -10,9 +10,11 @@ import io.regent.postgres.Authentication;
 import io.regent.postgres.BootstrapPlan;
 import io.regent.postgres.ClonePlan;
 import io.regent.postgres.Credentials;
+import io.regent.postgres.LoginFailure;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.PostgresState;
 import io.regent.postgres.ProgramOption;
 import io.regent.postgres.SampleSettings;
 import io.regent.postgres.ServerProcess.Signal;
@@ -69,6 +71,7 @@ final class SecuredServers {
             servers.aPrimaryIsMadeAndConfiguredInItsOwnPlace();
             servers.aStandbyLogsInWithEverythingThatItWasTold();
             servers.aServerWhoseCertificateWasRevokedIsNotBelieved();
+            servers.aRefusedLoginAndAFailedVerificationAreToldApart();
             servers.theAgentGoesThroughTheSocketWhereThereIsOne();
             servers.theAgentUsesTheDatabaseThatItIsTold();
             servers.theSuperuserRewindsWhereNobodyElseIsNamed();
@@ -212,6 +215,59 @@ final class SecuredServers {
 
         done(a.reload(settingsOfA));
         until(() -> b.canBeCopied(to(settingsOfA), Optional.empty()) instanceof Outcome.Done);
+    }
+
+    private void aRefusedLoginAndAFailedVerificationAreToldApart() throws Exception {
+        var withoutPassword = new Credentials(Optional.of("postgres"), Optional.empty(), options());
+        for (Credentials wrong : List.of(withoutPassword, withoutPassword.withOnly("wrong"))) {
+            isLockedOut(
+                    SampleSettings.changed(
+                            settingsOfA, Map.of("authentication", new Authentication(wrong, wrong, Optional.empty()))),
+                    LoginFailure.REFUSED,
+                    "password");
+        }
+        var withoutAuthority = new LinkedHashMap<>(options());
+        withoutAuthority.put("sslrootcert", folder.resolve("missing.pem").toString());
+        isLockedOut(with(withoutAuthority), LoginFailure.TLS, "missing.pem");
+
+        // This certificate has the common name "ed25519" and no other.
+        var parameters = new LinkedHashMap<>(settingsOfA.parameters());
+        parameters.put("ssl_cert_file", file("ed25519.pem"));
+        parameters.put("ssl_key_file", file("ed25519.key"));
+        parameters.put("ssl_passphrase_command", "echo secret");
+        parameters.put("ssl_passphrase_command_supports_reload", "on");
+        done(a.reload(settingsOfA.withParameters(parameters)));
+        Map<String, String> anyName = trustingEd25519("verify-ca");
+        until(() -> isBelieved(anyName));
+        Map<String, String> full = trustingEd25519("verify-full");
+        isLockedOut(with(full), LoginFailure.TLS, "is for ed25519, not for 127.0.0.1");
+        assertThat(ask(
+                        SampleSettings.changed(with(full), Map.of("connectHost", Optional.of("ed25519"))),
+                        "SELECT 'in'"))
+                .isEqualTo("in");
+
+        done(a.reload(settingsOfA));
+        Map<String, String> usual = options();
+        until(() -> isBelieved(usual));
+    }
+
+    private Map<String, String> trustingEd25519(String sslmode) throws IOException {
+        var changed = new LinkedHashMap<>(options());
+        changed.put("sslmode", sslmode);
+        changed.put("sslrootcert", file("ed25519.pem"));
+        changed.put("channel_binding", "disable");
+        changed.remove("sslcrl");
+        return changed;
+    }
+
+    private static void isLockedOut(PostgresSettings settings, LoginFailure failure, String reason) {
+        try (Postgres server = LocalPostgres.of(settings)) {
+            assertThat(server.observe()).isInstanceOfSatisfying(PostgresState.Unresponsive.class, seen -> {
+                assertThat(seen.loginFailure()).contains(failure);
+                assertThat(seen.reason()).contains(reason);
+            });
+            assertThat(server.answersNewSessions()).isTrue();
+        }
     }
 
     private boolean isBelieved(Map<String, String> options) {

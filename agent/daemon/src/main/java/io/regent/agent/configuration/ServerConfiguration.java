@@ -56,6 +56,7 @@ public final class ServerConfiguration {
                 server.customConf(),
                 new Programs(local.binDir(), local.binNames()),
                 new ListenAddresses(local.listen().hosts(), local.listen().port()),
+                Optional.of(local.connectAddress().host()),
                 local.database(),
                 local.authentication(),
                 local.pgpass(),

@@ -19,7 +19,8 @@ final class ServerAdoption {
     void settle(View view) {
         if (first) {
             first = false;
-            open = view.postgres() instanceof PostgresState.Running;
+            open = view.postgres() instanceof PostgresState.Running
+                    || view.loginFailure().isPresent();
         }
         if (open && view.postgres() instanceof PostgresState.Running && view.isOfThisCluster()) {
             open = false;

@@ -78,6 +78,11 @@ public final class RunningServer {
                 .flatMap(RunningServer::programs)
                 .ifPresent(directory -> section.put("bin_dir", directory.toString()));
         section.put("authentication", Map.of("superuser", superuser(connection)));
+        // pg_hba.conf may treat the socket differently from TCP, so the agent logs in the way that has just worked.
+        connection
+                .word("host")
+                .filter(where -> where.startsWith("/"))
+                .ifPresent(_ -> section.put("use_unix_socket", true));
         section.put("parameters", parameters(server, true));
         section.put("pg_hba", lines(server.hbaFile()));
         section.put("pg_ident", lines(server.identFile()));

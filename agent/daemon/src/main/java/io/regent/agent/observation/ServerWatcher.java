@@ -29,6 +29,8 @@ final class ServerWatcher {
     /** What a look has found that has not come back. */
     private static final Sight NOTHING = new Sight(new UnreadableData(""), Optional.empty());
 
+    private static final String TOO_SLOW = "the look at it did not come back in time";
+
     private final MachineClock clock;
     private final Postgres postgres;
     private Optional<TimeLimitedCall<Sight>> lastLook = Optional.empty();
@@ -91,8 +93,15 @@ final class ServerWatcher {
                                 facts.role(),
                                 facts.postmasterStart(),
                                 last.control().orElseThrow(),
-                                "the look at it did not come back in time",
+                                TOO_SLOW,
                                 false),
+                        last.control());
+            // the refusal was an answer, and now there is none
+            case Unresponsive before
+            when before.loginFailure().isPresent() ->
+                new Sight(
+                        new Unresponsive(
+                                before.lastKnown(), before.postmasterStart(), before.control(), TOO_SLOW, false),
                         last.control());
             // a copy that was under way may be whole by now
             case NoData _, HalfDone _ ->

@@ -63,6 +63,7 @@ class RunningServerTest {
         assertThat(settings.postgresql().authentication().superuser().password())
                 .contains("s3cret");
         assertThat(settings.postgresql().overrides())
+                .containsEntry("use_unix_socket", true)
                 .containsEntry("parameters", Map.of("archive_command", "cp %p /archive/%f"))
                 .containsEntry("pg_hba", List.of("local all all peer", "host all \"a  b\" ::1/128 md5"));
         assertThat(settings.bootstrap().dcs().document().get("postgresql"))

@@ -181,12 +181,12 @@ public enum Rule {
     PAUSED_SUPERSEDED("D-143", "PAUSE: not acquiring the leader lock, another member has led a newer timeline"),
     OLD_PRIMARY("D-144", "demoting self because my timeline is behind the cluster's"),
     ANOTHER_PRIMARY("D-131", "demoting self because another member accepts writes"),
-    UNVERIFIED_PRIMARY("D-131", "demoting self because I do not have the lock and PostgreSQL does not answer"),
+    UNVERIFIED_PRIMARY("D-131", "demoting self because I do not have the lock and {no session}"),
     RACE("D-152", "trying to acquire the leader lock"),
     RACE_ON_REQUEST("D-160", "acquiring the leader lock on request"),
     RACE_AS_OLD_LEADER("D-165", "acquiring the leader lock, no other member can"),
     NO_LEADER_PAUSED("D-145", "PAUSE: no leader, following nobody new"),
-    SILENT_SERVER("D-142", "not racing because PostgreSQL does not answer"),
+    SILENT_SERVER("D-142", "not racing because {no session}"),
     PROMOTION_FAILED("D-140", "not racing because the last promotion of this member failed less than ttl ago"),
     WITHOUT_WATCHDOG("D-149", "not racing because the watchdog is required and there is no usable one ({watchdog})"),
     STOP_WITHOUT_WATCHDOG(
@@ -216,7 +216,7 @@ public enum Rule {
     LEAD("D-193", "no action. I am ({me}), the leader with the lock"),
     LEAD_AILING(
             "LES-046", "no action. I am ({me}), the leader with the lock, although PostgreSQL or its disk is not well"),
-    LEAD_SILENT_SERVER("D-193", "PostgreSQL does not answer in time. I am ({me}), the leader with the lock"),
+    LEAD_SILENT_SERVER("D-193", "{no session}. I am ({me}), the leader with the lock"),
     LEAD_UNCONFIRMED(
             "LES-049",
             "no action. I am ({me}), the leader with the lock, and commits wait for standbys that do not confirm them"),
@@ -243,6 +243,7 @@ public enum Rule {
     RELEASE_NOT_SYNC("D-151", "released leader key, another member holds what was acknowledged"),
     ASK_RELEASE("D-213", "waiting to be released from synchronous replication before PostgreSQL is stopped"),
     RELEASE_STANDBY_PAUSED("D-171", "PAUSE: released leader key voluntarily, I am not a primary"),
+    RELEASE_WITHOUT_LOGIN("D-171", "released leader key, the standby is not promoted because {no session}"),
     STOP_SILENT_STANDBY("D-171", "stopping PostgreSQL before the leader key is released, because it does not answer"),
     ASK_BEFORE_PROMOTION("D-196", "asking whether another member leads before promoting"),
     RELEASE_PRIMARY_ALIVE("D-152", "released leader key, another member accepts writes"),
@@ -291,7 +292,7 @@ public enum Rule {
             "restarting PostgreSQL: a minor update was installed, and the running server cannot start a WAL receiver"),
     COPY_SLOTS("D-202", "copying logical slots from {leader}"),
     STANDBY("D-180", "no action. I am ({me}), a secondary, and following a leader ({leader})"),
-    STANDBY_SILENT_SERVER("D-180", "PostgreSQL does not answer in time. I am ({me}), a secondary"),
+    STANDBY_SILENT_SERVER("D-180", "{no session}. I am ({me}), a secondary"),
 
     // The leader of a standby cluster
     BECOME_STANDBY_CLUSTER("D-172", "demoting self, the cluster is to replicate another one"),
@@ -299,7 +300,7 @@ public enum Rule {
             "D-172", "demotion to a standby cluster in progress, no other member has the end of the log yet"),
     LEAD_STANDBY_CLUSTER("D-135", "promoted self to a standby leader by acquiring session lock"),
     STANDBY_LEADER("D-172", "no action. I am ({me}), the standby leader with the lock"),
-    STANDBY_LEADER_SILENT("D-172", "PostgreSQL does not answer in time. I am ({me}), the standby leader with the lock");
+    STANDBY_LEADER_SILENT("D-172", "{no session}. I am ({me}), the standby leader with the lock");
 
     private final String id;
     private final String sentence;

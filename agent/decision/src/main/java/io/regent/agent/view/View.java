@@ -7,6 +7,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
+import io.regent.postgres.LoginFailure;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
@@ -90,6 +91,11 @@ public record View(
                 memory.server().mayRunAsPrimary() && !hasBeenDemoted();
             case PostgresState.Stopped _, PostgresState.Starting _ -> false;
         };
+    }
+
+    /** Why the agent cannot log in to a server that runs and answers; empty when it can, or when the server does not answer. */
+    public Optional<LoginFailure> loginFailure() {
+        return postgres instanceof PostgresState.Unresponsive server ? server.loginFailure() : Optional.empty();
     }
 
     /** Whether the server does not let anybody in yet, and will accept writes when it does. */

@@ -26,6 +26,10 @@ final class RowsOfIllness {
     private RowsOfIllness() {}
 
     static void addTo(DecisionTable table) {
+        var roles = new LinkedHashMap<String, Word>();
+        roles.put("Primary", views -> views.refusingLogin(Role.PRIMARY));
+        roles.put("Standby", views -> views.refusingLogin(Role.STANDBY));
+        table.add("The agent cannot log in: lease, server", Views::withoutAnswers, Situations.leases(), roles);
         table.add(
                 "Not well: lease, illness, peers",
                 Situations.NOTHING,

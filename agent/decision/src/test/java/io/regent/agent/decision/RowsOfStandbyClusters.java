@@ -8,6 +8,7 @@ import io.regent.agent.view.Task;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Initialization;
 import io.regent.postgres.ControlData;
+import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -51,6 +52,12 @@ public final class RowsOfStandbyClusters {
                 followers(),
                 Situations.comparisons(),
                 Situations.remedies());
+        table.add(
+                "The section is gone, and the archive was given the last WAL segment: lease",
+                views -> views.with(new PostgresState.Stopped(Servers.control(Views.SYSTEM, ControlData.State.SHUT_DOWN)
+                                .withLastSegmentClosed(true)))
+                        .remembering(past -> past.lastRole = Optional.of(Role.PRIMARY)),
+                leases());
         table.add("A new standby cluster: situation", REPLICATES, beginnings());
         table.add("A primary becomes a standby leader: lease, peers", demoting(), leases(), Situations.peers());
         table.add(

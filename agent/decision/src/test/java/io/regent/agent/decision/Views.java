@@ -27,6 +27,7 @@ import io.regent.dcs.SyncState;
 import io.regent.dcs.Tags;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
+import io.regent.postgres.LoginFailure;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.Upstream;
@@ -141,6 +142,18 @@ public final class Views {
 
     public Views unresponsive(Role lastKnown) {
         return with(Servers.unresponsive(SYSTEM, lastKnown, false));
+    }
+
+    /** A server that runs in this role, and refuses the login of its agent. */
+    public Views refusingLogin(Role role) {
+        var server = (PostgresState.Unresponsive) Servers.unresponsive(SYSTEM, role, false);
+        return with(new PostgresState.Unresponsive(
+                role,
+                server.postmasterStart(),
+                server.control(),
+                "no password",
+                false,
+                Optional.of(LoginFailure.REFUSED)));
     }
 
     public Views with(PostgresState state) {

@@ -108,6 +108,8 @@ class FailedWorkTest {
     void what_is_wrong_with_the_server_comes_first() {
         assertThat(MemberProblem.of(copying(1, 10).unresponsive(Role.STANDBY).view()))
                 .contains("PostgreSQL does not answer: it hangs");
+        assertThat(MemberProblem.of(copying(1, 10).refusingLogin(Role.STANDBY).view()))
+                .contains("PostgreSQL refuses the login: no password");
         assertThat(MemberProblem.of(copying(1, 10).withUnreadableData().view())).contains("no PG_VERSION");
         assertThat(MemberProblem.of(seenBy("pg-2")
                         .unresponsive(Role.PRIMARY)

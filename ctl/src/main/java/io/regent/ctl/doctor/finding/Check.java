@@ -11,6 +11,8 @@ public enum Check {
     DCS_SILENT(CRITICAL, "The DCS does not answer"),
     NO_LEADER(CRITICAL, "Nobody leads the cluster"),
     COMMITS_WAIT(CRITICAL, "Clients wait for standbys that do not confirm their commits"),
+    AGENT_LOGIN_REFUSED(CRITICAL, "PostgreSQL refuses the login of its agent"),
+    AGENT_TLS_FAILS(CRITICAL, "TLS verification fails between an agent and its PostgreSQL"),
     NO_CANDIDATE(CRITICAL, "No standby can take over when the leader fails"),
     UNSAFE_WRITES(CRITICAL, "A crash of the operating system destroys the database"),
     RESTORE_FAILS(CRITICAL, "The newest backup cannot be restored"),

@@ -2,6 +2,7 @@ package io.regent.postgres.sql.survey;
 
 import io.regent.postgres.Credentials;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.sql.SessionFailure;
 import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import java.sql.Array;
@@ -72,7 +73,7 @@ public record Survey(
             readAccessRules(statement, rules, broken);
             return new SurveyAnswer.Told(new Survey(settings(statement), rules, broken, slots(statement), clock));
         } catch (SQLException e) {
-            return new SurveyAnswer.Silent(String.valueOf(e.getMessage()));
+            return new SurveyAnswer.Silent(SessionFailure.of(e).words());
         }
     }
 

@@ -43,7 +43,7 @@ public final class MemberProblem {
         return switch (view.postgres()) {
             case UnreadableData(String reason) -> Optional.of(reason);
             case Unresponsive _ when view.work() instanceof BackgroundWork.Running -> Optional.empty();
-            case Unresponsive silent -> Optional.of("PostgreSQL does not answer: " + silent.reason());
+            case Unresponsive silent -> Optional.of(Sentence.noSession(view) + ": " + silent.reason());
             case Stopped _ -> failure(view).or(() -> StuckStandby.diverged(view));
             case NoData _, HalfDone _, Starting _, Running _ ->
                 failure(view).or(() -> StuckStandby.delay(view)).or(() -> unarchivedWal(view));

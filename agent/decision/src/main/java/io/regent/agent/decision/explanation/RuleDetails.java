@@ -213,7 +213,7 @@ final class RuleDetails {
                             NewerHistory.newest(view).orElseThrow());
         }
         return facts(view)
-                .filter(facts -> NewerHistory.isLonger(view, facts))
+                .filter(facts -> NewerHistory.isLonger(view, facts.position()))
                 .map(facts -> "my log ends at %s, the last leader published %s"
                         .formatted(
                                 facts.position().lsn(), view.cluster().status().optime()))

@@ -10,6 +10,7 @@ import io.regent.agent.view.FailsafeVotes;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.LoginFailure;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
@@ -57,7 +58,12 @@ public final class Sentence {
                         view.cluster().leader().map(MemberName::value).orElse("nobody"))
                 .replace("{watchdog}", watchdog(view.watchdog()))
                 .replace("{refusals}", refusals(view.answers().votes()))
+                .replace("{no session}", noSession(view))
                 .replace("{task}", task(view.work()));
+    }
+
+    static String noSession(View view) {
+        return view.loginFailure().map(LoginFailure::words).orElse("PostgreSQL does not answer");
     }
 
     private static String refusals(FailsafeVotes votes) {

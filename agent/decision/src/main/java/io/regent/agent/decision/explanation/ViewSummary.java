@@ -11,6 +11,7 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
+import io.regent.postgres.LoginFailure;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.Role;
@@ -96,8 +97,12 @@ final class ViewSummary {
             case PostgresState.Stopped(ControlData control) -> stopped("stopped", control);
             case PostgresState.Starting(ControlData control, Role role) ->
                 stopped("starting as a " + lower(role), control);
-            case PostgresState.Unresponsive(Role lastKnown, var _, var _, String reason, var _) ->
-                "silent, last a %s: %s".formatted(lower(lastKnown), reason);
+            case PostgresState.Unresponsive server ->
+                "%s, last a %s: %s"
+                        .formatted(
+                                server.loginFailure().map(LoginFailure::words).orElse("silent"),
+                                lower(server.lastKnown()),
+                                server.reason());
             case PostgresState.Running(ServerFacts facts) -> running(facts);
         };
     }
@@ -120,7 +125,7 @@ final class ViewSummary {
                 Optional.of(facts.position().lsn().toString());
             case PostgresState.Stopped(ControlData control) -> checkpoint(control);
             case PostgresState.Starting(ControlData control, var _) -> checkpoint(control);
-            case PostgresState.Unresponsive(var _, var _, ControlData control, var _, var _) -> checkpoint(control);
+            case PostgresState.Unresponsive server -> checkpoint(server.control());
             case PostgresState.NoData _, PostgresState.UnreadableData _, PostgresState.HalfDone _ -> Optional.empty();
         };
     }

@@ -4,9 +4,9 @@ import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.dcs.History;
 import io.regent.dcs.TakeoverObstacle;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalPosition;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -60,14 +60,13 @@ public final class NewerHistory {
     }
 
     /** Whether somebody else has led the timeline of this primary further than it knows. */
-    public static boolean isLonger(View view, ServerFacts facts) {
+    public static boolean isLonger(View view, WalPosition end) {
         boolean current = view.cluster()
                 .history()
                 .current()
-                .map(facts.timeline()::equals)
-                .orElse(facts.timeline().equals(Timeline.FIRST));
-        return current
-                && view.cluster().status().optime().isAfter(facts.position().lsn());
+                .map(end.timeline()::equals)
+                .orElse(end.timeline().equals(Timeline.FIRST));
+        return current && view.cluster().status().optime().isAfter(end.lsn());
     }
 
     /** Whether a log that ends there is further behind the published position than a failover may lose. */

@@ -16,6 +16,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.dcs.Initialization;
+import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState.HalfDone;
 import io.regent.postgres.PostgresState.NoData;
 import io.regent.postgres.PostgresState.Running;
@@ -25,6 +26,7 @@ import io.regent.postgres.PostgresState.UnreadableData;
 import io.regent.postgres.PostgresState.Unresponsive;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
+import io.regent.postgres.wal.WalPosition;
 import java.util.Optional;
 
 /** Nobody holds the lease (T11). */
@@ -39,12 +41,31 @@ public final class LeaderRace {
         return switch (view.postgres()) {
             case Running(ServerFacts facts) ->
                 facts.role() == Role.PRIMARY
-                        ? asPrimary(view, facts)
+                        ? asPrimary(view, NewerHistory.isLonger(view, facts.position()))
                         : StandbyLeader.whileNobodyLeads(
                                 view, facts, RaceBackoff.decide(view, facts).or(() -> Candidacy.decide(view, facts)));
-            case Unresponsive _ -> withoutAnswer(view);
+            case Unresponsive server -> isCurrentPrimary(view, server) ? asPrimary(view, false) : withoutAnswer(view);
             case NoData _, UnreadableData _, HalfDone _, Stopped _, Starting _ -> Decisions.nothing();
         };
+    }
+
+    /**
+     * Whether a server that refuses the agent's login may be treated like a primary that answers. It serves its clients, and fencing needs
+     * no session. Its control file gives the role. Its WAL position is unknown, so it must have been the last leader, or its last checkpoint
+     * must reach the published position.
+     */
+    private static boolean isCurrentPrimary(View view, Unresponsive server) {
+        ControlData control = server.control();
+        boolean ledLast = view.memory()
+                .leadership()
+                .lastLed()
+                .filter(last -> last.isLedBy(view.me()))
+                .isPresent();
+        return server.loginFailure().isPresent()
+                && control.state() == ControlData.State.IN_PRODUCTION
+                && (view.paused()
+                        || ledLast
+                        || !NewerHistory.isLonger(view, new WalPosition(control.timeline(), control.checkpoint())));
     }
 
     private static Optional<Decision> withoutAnswer(View view) {
@@ -57,7 +78,7 @@ public final class LeaderRace {
     }
 
     /** A primary without a leader takes the lease back, unless the cluster has moved on without it. */
-    private static Optional<Decision> asPrimary(View view, ServerFacts facts) {
+    private static Optional<Decision> asPrimary(View view, boolean lacksPublishedWal) {
         if (view.paused()) {
             if (!mayLeadPaused(view)) {
                 return Decisions.waits(Rule.NO_LEADER_PAUSED);
@@ -69,7 +90,7 @@ public final class LeaderRace {
         if (WatchdogArming.isImpossible(view)) {
             return Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.STOP_WITHOUT_WATCHDOG);
         }
-        if (NewerHistory.exists(view) || NewerHistory.isLonger(view, facts)) {
+        if (NewerHistory.exists(view) || lacksPublishedWal) {
             return Decisions.demotes(StandbyLeader.withoutLease(view), Rule.OLD_PRIMARY);
         }
         if (FailsafeMembers.leavesOut(view)) {

@@ -95,6 +95,9 @@ final class WithLeader {
         if (view.paused() && !chosen) {
             return release(Rule.RELEASE_STANDBY_PAUSED);
         }
+        if (view.loginFailure().isPresent()) {
+            return release(Rule.RELEASE_WITHOUT_LOGIN);
+        }
         if (view.postgres() instanceof Unresponsive) {
             return Decisions.demotes(Demotion.IMMEDIATE, Rule.STOP_SILENT_STANDBY);
         }

@@ -64,6 +64,38 @@ class LeaderRaceTest {
         isDemotion(seenBy("pg-2").unresponsive(Role.PRIMARY), Demotion.IMMEDIATE_NOLOCK, Rule.UNVERIFIED_PRIMARY);
     }
 
+    @Test
+    void a_primary_that_refuses_the_login_takes_the_lease_only_when_it_is_known_to_be_current() {
+        is(
+                seenBy("pg-2")
+                        .refusingLogin(Role.PRIMARY)
+                        .withHistoryUpTo(3)
+                        .withLastPosition("0/3000000")
+                        .withoutAnswers(),
+                new Action.AcquireLease(),
+                Rule.TAKE_BACK);
+        isDemotion(
+                seenBy("pg-2").refusingLogin(Role.PRIMARY).withHistoryUpTo(3).withLastPosition("0/4000000"),
+                Demotion.IMMEDIATE_NOLOCK,
+                Rule.UNVERIFIED_PRIMARY);
+        isDemotion(
+                seenBy("pg-2").refusingLogin(Role.PRIMARY).withHistoryUpTo(4),
+                Demotion.IMMEDIATE_NOLOCK,
+                Rule.OLD_PRIMARY);
+        isDemotion(
+                seenBy("pg-2").refusingLogin(Role.PRIMARY).withPeer("pg-1", Servers.primaryPeer(3, "0/2000000")),
+                Demotion.IMMEDIATE_NOLOCK,
+                Rule.ANOTHER_PRIMARY);
+    }
+
+    @Test
+    void a_standby_that_refuses_the_login_gives_the_lease_up_and_keeps_running() {
+        is(
+                seenBy("pg-2").refusingLogin(Role.STANDBY).whileLeaseIsMine(),
+                new Action.ReleaseLease(Optional.empty()),
+                Rule.RELEASE_WITHOUT_LOGIN);
+    }
+
     @Spec({"D-143", "HA-162"})
     @Test
     void in_pause_a_primary_takes_the_lease_back() {

@@ -5,6 +5,7 @@ import io.regent.agent.simulation.engine.Scheduler;
 import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.server.Tempo.Slowness;
 import io.regent.postgres.ControlData.State;
+import io.regent.postgres.LoginFailure;
 import io.regent.postgres.Role;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.Upstream;
@@ -53,6 +54,7 @@ public final class Server {
     private boolean clientsGone;
     private boolean hung;
     private boolean outdated;
+    private Optional<LoginFailure> loginFailure = Optional.empty();
     private boolean streaming;
     private boolean promoting;
     private long postmasterFrozenUntil = -1;
@@ -125,6 +127,11 @@ public final class Server {
     /** Whether a backend has outlived its postmaster. */
     public boolean hasSurvivor() {
         return survivorUntil > scheduler.now();
+    }
+
+    /** Why the agent cannot log in, while clients and standbys can. */
+    public Optional<LoginFailure> loginFailure() {
+        return loginFailure;
     }
 
     public boolean isHung() {
@@ -202,6 +209,10 @@ public final class Server {
     }
 
     // What happens to it
+
+    public void failLogins(Optional<LoginFailure> failure) {
+        loginFailure = failure;
+    }
 
     public void hang(boolean hangs) {
         hung = hangs;

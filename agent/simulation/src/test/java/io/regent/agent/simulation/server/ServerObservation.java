@@ -107,6 +107,10 @@ public final class ServerObservation {
         if (server.isHung() || (!server.letsIn() && !hasSession)) {
             return silent(server, control, lastKnown, "it hangs");
         }
+        if (server.loginFailure().isPresent()) {
+            return new PostgresState.Unresponsive(
+                    server.role(), start(server), control, "the password is wrong", false, server.loginFailure());
+        }
         boolean standby = server.role() == Role.STANDBY;
         Wal log = replay.told(data.wal());
         Lsn end = new Lsn(log.end());

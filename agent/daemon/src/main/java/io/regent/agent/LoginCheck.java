@@ -1,0 +1,62 @@
+package io.regent.agent;
+
+import io.regent.agent.configuration.DynamicConfigFile;
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.control.PostmasterFile;
+import io.regent.postgres.sql.SessionFailure;
+import io.regent.postgres.sql.Sessions;
+import io.regent.settings.AgentSettings;
+import io.regent.settings.Problems;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+
+/** The part of {@code --validate-config} that logs in to a server that runs on the data directory, as the agent would. */
+final class LoginCheck {
+
+    private static final String SETTING = "postgresql.authentication.superuser";
+
+    private LoginCheck() {}
+
+    /** Only a refusal is an error. A server that times out, or has no free connection, says nothing about the file. */
+    static void run(AgentSettings file, Map<String, String> environment, Problems problems) {
+        Path data = file.postgresql().dataDir();
+        boolean runs = new DataDirectory(data)
+                .postmasterFile()
+                .filter(PostmasterFile::isReady)
+                .flatMap(postmaster -> ProcessHandle.of(postmaster.pid()))
+                .isPresent();
+        if (!runs) {
+            return;
+        }
+        PostgresSettings settings = ServerConfiguration.of(
+                LiveSettings.atStart(Optional.empty(), environment, file, new DynamicConfigFile(data).load()));
+        try {
+            Sessions.local(settings, Optional.of(settings.statementTimeout())).close();
+        } catch (SQLException e) {
+            SessionFailure failure = SessionFailure.of(e);
+            if (failure.login().isEmpty() || SessionFailure.isFull(e)) {
+                problems.warn(SETTING, "the login could not be tried: " + failure.reason());
+            } else if (isOwner(data)) {
+                problems.fault(SETTING, failure.words());
+            } else {
+                problems.warn(SETTING, failure.words() + ". Run this check as the owner of " + data);
+            }
+        }
+    }
+
+    /** Peer authentication and the files in {@code ~/.postgresql} depend on the user, and the agent runs as the owner of the data. */
+    private static boolean isOwner(Path data) {
+        try {
+            return Files.getOwner(data).getName().equals(System.getProperty("user.name"));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

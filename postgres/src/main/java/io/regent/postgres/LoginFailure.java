@@ -1,0 +1,20 @@
+package io.regent.postgres;
+
+/** Why a server that runs and answers does not give the agent a session. A timeout is neither: it says nothing of the server. */
+public enum LoginFailure {
+    /** A wrong or missing password, no line in {@code pg_hba.conf}, no such role or database, or no free connection. */
+    REFUSED("PostgreSQL refuses the login"),
+    /** The TLS handshake failed, or a certificate could not be read or verified. */
+    TLS("TLS verification with PostgreSQL fails");
+
+    private final String words;
+
+    LoginFailure(String words) {
+        this.words = words;
+    }
+
+    /** The same words stand in the agent log, in a member's {@code problem} and in the findings of {@code doctor}, which looks for them. */
+    public String words() {
+        return words;
+    }
+}

@@ -1,0 +1,77 @@
+package io.regent.postgres.sql;
+
+import io.regent.postgres.LoginFailure;
+import java.net.SocketTimeoutException;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/**
+ * Why there is no session or no answer. Tells a refused login, a failed TLS verification and a timeout apart.
+ *
+ * @param login empty when the server timed out, was unreachable or failed in another way
+ * @param reason the cause; for a login also which settings to check
+ */
+public record SessionFailure(Optional<LoginFailure> login, String reason) {
+
+    /** The class of SQLSTATEs "invalid authorization specification". */
+    private static final String NOT_AUTHORIZED = "28";
+
+    /** The driver cannot give what the server asks for, such as a password; the role lacks a privilege. */
+    private static final Set<String> NOT_ADMITTED = Set.of("08004", "42501");
+
+    private static final String NO_SUCH_DATABASE = "3D000";
+    private static final String TOO_MANY_CONNECTIONS = "53300";
+    private static final String SUPERUSER = "postgresql.authentication.superuser";
+
+    /** What the driver's exception means for a session of the superuser. */
+    public static SessionFailure of(SQLException failure) {
+        if (cause(failure, SocketTimeoutException.class).isPresent()) {
+            return new SessionFailure(Optional.empty(), "it did not answer in time");
+        }
+        Optional<Throwable> tls = cause(failure, SSLException.class);
+        if (tls.isPresent()) {
+            return advised(
+                    LoginFailure.TLS,
+                    tls.get(),
+                    "sslmode, sslrootcert and sslcert in " + SUPERUSER + ", and the server's certificate");
+        }
+        String state = String.valueOf(failure.getSQLState());
+        if (state.startsWith(NOT_AUTHORIZED) || NOT_ADMITTED.contains(state)) {
+            return advised(LoginFailure.REFUSED, failure, SUPERUSER + ", postgresql.use_unix_socket and pg_hba.conf");
+        }
+        return switch (state) {
+            case NO_SUCH_DATABASE -> advised(LoginFailure.REFUSED, failure, "postgresql.database");
+            case TOO_MANY_CONNECTIONS ->
+                advised(LoginFailure.REFUSED, failure, "max_connections and superuser_reserved_connections");
+            default -> new SessionFailure(Optional.empty(), String.valueOf(failure.getMessage()));
+        };
+    }
+
+    /** Whether the server has no free connection, which no setting of the login can change. */
+    public static boolean isFull(SQLException failure) {
+        return TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
+    }
+
+    /** The kind of failure and its reason. */
+    public String words() {
+        return login.map(kind -> kind.words() + ": " + reason).orElse(reason);
+    }
+
+    private static SessionFailure advised(LoginFailure kind, Throwable cause, String settings) {
+        String said = String.valueOf(cause.getMessage())
+                .strip()
+                .replaceAll("\\s+", " ")
+                .replaceFirst("\\.$", "");
+        return new SessionFailure(Optional.of(kind), "%s. Check %s".formatted(said, settings));
+    }
+
+    private static Optional<Throwable> cause(Throwable failure, Class<? extends Throwable> kind) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(kind::isInstance)
+                .findFirst();
+    }
+}

@@ -73,6 +73,14 @@ class ListFooterTest {
     }
 
     @Test
+    void a_pooler_that_does_not_lead_to_the_primary_is_reported_below_the_list() {
+        var cli = new Cli().put("leader", "a");
+        cli.put("members/a", "{\"role\":\"primary\",\"pgbouncer_problem\":\"PgBouncer at h:6432 is paused\"}");
+
+        assertThat(cli.run("list", "demo").output()).contains(" a: PgBouncer at h:6432 is paused\n");
+    }
+
+    @Test
     @Spec("LES-065")
     void long_work_is_told_below_the_list() {
         var cli = new Cli().put("leader", "a");

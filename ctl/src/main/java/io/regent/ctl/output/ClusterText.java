@@ -148,7 +148,8 @@ public final class ClusterText {
                                 .filter(why -> member.isRunning())
                                 .map(why -> "%s is stuck: %s".formatted(member.name(), why))
                                 .stream(),
-                        member.problem().map(what -> "%s: %s".formatted(member.name(), onOneLine(what))).stream()))
+                        Stream.concat(member.problem().stream(), member.pgbouncerProblem().stream())
+                                .map(what -> "%s: %s".formatted(member.name(), onOneLine(what)))))
                 .map(line -> " " + line + "\n")
                 .collect(Collectors.joining());
     }

@@ -40,6 +40,11 @@ public record Member(MemberName name, Map<String, Object> data) {
         return text("pgbouncer");
     }
 
+    /** Why a PgBouncer that the member looks after does not lead its clients to the primary; empty when all do. */
+    public Optional<String> pgbouncerProblem() {
+        return text("pgbouncer_problem");
+    }
+
     /** The words of {@link MemberState}, or whatever another product wrote. */
     public Optional<String> state() {
         return text("state");

@@ -4,11 +4,14 @@ import io.regent.FreePorts;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,20 @@ public final class PgBouncer implements AutoCloseable {
 
     void start() {
         process = Child.start(List.of("pgbouncer", configuration.toString()), Map.of(), workspace.path("."), log());
+    }
+
+    /** Restarts it as two processes that share the port. */
+    public void shareItsPort() throws IOException {
+        kill();
+        Files.writeString(configuration, "so_reuseport = 1\n", StandardOpenOption.APPEND);
+        start();
+        Path log = workspace.log(name + "-second");
+        workspace.closing(
+                Child.start(List.of("pgbouncer", configuration.toString()), Map.of(), workspace.path("."), log));
+        WaitFor.until(
+                "the second process of %s to listen".formatted(name),
+                Duration.ofSeconds(90),
+                () -> Files.readString(log).contains("process up"));
     }
 
     private Path log() {

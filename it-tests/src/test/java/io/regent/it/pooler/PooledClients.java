@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,6 +34,9 @@ final class PooledClients implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration THINKING = Duration.ofMillis(10);
 
+    /** Each run has files of its own. */
+    private static final AtomicInteger RUNS = new AtomicInteger();
+
     /** A transaction that was committed. */
     record Committed(Instant at, Duration took) {}
 
@@ -49,7 +53,7 @@ final class PooledClients implements AutoCloseable {
     private final String prefix;
 
     PooledClients(Workspace workspace, PgBouncer pooler, int clients) {
-        this.prefix = "pgbench-" + pooler;
+        this.prefix = "pgbench-%s-%d".formatted(pooler, RUNS.incrementAndGet());
         this.output = workspace.log(prefix);
         this.folder = workspace.path(".").normalize();
         var script = workspace.write(prefix + ".sql", TRANSACTION);

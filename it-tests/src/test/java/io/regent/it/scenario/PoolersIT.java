@@ -3,12 +3,18 @@ package io.regent.it.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.Pid;
+import io.regent.it.harness.Psql;
 import io.regent.it.harness.SettingsOfCluster;
+import io.regent.it.harness.WaitFor;
 import io.regent.it.pooler.Accident;
 import io.regent.it.pooler.HandOver;
 import io.regent.it.pooler.PooledCluster;
 import io.regent.it.pooler.Series;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,6 +42,32 @@ class PoolersIT {
         assertThat(series.transactions()).isPositive();
         assertThat(series.waits()).allSatisfy(wait -> assertThat(wait).isLessThan(Duration.ofSeconds(10)));
         a_pooler_that_is_killed_is_named_and_keeps_nobody_waiting(cluster);
+        no_transaction_fails_with_several_processes_behind_one_port(cluster);
+        a_change_of_the_databases_is_applied_by_a_reload(cluster);
+    }
+
+    private void no_transaction_fails_with_several_processes_behind_one_port(PooledCluster cluster) throws IOException {
+        cluster.poolers().getFirst().shareItsPort();
+        cluster.awaitWritable();
+
+        var series = Series.of(cluster, clusters.workspace(), List.of(HandOver.SWITCHOVER), _ -> {});
+
+        assertThat(series.faults()).isEmpty();
+        assertThat(series.transactions()).isPositive();
+    }
+
+    private static void a_change_of_the_databases_is_applied_by_a_reload(PooledCluster cluster) throws IOException {
+        Node member = cluster.members().awaitLeader();
+        Files.writeString(
+                member.configuration(), "  databases: {postgres: dbname=template1}\n", StandardOpenOption.APPEND);
+
+        member.sendAgent(Pid.Signal.HUP);
+
+        WaitFor.until(
+                "the pooler to lead to the other database",
+                Duration.ofSeconds(90),
+                () -> Psql.at(cluster.poolerOf(member).port(), "SELECT current_database()")
+                        .equals("template1"));
     }
 
     private static void a_pooler_that_is_killed_is_named_and_keeps_nobody_waiting(PooledCluster cluster)

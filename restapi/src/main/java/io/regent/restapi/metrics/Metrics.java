@@ -74,6 +74,7 @@ public final class Metrics {
         metrics.blockedWrites();
         metrics.volumes();
         metrics.addresses(agent.addresses());
+        metrics.poolers();
         metrics.archive();
         BackupMetrics.add(status, metrics.text);
         metrics.progress();
@@ -353,6 +354,18 @@ public final class Metrics {
         var samples = new LinkedHashMap<Map<String, String>, Long>();
         held.forEach((address, role) -> samples.put(new TreeMap<>(Map.of("address", address, "role", role)), 1L));
         text.gauges("regent_vip_info", "The addresses for clients that this host has: leader or replica.", samples);
+    }
+
+    /** Only on members with the section {@code pgbouncer}. */
+    private void poolers() {
+        status.dcs()
+                .lastRead()
+                .flatMap(cluster -> cluster.member(status.node().name()))
+                .filter(member -> member.pgbouncer().isPresent())
+                .ifPresent(member -> text.gauge(
+                        "regent_pgbouncer_problem",
+                        "Value is 1 if a PgBouncer that this node looks after is unreachable or does not lead to the primary, 0 otherwise.",
+                        member.pgbouncerProblem().isPresent()));
     }
 
     /** A copy of a large cluster takes hours; this tells whether it moves. */

@@ -90,6 +90,7 @@ public final class Troubles {
                         cluster.members().stream().flatMap(member -> withMember(member).stream()),
                         missing.entrySet().stream().map(Troubles::withoutMember),
                         withoutOwnerOfSlot(missing.keySet()),
+                        cluster.members().stream().flatMap(member -> withPoolers(member).stream()),
                         withStandbys().stream(),
                         withRestore().stream(),
                         withRollout().stream(),
@@ -189,6 +190,14 @@ public final class Troubles {
                     look));
         }
         return troubles;
+    }
+
+    private static Optional<Trouble> withPoolers(Member member) {
+        return member.pgbouncerProblem()
+                .map(what -> new Trouble(
+                        CRITICAL,
+                        "%s: %s".formatted(member.name(), what),
+                        new Next("Check that PgBouncer and its log. The agent tries again in every HA cycle.")));
     }
 
     private static Trouble withoutMember(Map.Entry<String, Instant> missing) {

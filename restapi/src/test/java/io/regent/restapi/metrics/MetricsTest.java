@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -126,6 +127,16 @@ class MetricsTest {
                         "regent_volume_size_bytes{volume=\"data\"} 900",
                         "regent_volume_full_in_seconds{volume=\"wal\"} 120")
                 .noneMatch(line -> line.startsWith("regent_volume_full_in_seconds{volume=\"data\""));
+    }
+
+    @Test
+    void a_member_with_a_pooler_says_whether_that_has_a_problem() {
+        var cluster = TestNode.cluster(ME, List.of());
+        var fine = TestNode.member("pg-1", Map.of("pgbouncer", "h:6432"));
+        var troubled = TestNode.member("pg-1", Map.of("pgbouncer", "h:6432", "pgbouncer_problem", "paused"));
+
+        assertThat(lines(TestNode.leader().withCluster(cluster.with(fine)))).contains("regent_pgbouncer_problem 0");
+        assertThat(lines(TestNode.leader().withCluster(cluster.with(troubled)))).contains("regent_pgbouncer_problem 1");
     }
 
     @Test

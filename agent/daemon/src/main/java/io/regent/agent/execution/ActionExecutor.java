@@ -289,6 +289,7 @@ public final class ActionExecutor implements Performer {
                         agentComponents.postgres().listen(),
                         agentComponents.addresses().now())));
         record.putAll(beside.get());
+        agentComponents.poolers().problem().ifPresent(problem -> record.put("pgbouncer_problem", problem));
         return record;
     }
 

@@ -1,12 +1,12 @@
 package io.regent.agent.pooler;
 
-import io.regent.agent.pooler.PoolerConsole.Answer;
 import io.regent.settings.values.HostAndPort;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -19,45 +19,50 @@ final class Consoles implements AutoCloseable {
 
     /** What is said to one pooler, and heard of it. */
     @FunctionalInterface
-    interface Talk {
-        Answer with(HostAndPort pooler, PoolerConsole console) throws InterruptedException;
+    interface Talk<T> {
+        T with(HostAndPort pooler, PoolerProcesses processes) throws InterruptedException;
     }
 
-    private final Map<HostAndPort, PoolerConsole> consoles = new LinkedHashMap<>();
+    private final Map<HostAndPort, PoolerProcesses> consoles = new LinkedHashMap<>();
     private final ExecutorService talks =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("pooler").factory());
 
     /** Begins to connect to each, and does not wait for it. */
-    Consoles(Collection<HostAndPort> poolers, Function<HostAndPort, PoolerConsole> open) {
-        poolers.forEach(pooler -> consoles.put(pooler, open.apply(pooler)));
+    Consoles(Collection<HostAndPort> poolers, Function<HostAndPort, PoolerProcesses> open) {
+        poolers.forEach(pooler -> consoles.computeIfAbsent(pooler, open));
     }
 
     /** Talks to some of them, all at once, and waits for the last. */
-    Map<HostAndPort, Answer> each(Collection<HostAndPort> poolers, Talk talk) throws InterruptedException {
+    <T> Map<HostAndPort, T> each(Collection<HostAndPort> poolers, Talk<T> talk) throws InterruptedException {
         var asked = new LinkedHashMap<>(consoles);
         asked.keySet().retainAll(poolers);
-        List<Callable<Answer>> questions = asked.entrySet().stream()
-                .<Callable<Answer>>map(entry -> () -> talk.with(entry.getKey(), entry.getValue()))
+        List<Callable<T>> questions = asked.entrySet().stream()
+                .<Callable<T>>map(entry -> () -> talk.with(entry.getKey(), entry.getValue()))
                 .toList();
-        Iterator<Future<Answer>> answers = talks.invokeAll(questions).iterator();
-        var heard = new LinkedHashMap<HostAndPort, Answer>();
+        Iterator<Future<T>> answers = talks.invokeAll(questions).iterator();
+        var heard = new LinkedHashMap<HostAndPort, T>();
         for (HostAndPort pooler : asked.keySet()) {
-            heard.put(pooler, answer(answers.next()));
+            try {
+                heard.put(pooler, answers.next().get());
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("PgBouncer at " + pooler, e.getCause());
+            }
         }
         return heard;
     }
 
-    private static Answer answer(Future<Answer> future) throws InterruptedException {
-        try {
-            return future.get();
-        } catch (ExecutionException e) {
-            return new Answer.Silent(String.valueOf(e.getCause()));
-        }
+    /** Talks to all of them, and returns a sentence for each with which that failed. */
+    Map<HostAndPort, String> failures(Talk<Optional<String>> talk) throws InterruptedException {
+        var failures = new LinkedHashMap<HostAndPort, String>();
+        each(consoles.keySet(), talk)
+                .forEach((pooler, failure) ->
+                        failure.ifPresent(what -> failures.put(pooler, "PgBouncer at %s %s".formatted(pooler, what))));
+        return failures;
     }
 
     @Override
     public void close() {
         talks.shutdownNow();
-        consoles.values().forEach(PoolerConsole::close);
+        consoles.values().forEach(PoolerProcesses::close);
     }
 }

@@ -13,22 +13,26 @@ import io.regent.settings.values.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The side of the primary that is about to stop: every pooler lets the transactions end that are under way, and its clients wait with the next ones.
  *
  * @param atMost how long clients may be left waiting, whoever dies
- * @param whenNoted told what stands in the store, before the first pooler is paused
+ * @param whenNoted told what stands in the store and when the pause must end, before the first pooler is paused
  */
-record HoldingBack(PoolerAccess access, PgbouncerSettings own, Duration atMost, Consumer<Versioned<String>> whenNoted) {
-
-    private static final Duration GREETING = Duration.ofSeconds(4);
+record HoldingBack(
+        PoolerAccess access,
+        PgbouncerSettings own,
+        Duration atMost,
+        BiConsumer<Versioned<String>, Deadline> whenNoted) {
 
     /** How long a pooler may take to be done with the logins that it has begun. */
     private static final Duration LOGINS = Duration.ofSeconds(1);
@@ -43,12 +47,16 @@ record HoldingBack(PoolerAccess access, PgbouncerSettings own, Duration atMost, 
      */
     String begin(Collection<HostAndPort> poolers, Set<HostAndPort> before) throws InterruptedException {
         try (var consoles = new Consoles(poolers, pooler -> access.open(own, pooler))) {
-            Map<HostAndPort, Answer> greetings =
-                    consoles.each(poolers, (_, console) -> console.ask("SHOW POOLS", GREETING));
-            List<HostAndPort> present = poolers.stream()
-                    .filter(pooler -> greetings.get(pooler) instanceof Said)
-                    .toList();
-            var report = new ArrayList<>(silent(greetings));
+            Map<HostAndPort, String> failures = consoles.failures((_, processes) -> greet(processes));
+            Map<HostAndPort, Integer> present = consoles.each(
+                    poolers.stream()
+                            .filter(pooler -> !failures.containsKey(pooler))
+                            .toList(),
+                    (_, processes) -> {
+                        processes.find(PoolerProcesses.ALL);
+                        return processes.consoles().size();
+                    });
+            var report = new ArrayList<>(failures.values());
             if (!present.isEmpty()) {
                 report.addAll(pause(present, before, consoles));
             }
@@ -56,32 +64,30 @@ record HoldingBack(PoolerAccess access, PgbouncerSettings own, Duration atMost, 
         }
     }
 
-    /** Those that do not answer, each with the reason. */
-    static List<String> silent(Map<HostAndPort, Answer> answers) {
-        return answers.entrySet().stream()
-                .filter(entry -> entry.getValue() instanceof Silent)
-                .map(entry -> "PgBouncer at %s does not answer (%s)"
-                        .formatted(entry.getKey(), ((Silent) entry.getValue()).cause()))
-                .toList();
+    /** Returns why the pooler cannot be used. */
+    static Optional<String> greet(PoolerProcesses processes) throws InterruptedException {
+        return processes.first().ask("SHOW POOLS").failure("SHOW POOLS");
     }
 
     /** The note comes first: a pooler is not paused unless others know of it. */
-    private List<String> pause(List<HostAndPort> poolers, Set<HostAndPort> before, Consoles consoles)
+    private List<String> pause(Map<HostAndPort, Integer> poolers, Set<HostAndPort> before, Consoles consoles)
             throws InterruptedException {
-        if (!isNoted(poolers)) {
+        Deadline end = Deadline.after(access.clock().nanos(), atMost);
+        if (!isNoted(poolers, end)) {
             return List.of("the DCS has taken no note of it, so no PgBouncer was paused");
         }
-        Map<HostAndPort, Answer> answers = consoles.each(poolers, (_, console) -> pause(console));
-        var ours = new LinkedHashSet<>(poolers);
-        ours.removeIf(pooler -> !before.contains(pooler)
-                && answers.get(pooler) instanceof Said said
-                && said.complaint().isPresent());
+        Map<HostAndPort, Answer> answers = consoles.each(poolers.keySet(), (_, processes) -> pause(processes));
+        var ours = new LinkedHashMap<>(poolers);
+        ours.keySet()
+                .removeIf(pooler -> !before.contains(pooler)
+                        && answers.get(pooler) instanceof Said said
+                        && said.complaint().isPresent());
         if (ours.size() < poolers.size()) {
-            isNoted(ours);
+            isNoted(ours, end);
         }
         return answers.entrySet().stream()
                 .collect(Collectors.groupingBy(
-                        entry -> result(entry.getValue(), ours.contains(entry.getKey())),
+                        entry -> result(entry.getValue(), ours.containsKey(entry.getKey())),
                         Collectors.mapping(entry -> entry.getKey().toString(), Collectors.joining(", "))))
                 .entrySet()
                 .stream()
@@ -99,11 +105,11 @@ record HoldingBack(PoolerAccess access, PgbouncerSettings own, Duration atMost, 
         };
     }
 
-    private boolean isNoted(Collection<HostAndPort> poolers) {
+    private boolean isNoted(Map<HostAndPort, Integer> poolers, Deadline end) {
         String text = new PauseNote(poolers, atMost).text();
         if (access.store().write(ClusterKey.POOLERS, text, new Precondition.Anything())
                 instanceof WriteAnswer.Done(long revision)) {
-            whenNoted.accept(new Versioned<>(text, revision));
+            whenNoted.accept(new Versioned<>(text, revision), end);
             return true;
         }
         return false;
@@ -112,17 +118,26 @@ record HoldingBack(PoolerAccess access, PgbouncerSettings own, Duration atMost, 
     /**
      * A pause ends a login to the server that is under way, which PgBouncer then takes for a server that cannot be logged in to, and turns clients
      * away. So there must be none.
+     *
+     * @return the answer that stands for all processes: a complaint only if none of them has accepted the pause
      */
-    private Answer pause(PoolerConsole console) throws InterruptedException {
+    private Answer pause(PoolerProcesses processes) throws InterruptedException {
         Deadline calm = Deadline.after(access.clock().nanos(), LOGINS);
-        while (logsIn(console) && !calm.passedAt(access.clock().nanos())) {
+        while (logsIn(processes) && !calm.passedAt(access.clock().nanos())) {
             access.clock().sleep(BETWEEN_LOOKS);
         }
-        return console.ask("PAUSE", own.timeout());
+        List<Answer> answers = processes.ask("PAUSE", own.timeout());
+        return Stream.concat(
+                        answers.stream().filter(Silent.class::isInstance),
+                        answers.stream()
+                                .filter(answer -> answer.failure("PAUSE").isEmpty()))
+                .findFirst()
+                .orElse(answers.getFirst());
     }
 
-    private static boolean logsIn(PoolerConsole console) throws InterruptedException {
-        return console.ask("SHOW POOLS", GREETING) instanceof Said said
-                && said.column("sv_login").stream().anyMatch(number -> !number.equals("0"));
+    private static boolean logsIn(PoolerProcesses processes) throws InterruptedException {
+        return processes.ask("SHOW POOLS").stream()
+                .flatMap(Answer::rows)
+                .anyMatch(pool -> !pool.get("sv_login").equals("0"));
     }
 }

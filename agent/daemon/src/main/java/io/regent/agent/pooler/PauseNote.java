@@ -3,49 +3,53 @@ package io.regent.agent.pooler;
 import io.regent.dcs.wire.Json;
 import io.regent.settings.values.HostAndPort;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.OptionalInt;
-import java.util.SequencedSet;
 
 /**
  * What every member can read in the store while poolers hold their clients back, so that whoever is left lets them go on.
  *
- * @param poolers where their consoles are
+ * @param poolers where their consoles are, each with the number of its processes
  * @param atMost for how long, from when a member has first seen the note: clocks of machines differ
  */
-record PauseNote(SequencedSet<HostAndPort> poolers, Duration atMost) {
+record PauseNote(Map<HostAndPort, Integer> poolers, Duration atMost) {
+
+    static final PauseNote NONE = new PauseNote(Map.of(), Duration.ZERO);
 
     PauseNote {
-        poolers = Collections.unmodifiableSequencedSet(new LinkedHashSet<>(poolers));
+        poolers = Collections.unmodifiableMap(new LinkedHashMap<>(poolers));
     }
 
-    PauseNote(Collection<HostAndPort> poolers, Duration atMost) {
-        this(new LinkedHashSet<>(poolers), atMost);
-    }
-
-    /** Reads the text of the key; empty when it is none. */
-    static Optional<PauseNote> read(String text) {
-        return Json.parseObject(text).flatMap(object -> {
-            if (!(object.get("paused") instanceof List<?> paused && object.get("seconds") instanceof Number seconds)) {
-                return Optional.empty();
-            }
-            List<HostAndPort> poolers = paused.stream()
-                    .flatMap(pooler -> HostAndPort.parse(String.valueOf(pooler), OptionalInt.empty()).stream())
-                    .toList();
-            return Optional.of(new PauseNote(poolers, Duration.ofSeconds(seconds.longValue())));
-        });
+    /** Reads the text of the key; {@link #NONE} when it is no note. */
+    static PauseNote read(String text) {
+        Map<String, ?> object = Json.parseObject(text).orElse(Map.of());
+        if (!(object.get("paused") instanceof List<?> paused && object.get("seconds") instanceof Number seconds)) {
+            return NONE;
+        }
+        Map<?, ?> processes = object.get("processes") instanceof Map<?, ?> counts ? counts : Map.of();
+        var poolers = new LinkedHashMap<HostAndPort, Integer>();
+        for (Object pooler : paused) {
+            int count = processes.get(String.valueOf(pooler)) instanceof Number number ? number.intValue() : 1;
+            HostAndPort.parse(String.valueOf(pooler), OptionalInt.empty())
+                    .ifPresent(console -> poolers.put(console, count));
+        }
+        return new PauseNote(poolers, Duration.ofSeconds(seconds.longValue()));
     }
 
     /** The text of the key. */
     String text() {
         var object = new LinkedHashMap<String, Object>();
-        object.put("paused", poolers.stream().map(HostAndPort::toString).toList());
+        object.put(
+                "paused", poolers.keySet().stream().map(HostAndPort::toString).toList());
         object.put("seconds", atMost.toSeconds());
+        var processes = new LinkedHashMap<String, Object>();
+        poolers.forEach((pooler, count) -> processes.put(pooler.toString(), count));
+        if (poolers.values().stream().anyMatch(count -> count > 1)) {
+            object.put("processes", processes);
+        }
         return Json.compact(object);
     }
 }

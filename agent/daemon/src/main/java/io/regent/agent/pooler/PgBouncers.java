@@ -1,7 +1,7 @@
 package io.regent.agent.pooler;
 
-import io.regent.agent.pooler.PoolerConsole.Answer;
 import io.regent.agent.view.BackgroundWork;
+import io.regent.agent.view.DcsView;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
@@ -14,16 +14,14 @@ import io.regent.dcs.Precondition;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.Outcome;
-import io.regent.settings.LeaseTiming;
 import io.regent.settings.PgbouncerSettings;
 import io.regent.settings.values.HostAndPort;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,33 +37,32 @@ final class PgBouncers implements Poolers {
 
     private static final Logger LOG = LoggerFactory.getLogger(PgBouncers.class);
 
-    private static final Duration GREETING = Duration.ofSeconds(4);
     /** How long the end of the agent waits for somebody to take over. */
     private static final Duration SUCCESSION = Duration.ofSeconds(5);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
 
-    /** A note, and when this member has first seen it. */
-    private record Sighting(Versioned<String> note, long since) {}
+    /** How soon an HA cycle checks the pooler here after another member has announced its promotion. */
+    private static final Duration AFTER_PROMOTION = Duration.ofSeconds(1);
 
     private final PoolerAccess access;
     private final Consumer<Deadline> wakeAt;
     private final MemberName me;
+    private final Reconciler reconciler;
+
+    /** Runs for what this member has noted itself, until it is seen that nobody waits any more. The DCS may fail before any HA cycle has read the note. */
+    private final PauseTimer ownPause;
+
+    /** Runs for the note that the HA cycle reads, from when it first did. */
+    private final PauseTimer seenPause;
+
+    private volatile long notedAt;
 
     /** As last seen by the loop. */
     private volatile Cluster cluster = Cluster.EMPTY;
 
     private volatile Optional<String> report = Optional.empty();
 
-    /** What this member has noted itself, until it is seen that nobody waits any more. */
-    private volatile Optional<Versioned<String>> left = Optional.empty();
-
-    /** The primary that the pooler here was last pointed to, and when another member has said so. */
-    private volatile Optional<HostPort> pointedTo = Optional.empty();
-
-    private volatile long toldAt;
-
-    private Optional<Sighting> sighting = Optional.empty();
     /** The note that is dealt with, or was; the loop may see it a little longer. */
     private volatile Optional<Versioned<String>> handled = Optional.empty();
 
@@ -78,20 +75,13 @@ final class PgBouncers implements Poolers {
         this.access = access;
         this.wakeAt = wakeAt;
         this.me = access.settings().file().name();
-        this.toldAt = access.clock().nanos() - patience().toNanos();
+        this.reconciler = new Reconciler(access, wakeAt);
+        this.ownPause = new PauseTimer(access.clock(), this::pauseIsOver);
+        this.seenPause = new PauseTimer(access.clock(), this::pauseIsOver);
     }
 
     private Optional<PgbouncerSettings> own() {
         return access.settings().file().pgbouncer();
-    }
-
-    private LeaseTiming timing() {
-        return access.settings().cluster().timing();
-    }
-
-    /** Until then another member leads if this one has died, and lets the clients go on by itself. */
-    private Duration patience() {
-        return timing().ttl().plus(timing().loopWait());
     }
 
     @Override
@@ -99,62 +89,96 @@ final class PgBouncers implements Poolers {
         cluster = view.cluster();
         Optional<PgbouncerSettings> own = own();
         if (own.isEmpty()) {
+            reconciler.suspend();
             return;
         }
-        Optional<Versioned<String>> note = note(cluster).filter(seen -> !handled.equals(Optional.of(seen)));
-        sighting = note.map(seen ->
-                sighting.filter(known -> known.note().equals(seen)).orElseGet(() -> new Sighting(seen, view.now())));
         boolean busy = view.work() instanceof BackgroundWork.Running;
-        if (!busy && note.isEmpty()) {
-            left = Optional.empty();
+        Optional<Versioned<String>> note = note(cluster).filter(seen -> !handled.equals(Optional.of(seen)));
+        limitPause(view, note, busy);
+        boolean servesWrites = view.leads() && view.isPrimary() && !busy;
+        if (servesWrites && note.isPresent()) {
+            begin(own.get(), cluster);
+            go();
+        } else if (!view.leads() && !busy && !view.isPrimary()) {
+            endRelease();
         }
-        if (view.leads() && view.isPrimary() && !busy) {
-            note.ifPresent(_ -> {
-                begin(own.get(), cluster);
-                go();
-            });
-            follow(own.get(), cluster.member(me));
-        } else if (!view.leads()) {
-            if (!busy && !view.isPrimary()) {
-                endRelease();
-            }
-            follow(
-                    own.get(),
-                    cluster.leaderMember()
-                            .filter(leader -> !leader.name().equals(me))
-                            .filter(leader ->
-                                    leader.role().filter(MemberRole::leads).isPresent()));
+        reconciler.after(new Reconciler.Cycle(
+                own.get(),
+                cluster,
+                primary(view, busy),
+                Optional.of(Deadline.after(view.now(), view.settings().ttl()))
+                        .filter(_ -> servesWrites && !isReleasing()),
+                note.isPresent()
+                        || ownPause.note()
+                                .filter(mine -> !handled.equals(Optional.of(mine)))
+                                .isPresent()));
+    }
+
+    /** Where the poolers should lead to. An old reading of the DCS may name a former primary. */
+    private Optional<HostPort> primary(View view, boolean busy) {
+        if (view.leads()) {
+            return cluster.member(me)
+                    .filter(_ -> !busy && (view.isPrimary() || view.isStandbyLeader()))
+                    .flatMap(Member::address);
         }
-        sighting.ifPresent(seen -> watch(own.get(), seen, view.now()));
+        return cluster.leaderMember()
+                .filter(leader ->
+                        view.dcs() instanceof DcsView.Seen && !leader.name().equals(me))
+                .filter(leader -> leader.role().filter(MemberRole::leads).isPresent())
+                .flatMap(Member::address);
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return own().flatMap(_ -> reconciler.problem());
+    }
+
+    /** Whether the check after an HA cycle is still running. */
+    boolean isChecking() {
+        return reconciler.isRunning();
     }
 
     private static Optional<Versioned<String>> note(Cluster cluster) {
         return Optional.ofNullable(cluster.others().get(ClusterKey.POOLERS));
     }
 
-    /** Whoever has paused them, and whoever was to let them go on, may have died. */
-    private void watch(PgbouncerSettings own, Sighting seen, long now) {
-        Optional<PauseNote> note = PauseNote.read(seen.note().value());
-        Deadline end = Deadline.after(seen.since(), note.map(PauseNote::atMost).orElse(Duration.ZERO));
-        if (!end.passedAt(now)) {
-            wakeAt.accept(end);
+    /** Whoever has paused the poolers, and whoever was to resume them, may have died or lost the DCS. */
+    private void limitPause(View view, Optional<Versioned<String>> note, boolean busy) {
+        note.filter(seen -> !ownPause.isFor(seen))
+                .ifPresentOrElse(
+                        seen -> seenPause.start(
+                                seen,
+                                Deadline.after(
+                                        view.now(), PauseNote.read(seen.value()).atMost())),
+                        seenPause::cancel);
+        if (!(view.dcs() instanceof DcsView.Seen)) {
             return;
         }
-        if (isReleasing()) {
-            return;
+        // while this member stops its primary, a cycle may reuse an earlier reading
+        ownPause.note()
+                .filter(mine ->
+                        !note.equals(Optional.of(mine)) && view.now() - notedAt > 0 && (!busy || !cluster.isLedBy(me)))
+                .ifPresent(ownPause::cancel);
+        if (note.isEmpty()) {
+            // the DCS was unreachable when the pause ended
+            note(cluster).ifPresent(over -> Thread.ofVirtual().name("poolers").start(() -> forget(over)));
         }
-        handled = Optional.of(seen.note());
-        Thread.ofVirtual().name("poolers").start(() -> {
-            LOG.warn("Nobody has let the clients of the poolers go on in time, so it is done here");
-            resume(own, note.map(PauseNote::poolers).map(Set::copyOf).orElse(Set.of()));
-            forget(seen.note());
-        });
     }
 
-    private void resume(PgbouncerSettings own, Set<HostAndPort> poolers) {
-        try (var consoles = new Consoles(poolers, pooler -> access.open(own, pooler))) {
-            Map<HostAndPort, Answer> answers = consoles.each(poolers, (_, console) -> console.ask("RESUME", GREETING));
-            HoldingBack.silent(answers).forEach(LOG::warn);
+    private void pauseIsOver(Versioned<String> note) {
+        LOG.warn("No primary has resumed the poolers in time; resuming them from this member");
+        resume(note);
+    }
+
+    private void resume(Versioned<String> note) {
+        Optional<PgbouncerSettings> own = own();
+        if (own.isEmpty()) {
+            return;
+        }
+        try {
+            reconciler.resume(own.get(), PauseNote.read(note.value()).poolers()).forEach(LOG::warn);
+            handled = Optional.of(note);
+            forget(note);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -165,49 +189,10 @@ final class PgBouncers implements Poolers {
         access.store().delete(ClusterKey.POOLERS, new Precondition.Unchanged(note.revision()));
     }
 
-    /**
-     * Brings the pooler beside this member to a primary of which nobody has told this agent. An agent that died here may have written the file and not
-     * have lived to see it read, so that it is read whatever it says.
-     */
-    private void follow(PgbouncerSettings own, Optional<Member> leader) {
-        Optional<HostPort> primary = leader.flatMap(Member::address);
-        // in the first turn of an agent the others, and this one, do not know yet which pooler is its own
-        boolean unpublished = cluster.member(me).flatMap(Member::pgbouncer).isEmpty();
-        boolean toldJustNow = access.clock().nanos() - toldAt < patience().toNanos();
-        if (own.databasesFile().isEmpty()
-                || primary.isEmpty()
-                || primary.equals(pointedTo)
-                || toldJustNow
-                || unpublished) {
-            return;
-        }
-        pointedTo = primary;
-        Thread.ofVirtual().name("poolers").start(() -> {
-            try {
-                new DatabasesFile(own.databasesFile().get(), own).pointTo(primary.get());
-                reload(own);
-            } catch (IOException e) {
-                LOG.error("pgbouncer.databases_file cannot be written: {}", e.toString());
-            }
-        });
-    }
-
-    private void reload(PgbouncerSettings own) {
-        List<HostAndPort> poolers = Pooler.all(own, cluster).stream()
-                .filter(pooler -> pooler.beside().filter(me::equals).isPresent())
-                .map(Pooler::console)
-                .toList();
-        try (var consoles = new Consoles(poolers, pooler -> access.open(own, pooler))) {
-            HoldingBack.silent(consoles.each(poolers, (_, console) -> console.ask("RELOAD", GREETING)))
-                    .forEach(LOG::warn);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     @Override
     public Outcome beforeStop() {
         report = Optional.empty();
+        reconciler.suspend();
         Optional<PgbouncerSettings> own = own();
         if (own.isEmpty()) {
             return new Outcome.Done();
@@ -221,22 +206,25 @@ final class PgBouncers implements Poolers {
             return told("no PgBouncer is paused, because %s would not let its clients go on".formatted(unaware));
         }
         endRelease();
-        Set<HostAndPort> before = note(cluster)
-                .flatMap(note -> PauseNote.read(note.value()))
-                .<Set<HostAndPort>>map(PauseNote::poolers)
-                .orElse(Set.of());
+        var before = new HashSet<>(reconciler.owedResume());
+        note(cluster)
+                .ifPresent(note ->
+                        before.addAll(PauseNote.read(note.value()).poolers().keySet()));
         List<HostAndPort> poolers =
                 Pooler.all(own.get(), cluster).stream().map(Pooler::console).toList();
         try {
-            String outcome = new HoldingBack(access, own.get(), patience(), note -> left = Optional.of(note))
-                    .begin(poolers, before);
-            return told(outcome);
+            return told(new HoldingBack(access, own.get(), access.patience(), this::noted).begin(poolers, before));
         } catch (InterruptedException e) {
             return new Outcome.Cancelled();
         } catch (RuntimeException e) {
             LOG.error("The poolers could not be asked to wait", e);
             return new Outcome.Done();
         }
+    }
+
+    private void noted(Versioned<String> note, Deadline end) {
+        notedAt = access.clock().nanos();
+        ownPause.start(note, end);
     }
 
     private Outcome told(String outcome) {
@@ -265,24 +253,20 @@ final class PgBouncers implements Poolers {
             return;
         }
         // a restart may be over before the loop has read what was noted for it
-        Optional<Versioned<String>> seen = Stream.of(left, note(now))
+        Optional<Versioned<String>> seen = Stream.of(ownPause.note(), note(now))
                 .flatMap(Optional::stream)
                 .max(Comparator.comparingLong(Versioned::revision))
                 .filter(note -> !handled.equals(Optional.of(note)));
-        Optional<PauseNote> note = seen.flatMap(text -> PauseNote.read(text.value()));
-        pointedTo = primary;
-        release = Optional.of(new Release(
-                access,
-                own,
-                now,
-                primary.get(),
-                note.map(PauseNote::poolers).map(Set::copyOf).orElse(Set.of()),
-                note.map(PauseNote::atMost).orElse(Duration.ZERO),
-                () -> {
-                    handled = seen.or(() -> handled);
-                    left = Optional.empty();
-                    seen.ifPresent(this::forget);
-                }));
+        PauseNote note = seen.map(text -> PauseNote.read(text.value())).orElse(PauseNote.NONE);
+        release = Optional.of(new Release(access, reconciler, own, now, primary.get(), note, () -> {
+            seen.ifPresent(over -> {
+                handled = Optional.of(over);
+                ownPause.cancel(over);
+                seenPause.cancel(over);
+                forget(over);
+            });
+            wakeAt.accept(Deadline.after(access.clock().nanos(), AFTER_PROMOTION));
+        }));
     }
 
     private synchronized boolean isReleasing() {
@@ -305,22 +289,14 @@ final class PgBouncers implements Poolers {
         if (own.isEmpty()) {
             return Optional.of("pgbouncer.databases_file is not set here");
         }
+        Cluster now = access.store().read() instanceof ReadAnswer.Seen(Cluster seen) ? seen : Cluster.EMPTY;
         Optional<HostPort> primary =
-                access.store().read() instanceof ReadAnswer.Seen(Cluster now) && now.isLedBy(leader)
-                        ? now.member(leader).flatMap(Member::address)
-                        : Optional.empty();
+                now.leaderMember().filter(_ -> now.isLedBy(leader)).flatMap(Member::address);
         if (primary.isEmpty()) {
             return Optional.of("the DCS does not say that %s leads, or does not answer".formatted(leader));
         }
-        toldAt = access.clock().nanos();
-        pointedTo = primary;
-        try {
-            new DatabasesFile(own.get().databasesFile().orElseThrow(), own.get()).pointTo(primary.get());
-            return Optional.empty();
-        } catch (IOException e) {
-            LOG.error("pgbouncer.databases_file cannot be written: {}", e.toString());
-            return Optional.of("pgbouncer.databases_file cannot be written: " + e);
-        }
+        wakeAt.accept(Deadline.after(access.clock().nanos(), AFTER_PROMOTION));
+        return reconciler.pointFileTo(own.get(), primary.get(), now);
     }
 
     @Override
@@ -332,9 +308,9 @@ final class PgBouncers implements Poolers {
         List<HostAndPort> poolers =
                 Pooler.all(own.get(), cluster).stream().map(Pooler::console).toList();
         try (var consoles = new Consoles(poolers, pooler -> access.open(own.get(), pooler))) {
-            List<String> silent =
-                    HoldingBack.silent(consoles.each(poolers, (_, console) -> console.ask("SHOW POOLS", GREETING)));
-            return silent.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", silent));
+            Collection<String> failures = consoles.failures((_, processes) -> HoldingBack.greet(processes))
+                    .values();
+            return failures.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", failures));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("the poolers were not asked");
@@ -349,19 +325,24 @@ final class PgBouncers implements Poolers {
     /** Who leads next lets the clients go on. When nobody does, they are told at once that there is no server. */
     @Override
     public void close() {
+        reconciler.suspend();
         endRelease();
+        awaitSuccessor();
+        ownPause.cancel();
+        seenPause.cancel();
+    }
+
+    private void awaitSuccessor() {
         Deadline end = Deadline.after(access.clock().nanos(), SUCCESSION);
-        Optional<PgbouncerSettings> own = own();
-        while (left.isPresent() && own.isPresent() && access.store().read() instanceof ReadAnswer.Seen(Cluster now)) {
-            Optional<Versioned<String>> note = note(now);
-            boolean succeeded =
-                    now.leader().filter(leader -> !leader.equals(me)).isPresent();
-            if (note.isEmpty() || succeeded) {
+        for (var mine = ownPause.note(); mine.isPresent() && !mine.equals(handled); mine = ownPause.note()) {
+            if (access.store().read() instanceof ReadAnswer.Seen(Cluster now)
+                    && (note(now).isEmpty()
+                            || now.leader().filter(leader -> !leader.equals(me)).isPresent())) {
                 return;
             }
+            // without the DCS no other member may know of the pause
             if (end.passedAt(access.clock().nanos())) {
-                PauseNote.read(note.get().value()).ifPresent(paused -> resume(own.get(), Set.copyOf(paused.poolers())));
-                forget(note.get());
+                resume(mine.get());
                 return;
             }
             access.clock().park(BETWEEN_LOOKS);

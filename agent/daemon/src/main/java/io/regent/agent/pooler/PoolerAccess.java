@@ -5,9 +5,16 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.program.OperatorPrograms;
 import io.regent.dcs.ClusterStore;
+import io.regent.dcs.HostPort;
+import io.regent.postgres.server.Program;
 import io.regent.restapi.client.MemberClient;
+import io.regent.settings.LeaseTiming;
 import io.regent.settings.PgbouncerSettings;
 import io.regent.settings.values.HostAndPort;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -23,8 +30,28 @@ record PoolerAccess(
         MachineClock clock) {
 
     /** Begins to connect. */
-    PoolerConsole open(PgbouncerSettings own, HostAndPort console) {
+    PoolerProcesses open(PgbouncerSettings own, HostAndPort console) {
         String psql = ServerConfiguration.of(settings).programs().command("psql");
-        return PoolerConsole.open(psql, own, console, clock);
+        return new PoolerProcesses(() -> PoolerConsole.open(psql, own, console, clock), clock);
+    }
+
+    /** Until then another member leads if this one has died, and lets the clients go on by itself. */
+    Duration patience() {
+        LeaseTiming timing = settings.cluster().timing();
+        return timing.ttl().plus(timing.loopWait());
+    }
+
+    /** Runs {@code on_new_primary}, if it is set, and returns how it failed. */
+    Optional<String> runOnNewPrimary(PgbouncerSettings own, HostPort primary) throws InterruptedException {
+        if (own.onNewPrimary().isEmpty()) {
+            return Optional.empty();
+        }
+        var command = new ArrayList<>(own.onNewPrimary().get());
+        command.addAll(List.of(primary.host(), Integer.toString(primary.port())));
+        Program.Result result = programs.run(command, settings.cluster().scriptLimit());
+        return result.succeeded()
+                ? Optional.empty()
+                : Optional.of(
+                        "pgbouncer.on_new_primary failed for %s: %s".formatted(primary.text(), result.lastWords()));
     }
 }

@@ -18,6 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,24 +34,41 @@ final class PoolerConsole implements AutoCloseable {
     /** What came of a command. */
     sealed interface Answer {
 
+        /** What went wrong with the command, as the rest of a sentence that begins with the pooler. */
+        default Optional<String> failure(String command) {
+            return switch (this) {
+                case Said said -> said.complaint().map(error -> "rejects %s (%s)".formatted(command, error));
+                case Silent(String cause) -> Optional.of("does not answer (%s)".formatted(cause));
+            };
+        }
+
+        /** The rows of the table that it printed, if any. */
+        default Stream<Row> rows() {
+            return Stream.empty();
+        }
+
         /** The lines that it printed, a complaint among them. */
         record Said(List<String> lines) implements Answer {
 
             /** What the pooler has to complain of. */
             Optional<String> complaint() {
-                return lines.stream().filter(line -> line.contains("ERROR:")).findFirst();
+                return lines.stream()
+                        .filter(line -> line.contains("ERROR:") && !line.contains(BETWEEN_FIELDS))
+                        .findFirst();
             }
 
-            /** What the rows of a table have in the column of this name; nothing when there is none. */
-            List<String> column(String name) {
-                List<String> names = lines.isEmpty() ? List.of() : fields(lines.getFirst());
-                int column = names.indexOf(name);
-                return lines.stream()
+            /** Notices may precede the table. */
+            @Override
+            public Stream<Row> rows() {
+                List<String> table = lines.stream()
+                        .filter(line -> line.contains(BETWEEN_FIELDS))
+                        .toList();
+                List<String> names = table.isEmpty() ? List.of() : fields(table.getFirst());
+                return table.stream()
                         .skip(1)
                         .map(Said::fields)
-                        .filter(row -> column >= 0 && row.size() == names.size())
-                        .map(row -> row.get(column))
-                        .toList();
+                        .filter(values -> values.size() == names.size())
+                        .map(values -> new Row(names, values));
             }
 
             private static List<String> fields(String line) {
@@ -60,16 +80,36 @@ final class PoolerConsole implements AutoCloseable {
         record Silent(String cause) implements Answer {}
     }
 
+    /** One row of a table. */
+    record Row(List<String> columns, List<String> values) {
+
+        /** Empty when this version of PgBouncer has no such column. */
+        String get(String column) {
+            int index = columns.indexOf(column);
+            return index < 0 ? "" : values.get(index);
+        }
+    }
+
+    /** How long an answer may take, the login included. */
+    static final Duration ANSWER_LIMIT = Duration.ofSeconds(4);
+
     /** Stands in no name. */
     static final String BETWEEN_FIELDS = "\u001f";
 
-    private static final String VERSION = "PgBouncer";
+    private static final Pattern VERSION =
+            Pattern.compile("PgBouncer (\\d{1,4})\\.(\\d{1,4})[^" + BETWEEN_FIELDS + "]*");
     private static final Duration TO_CONNECT = Duration.ofSeconds(3);
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private final MachineClock clock;
     private final @Nullable Process process;
     private final BlockingQueue<Optional<String>> lines = new LinkedBlockingQueue<>();
+
+    private int major;
+    private int minor;
+
+    /** An answer that comes late would be taken for that of the next command. */
+    private Optional<Answer> timedOut = Optional.empty();
 
     private PoolerConsole(MachineClock clock, @Nullable Process process) {
         this.clock = clock;
@@ -128,25 +168,49 @@ final class PoolerConsole implements AutoCloseable {
 
     /** Whether it can still be talked to, as far as this side knows. */
     boolean isOpen() {
-        return process != null && process.isAlive();
+        return process != null && process.isAlive() && timedOut.isEmpty();
+    }
+
+    /** Whether this is PgBouncer 1.{@code release} or newer; known after the first answer. */
+    boolean isAtLeast(int release) {
+        return major > 1 || minor >= release;
+    }
+
+    Answer ask(String command) throws InterruptedException {
+        send(command);
+        return receive(Deadline.after(clock.nanos(), ANSWER_LIMIT), ANSWER_LIMIT);
     }
 
     /** Gives a command. Its version, which is asked for after it, tells where the answer ends. */
-    Answer ask(String command, Duration limit) throws InterruptedException {
+    void send(String command) {
         say(command + ";\nSHOW VERSION;\n");
-        Deadline end = Deadline.after(clock.nanos(), limit);
+    }
+
+    /**
+     * Waits for the answer to the command that was sent.
+     *
+     * @param limit the time between sending and the deadline
+     */
+    Answer receive(Deadline end, Duration limit) throws InterruptedException {
+        if (timedOut.isPresent()) {
+            return timedOut.get();
+        }
         var said = new ArrayList<String>();
         while (true) {
             Optional<String> line =
                     lines.poll(Math.max(0, end.leftAt(clock.nanos()).toNanos()), TimeUnit.NANOSECONDS);
             if (line == null) {
-                return new Answer.Silent("no answer within %d s".formatted(limit.toSeconds()));
+                timedOut = Optional.of(new Answer.Silent("no answer within %d s".formatted(limit.toSeconds())));
+                return timedOut.get();
             }
             if (line.isEmpty()) {
                 lines.add(line);
                 return new Answer.Silent(said.isEmpty() ? "the connection is closed" : String.join(" ", said));
             }
-            if (line.get().startsWith(VERSION) && !line.get().contains(BETWEEN_FIELDS)) {
+            Matcher version = VERSION.matcher(line.get());
+            if (version.matches()) {
+                major = Integer.parseInt(version.group(1));
+                minor = Integer.parseInt(version.group(2));
                 return new Answer.Said(List.copyOf(said));
             }
             said.add(line.get());

@@ -57,6 +57,11 @@ public interface Poolers extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** How the poolers that this member looks after differ from the leader, as last checked. Returns at once. */
+    default Optional<String> problem() {
+        return Optional.empty();
+    }
+
     /** What became of the poolers when this member's primary was stopped last. */
     default Optional<String> report() {
         return Optional.empty();

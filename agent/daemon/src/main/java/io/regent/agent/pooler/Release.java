@@ -1,26 +1,22 @@
 package io.regent.agent.pooler;
 
-import io.regent.agent.pooler.PoolerConsole.Answer;
-import io.regent.agent.pooler.PoolerConsole.Answer.Said;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.postgres.server.Program;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,18 +29,17 @@ final class Release {
     private static final Logger LOG = LoggerFactory.getLogger(Release.class);
 
     private static final Duration REPLY = Duration.ofSeconds(2);
-    private static final Duration GREETING = Duration.ofSeconds(4);
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(500);
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
     private final PoolerAccess access;
+    private final Reconciler reconciler;
     private final PgbouncerSettings own;
     private final Cluster cluster;
     private final MemberName me;
     private final HostPort primary;
-    private final Set<HostAndPort> paused;
-    private final Duration atMost;
+    private final PauseNote note;
     private final CompletableFuture<Boolean> writable = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
     private final Thread thread;
@@ -53,25 +48,24 @@ final class Release {
      * Begins.
      *
      * @param primary where this member's server is
-     * @param paused the consoles of those that hold their clients back
-     * @param atMost how long a pooler, or the agent beside it, is asked again when it does not answer
+     * @param note which poolers are paused, and how long one of them, or the agent beside it, is asked again when it does not answer
      * @param whenDone told when no pooler is left to be asked, unless this was called off
      */
     Release(
             PoolerAccess access,
+            Reconciler reconciler,
             PgbouncerSettings own,
             Cluster cluster,
             HostPort primary,
-            Set<HostAndPort> paused,
-            Duration atMost,
+            PauseNote note,
             Runnable whenDone) {
         this.access = access;
+        this.reconciler = reconciler;
         this.own = own;
         this.cluster = cluster;
         this.me = access.settings().file().name();
         this.primary = primary;
-        this.paused = paused;
-        this.atMost = atMost;
+        this.note = note;
         this.thread = Thread.ofVirtual().name("poolers").start(() -> {
             try {
                 if (releaseAll()) {
@@ -104,13 +98,14 @@ final class Release {
         var tasks = new ArrayList<Thread>();
         try {
             for (Pooler pooler : concerned()) {
-                PoolerConsole console = access.open(own, pooler.console());
-                tasks.add(Thread.ofVirtual().name("pooler " + pooler.console()).start(() -> release(pooler, console)));
+                PoolerProcesses processes = access.open(own, pooler.console());
+                tasks.add(
+                        Thread.ofVirtual().name("pooler " + pooler.console()).start(() -> release(pooler, processes)));
             }
             if (!writable.join()) {
                 return false;
             }
-            tellOperatorsProgram();
+            access.runOnNewPrimary(own, primary).ifPresent(LOG::warn);
             ready.complete(true);
             for (Thread task : tasks) {
                 task.join();
@@ -125,105 +120,94 @@ final class Release {
     /** Whoever waits, and whoever has to read where the primary is. */
     private List<Pooler> concerned() {
         var concerned = new ArrayList<Pooler>();
-        paused.forEach(console -> concerned.add(Pooler.at(console, cluster)));
-        if (own.databasesFile().isPresent()) {
+        note.poolers().keySet().forEach(console -> concerned.add(Pooler.at(console, cluster)));
+        if (reads()) {
             Pooler.all(own, cluster).stream()
-                    .filter(pooler -> !paused.contains(pooler.console()))
+                    .filter(pooler -> !isPaused(pooler))
                     .forEach(concerned::add);
         }
         return concerned;
     }
 
-    private void tellOperatorsProgram() throws InterruptedException {
-        if (own.onNewPrimary().isEmpty()) {
-            return;
-        }
-        var command = new ArrayList<>(own.onNewPrimary().get());
-        command.addAll(List.of(primary.host(), Integer.toString(primary.port())));
-        Program.Result result =
-                access.programs().run(command, access.settings().cluster().scriptLimit());
-        if (!result.succeeded()) {
-            LOG.warn("pgbouncer.on_new_primary ({}): {}", String.join(" ", command), result.lastWords());
-        }
+    /** Whether the poolers read in their configuration where the primary is. */
+    private boolean reads() {
+        return own.databasesFile().isPresent() || own.onNewPrimary().isPresent();
+    }
+
+    private boolean isPaused(Pooler pooler) {
+        return note.poolers().containsKey(pooler.console());
     }
 
     /**
      * A pooler whose agent does not answer holds its clients back until that one is there again: without a new file it would lead them to the old
      * primary, unless a switchover was called off and that is the new one. Where nobody waits, the agent tells its pooler by itself when it is back.
      */
-    private void release(Pooler pooler, PoolerConsole first) {
-        boolean holdsBack = paused.contains(pooler.console());
-        boolean reads = own.databasesFile().isPresent() || own.onNewPrimary().isPresent();
-        PoolerConsole console = first;
+    private void release(Pooler pooler, PoolerProcesses first) {
+        boolean paused = isPaused(pooler);
+        int count = note.poolers().getOrDefault(pooler.console(), 1);
+        PoolerProcesses processes = first;
         try {
             boolean pointed = isPointed(pooler);
+            processes.find(count);
             if (!ready.join()) {
                 return;
             }
-            Deadline end = Deadline.after(access.clock().nanos(), atMost);
+            Deadline end = Deadline.after(access.clock().nanos(), note.atMost());
             while (!Thread.interrupted()) {
-                boolean last = !holdsBack || end.passedAt(access.clock().nanos());
-                boolean there = !pointed && places(console).equals(Set.of(primary.text()));
-                if ((pointed || there || (last && holdsBack)) && isReleased(pooler, console, reads && !there)) {
+                boolean last = !paused || end.passedAt(access.clock().nanos());
+                Optional<String> failure = attempt(pooler, processes, pointed);
+                if (failure.isEmpty()) {
+                    LOG.info("PgBouncer at {} goes on", pooler.console());
                     return;
                 }
                 if (last) {
-                    LOG.warn("PgBouncer at {} was not told of the new primary", pooler.console());
+                    LOG.warn("PgBouncer at {} was not told of the new primary: it {}", pooler.console(), failure.get());
+                    if (paused) {
+                        reconciler.resume(own, Map.of(pooler.console(), count)).forEach(LOG::warn);
+                    }
                     return;
                 }
                 access.clock().sleep(BETWEEN_ATTEMPTS);
-                if (pointed || !console.isOpen()) {
-                    console.close();
-                    console = access.open(own, pooler.console());
+                if (pointed || !processes.first().isOpen()) {
+                    processes.close();
+                    processes = access.open(own, pooler.console());
+                    processes.find(count);
                 }
                 pointed = pointed || isPointed(pooler);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            console.close();
+            processes.close();
         }
     }
 
     /**
-     * Lets the clients go on, if the pooler answers.
+     * Has the pooler read where the primary is, and lets its clients go on. Whether it then leads there is checked by the {@link Reconciler}.
      *
-     * @param reads whether it has to read first where the primary is
+     * @param pointed whether its configuration names this primary
+     * @return what kept it from that
      */
-    private boolean isReleased(Pooler pooler, PoolerConsole console, boolean reads) throws InterruptedException {
-        Answer answer = reads ? console.ask("RELOAD", GREETING) : new Said(List.of());
-        if (answer instanceof Said && paused.contains(pooler.console())) {
-            answer = console.ask("RESUME", GREETING);
+    private Optional<String> attempt(Pooler pooler, PoolerProcesses processes, boolean pointed)
+            throws InterruptedException {
+        if (!pointed && !places(processes).allMatch(Set.of(primary.text())::equals)) {
+            return Optional.of("has no new databases_file, because the agent beside it did not write one");
         }
-        if (!(answer instanceof Said)) {
-            return false;
+        Optional<String> failure = pointed && reads() ? processes.reload() : Optional.empty();
+        // RELOAD also fails for a fault in another part of the configuration, and the databases have moved then
+        if (failure.isPresent() && !places(processes).allMatch(places -> places.contains(primary.text()))) {
+            return failure;
         }
-        Set<String> places = own.databasesFile().isPresent() ? places(console) : Set.of();
-        if (places.isEmpty() || places.contains(primary.text())) {
-            LOG.info("PgBouncer at {} goes on", pooler.console());
-        } else {
-            LOG.warn(
-                    "PgBouncer at {} goes on, and does not connect to {}, but to {}: the agent beside it has to run, and its section [databases]"
-                            + " has to include {}",
-                    pooler.console(),
-                    primary.text(),
-                    String.join(", ", places),
-                    own.databasesFile().get());
-        }
-        return true;
+        return isPaused(pooler) ? processes.resume() : Optional.empty();
     }
 
-    /** Where the pooler connects to at the moment; nothing when it does not say. */
-    private static Set<String> places(PoolerConsole console) throws InterruptedException {
-        if (!(console.ask("SHOW DATABASES", GREETING) instanceof Said said)) {
-            return Set.of();
-        }
-        List<String> hosts = said.column("host");
-        List<String> ports = said.column("port");
-        return IntStream.range(0, Math.min(hosts.size(), ports.size()))
-                .filter(row -> !hosts.get(row).isEmpty())
-                .mapToObj(row -> new HostPort(hosts.get(row), Integer.parseInt(ports.get(row))).text())
-                .collect(Collectors.toSet());
+    /** Where each process connects to at the moment; nowhere when it does not say. */
+    private static Stream<Set<String>> places(PoolerProcesses processes) throws InterruptedException {
+        return processes.ask("SHOW DATABASES").stream()
+                .map(answer -> answer.rows()
+                        .filter(database -> !database.get("host").isEmpty())
+                        .map(PoolerState::place)
+                        .collect(Collectors.toSet()));
     }
 
     /** Whether the pooler reads of this primary when it is told to read its configuration, as far as that is a matter of ours. */
@@ -232,22 +216,13 @@ final class Release {
             return true;
         }
         if (pooler.beside().filter(me::equals).isPresent()) {
-            write();
-            return true;
+            return reconciler.pointFileTo(own, primary, cluster).isEmpty();
         }
         return pooler.beside()
                 .flatMap(cluster::member)
                 .flatMap(Member::apiUrl)
                 .map(this::isTold)
                 .orElse(true);
-    }
-
-    private void write() {
-        try {
-            new DatabasesFile(own.databasesFile().orElseThrow(), own).pointTo(primary);
-        } catch (IOException e) {
-            LOG.error("pgbouncer.databases_file cannot be written: {}", e.toString());
-        }
     }
 
     /** Who knows no such request will not do it, however often it is asked. */

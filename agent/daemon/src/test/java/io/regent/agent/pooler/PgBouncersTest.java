@@ -1,10 +1,11 @@
 package io.regent.agent.pooler;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Await;
 import io.regent.Script;
-import io.regent.agent.clock.Clocks;
+import io.regent.agent.clock.MachineClock;
 import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.Samples;
 import io.regent.agent.program.LocalPrograms;
@@ -17,33 +18,62 @@ import io.regent.restapi.client.MemberClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member and its poolers, whose consoles are a program that writes down what it is told. */
 class PgBouncersTest {
 
-    /** Answers as PgBouncer does; one at port 6666 is not there, one at 6667 was paused by somebody else. */
+    /**
+     * Answers as PgBouncer does; one at port 6666 is not there, one at 6667 was paused by somebody else, and at 6668 two processes take turns. Files hold what
+     * they show: {@code databases}, which RELOAD replaces with {@code configured}, {@code servers}, and {@code rejected} with a command that fails.
+     */
     private static final String PSQL = """
             #!/bin/sh
+            cd 'FOLDER' || exit 2
             for words; do :; done
             port=${words#*port=} port=${port%% *}
             [ "$port" = 6666 ] && echo 'psql: error: Connection refused' && exit 2
+            shared=0
+            [ "$port" = 6668 ] && shared=1 && if mkdir turn 2>/dev/null; then port=6668a; else rmdir turn 2>/dev/null; port=6668b; fi
+            echo 'NOTICE:  welcome'
+            table() { printf '%s\\n' "$@" | tr '|' '\\037'; }
             while read -r command; do
                 case $command in
-                    'SHOW VERSION;') printf 'version\\nPgBouncer 1.18.0\\n' ;;
-                    'SHOW POOLS;') printf 'database\\037sv_login\\napp\\0370\\n' ;;
-                    'SHOW DATABASES;') printf 'name\\037host\\037port\\napp\\03710.0.0.11\\0375432\\n' ;;
-                    'PAUSE;') echo "$port $command" >>'TOLD'; [ "$port" = 6667 ] && echo 'ERROR:  already suspended/paused' || echo PAUSE ;;
-                    *) echo "$port $command" >>'TOLD'; echo "${command%;}" ;;
+                    'SHOW VERSION;') printf 'version\\nPgBouncer %s\\n' "$(cat version)" ;;
+                    'SHOW POOLS;') table 'database|sv_login' 'app|0' ;;
+                    'SHOW CONFIG;') table 'key|value' "so_reuseport|$shared" ;;
+                    'SHOW STATE;') table 'key|value' "active|$(cat active)" ;;
+                    'SHOW CLIENTS;') table 'database|addr|port|link|id' "pgbouncer|127.0.0.1|$port||1" 'app|10.0.0.5|1|0xa|7' 'app|10.0.0.5|2|0xb|8' ;;
+                    'SHOW DATABASES;') table 'name|host|port|paused' "$(cat databases)" ;;
+                    'SHOW SERVERS;') table 'database|state|addr|port|close_needed|ptr' "$(cat servers)"; echo >>checks ;;
+                    'PAUSE;') echo "$port $command" >>told; [ "$port" = 6667 ] && echo 'ERROR:  already suspended/paused' || echo PAUSE ;;
+                    "$(cat rejected);") echo "$port $command rejected" >>told; echo 'ERROR:  it failed' ;;
+                    'RELOAD;') [ -e configured ] && cp configured next.$$ && mv next.$$ databases; echo "$port $command" >>told ;;
+                    KILL*) : >servers; echo "$port $command" >>told ;;
+                    *) echo "$port $command" >>told; echo "${command%;}" ;;
                 esac
             done
             """;
+
+    private static final String AT_NODE_1 = "app|10.0.0.11|5432|0";
+    private static final String AT_NODE_2 = "app|10.0.0.12|5432|0";
+
+    /** Ends every wait of more than a few seconds; until then they last for ever. */
+    private final CountDownLatch pauseIsOver = new CountDownLatch(1);
+
+    private final List<Duration> longWaits = new CopyOnWriteArrayList<>();
 
     @TempDir
     Path folder;
@@ -55,7 +85,13 @@ class PgBouncersTest {
     @BeforeEach
     void build() throws IOException {
         told = Files.createFile(folder.resolve("told"));
-        Script.write(folder.resolve("psql"), PSQL.replace("TOLD", told.toString()));
+        Script.write(folder.resolve("psql"), PSQL.replace("FOLDER", folder.toString()));
+        put("version", "1.18.0");
+        put("active", "yes");
+        put("databases", AT_NODE_1);
+        put("servers", "");
+        put("rejected", "");
+        put("checks", "");
         with("hosts: ['127.0.0.1:6432', '127.0.0.1:6666', '127.0.0.1:6667']");
     }
 
@@ -70,18 +106,64 @@ class PgBouncersTest {
                 "{\"conn_url\": \"postgres://10.0.0.12:5432/postgres\", \"role\": \"primary\", \"pgbouncer\": \"10.0.0.12:6432\"}");
         var nobody = new MemberClient(new ClientAccess(Optional.empty(), ClientTls.DEFAULT));
         poolers = new PgBouncers(
-                new PoolerAccess(
-                        node.settings,
-                        node.store,
-                        () -> nobody,
-                        new LocalPrograms(),
-                        Clocks.system().monotonic()),
-                _ -> {});
+                new PoolerAccess(node.settings, node.store, () -> nobody, new LocalPrograms(), clock()), _ -> {});
     }
 
+    /** Runs like the real one, from where the clock of the views stands. */
+    private MachineClock clock() {
+        long start = node.clock.nanos();
+        long origin = System.nanoTime();
+        return new MachineClock() {
+            @Override
+            public long nanos() {
+                return System.nanoTime() - origin + start;
+            }
+
+            @Override
+            public void sleep(Duration time) throws InterruptedException {
+                if (time.abs().compareTo(Duration.ofSeconds(1)) > 0) {
+                    longWaits.add(time);
+                    pauseIsOver.await();
+                } else {
+                    MachineClock.super.sleep(time);
+                }
+            }
+        };
+    }
+
+    private void put(String file, String text) throws IOException {
+        Files.move(Files.writeString(folder.resolve("draft"), text), folder.resolve(file), ATOMIC_MOVE);
+    }
+
+    /** Runs HA cycles until the condition holds. */
+    private void cyclesUntil(Supplier<View> view, Await.Condition condition) {
+        Await.until(() -> {
+            poolers.settle(view.get());
+            return condition.holds();
+        });
+    }
+
+    /** Runs HA cycles until the pooler has been checked several times more. */
+    private void someCycles(Supplier<View> view) throws IOException {
+        long before = Files.size(folder.resolve("checks"));
+        cyclesUntil(view, () -> Files.size(folder.resolve("checks")) > before + 8);
+    }
+
+    /** This member follows node-2, and writes the file of the pooler beside it. */
+    private Path besideStandby(String more) {
+        Path file = folder.resolve("primary.ini");
+        with("databases_file: '%s'%s".formatted(file, more));
+        node.member(
+                "node-1", "{\"conn_url\": \"postgres://10.0.0.11:5432/postgres\", \"pgbouncer\": \"127.0.0.1:6432\"}");
+        node.dcs.put(FakeNode.PREFIX + "leader", "node-2");
+        return file;
+    }
+
+    /** A check that is still running writes into the folder, which is about to be removed. */
     @AfterEach
     void close() {
         if (node != null) {
+            Await.until(() -> !poolers.isChecking());
             node.close();
         }
     }
@@ -162,12 +244,13 @@ class PgBouncersTest {
     @Test
     void the_pooler_beside_a_member_learns_where_the_primary_is() throws IOException {
         Path databases = folder.resolve("primary.ini");
+        put("configured", "shop|10.0.0.12|5432|0");
         with("databases_file: '%s', databases: {shop: pool_size=40, '*': ''}".formatted(databases));
         node.member(
                 "node-1", "{\"conn_url\": \"postgres://10.0.0.11:5432/postgres\", \"pgbouncer\": \"127.0.0.1:6432\"}");
         node.dcs.put(FakeNode.PREFIX + "leader", "node-2");
 
-        seen();
+        View earlier = seen();
 
         Await.until(() -> told().equals(List.of("6432 RELOAD;")));
         assertThat(databases).content().endsWith("""
@@ -179,7 +262,9 @@ class PgBouncersTest {
         node.dcs.put(FakeNode.PREFIX + "leader", "node-1");
         assertThat(poolers.pointTo(new MemberName("node-1"))).isEmpty();
         assertThat(databases).content().contains("host=10.0.0.11 ");
-        seen();
+        Await.until(() -> !poolers.isChecking());
+        poolers.settle(earlier);
+        Await.until(() -> !poolers.isChecking());
         assertThat(databases).content().contains("host=10.0.0.11 ");
     }
 
@@ -188,6 +273,7 @@ class PgBouncersTest {
         Path databases = folder.resolve("primary.ini");
         Files.writeString(
                 databases, "; written by Regent: the databases, at the primary\n* = host=10.0.0.12 port=5432\n");
+        put("databases", AT_NODE_2);
         with("databases_file: '%s'".formatted(databases));
         node.dcs.put(FakeNode.PREFIX + "leader", "node-2");
         seen();
@@ -195,21 +281,22 @@ class PgBouncersTest {
                 "node-1", "{\"conn_url\": \"postgres://10.0.0.11:5432/postgres\", \"pgbouncer\": \"127.0.0.1:6432\"}");
         node.dcs.put(FakeNode.PREFIX + "leader", "node-2");
 
-        seen();
-
-        Await.until(() -> told().equals(List.of("6432 RELOAD;")));
+        cyclesUntil(node::view, () -> told().equals(List.of("6432 RELOAD;")));
     }
 
     @Test
     void whoever_is_left_lets_them_go_on_when_the_time_is_over() throws IOException {
         node.dcs.put(FakeNode.PREFIX + "poolers", "{\"paused\":[\"127.0.0.1:6432\"],\"seconds\":40}");
         seen();
+        Await.until(() -> !longWaits.isEmpty());
         node.clock.advance(Duration.ofSeconds(39));
         seen();
         assertThat(told()).isEmpty();
+        assertThat(longWaits)
+                .singleElement()
+                .satisfies(wait -> assertThat(wait).isLessThanOrEqualTo(Duration.ofSeconds(40)));
 
-        node.clock.advance(Duration.ofSeconds(2));
-        seen();
+        pauseIsOver.countDown();
 
         Await.until(() -> node.key("poolers").isEmpty());
         assertThat(told()).containsExactly("6432 RESUME;");
@@ -234,5 +321,165 @@ class PgBouncersTest {
 
         assertThat(poolers.objection())
                 .contains("PgBouncer at 127.0.0.1:6666 does not answer (psql: error: Connection refused)");
+    }
+
+    @Test
+    void the_pause_ends_in_time_when_the_dcs_fails_before_any_cycle_has_read_the_note() throws IOException {
+        with("hosts: ['127.0.0.1:6432']");
+        View before = seen();
+        poolers.beforeStop();
+        poolers.settle(before);
+        node.clock.advance(Duration.ofHours(1));
+        poolers.settle(node.view().with(before.cluster()).withSilentDcs("timed out"));
+
+        pauseIsOver.countDown();
+
+        Await.until(() -> told().equals(List.of("6432 PAUSE;", "6432 RESUME;")));
+    }
+
+    @Test
+    void a_resume_that_failed_is_reported_and_repeated() throws IOException {
+        put("rejected", "RESUME");
+        node.dcs.put(FakeNode.PREFIX + "poolers", "{\"paused\":[\"127.0.0.1:6432\"],\"seconds\":40}");
+        pauseIsOver.countDown();
+
+        cyclesUntil(node::view, () -> poolers.problem().isPresent());
+        assertThat(poolers.problem())
+                .contains("PgBouncer at 127.0.0.1:6432 may still be paused: it rejects RESUME (ERROR:  it failed)");
+        put("rejected", "");
+
+        cyclesUntil(node::view, () -> poolers.problem().isEmpty());
+        assertThat(told()).contains("6432 RESUME;");
+    }
+
+    @Test
+    void every_process_behind_a_shared_port_is_paused_and_resumed() throws IOException {
+        with("hosts: ['127.0.0.1:6668']");
+        seen();
+
+        poolers.beforeStop();
+
+        assertThat(told()).containsExactlyInAnyOrder("6668a PAUSE;", "6668b PAUSE;");
+        assertThat(node.key("poolers").orElseThrow()).contains("\"processes\":{\"127.0.0.1:6668\":2}");
+        poolers.afterPromotion();
+        Await.until(() -> node.key("poolers").isEmpty());
+        assertThat(told()).hasSize(4).contains("6668a RESUME;", "6668b RESUME;");
+    }
+
+    @Test
+    void poolers_elsewhere_are_reloaded_after_a_failover() throws IOException {
+        Script.write(folder.resolve("point"), "#!/bin/sh\necho \"point $*\" >>'%s'\n".formatted(told));
+        with("hosts: ['127.0.0.1:6432'], on_new_primary: '%s'".formatted(folder.resolve("point")));
+        poolers.beforePromotion(seen());
+
+        poolers.afterPromotion();
+
+        Await.until(() -> told().equals(List.of("point 10.0.0.11 5432", "6432 RELOAD;")));
+    }
+
+    @Test
+    void the_leader_runs_the_program_again_for_a_pooler_that_stays_at_another_member() throws IOException {
+        put("databases", AT_NODE_2);
+        Script.write(
+                folder.resolve("point"),
+                "#!/bin/sh\necho \"app|$1|$2|0\" >'%s'\n".formatted(folder.resolve("configured")));
+        with("hosts: ['127.0.0.1:6432'], on_new_primary: '%s'".formatted(folder.resolve("point")));
+
+        poolers.settle(leading());
+
+        Await.until(() -> Files.readString(folder.resolve("databases")).startsWith(AT_NODE_1));
+    }
+
+    @Test
+    void a_reload_that_failed_is_reported_and_repeated_until_it_works() throws IOException {
+        put("rejected", "RELOAD");
+        put("configured", AT_NODE_2);
+        besideStandby("");
+
+        cyclesUntil(node::view, () -> poolers.problem().isPresent());
+        assertThat(poolers.problem()).contains("PgBouncer at 127.0.0.1:6432 rejects RELOAD (ERROR:  it failed)");
+        put("rejected", "");
+
+        cyclesUntil(node::view, () -> poolers.problem().isEmpty());
+        someCycles(node::view);
+        assertThat(told()).containsOnlyOnce("6432 RELOAD;");
+    }
+
+    @Test
+    void a_pooler_that_does_not_read_its_file_is_reported() {
+        Path file = besideStandby("");
+
+        cyclesUntil(node::view, () -> poolers.problem().isPresent());
+
+        assertThat(poolers.problem().orElseThrow())
+                .contains("connects the database app to 10.0.0.11:5432, but the primary is 10.0.0.12:5432")
+                .contains("includes " + file);
+    }
+
+    @Test
+    void entries_for_standbys_and_other_clusters_are_left_alone() throws IOException {
+        put("databases", AT_NODE_2 + "\nreports|10.0.0.11|5432|0\nother|10.9.9.9|5432|0");
+        put(
+                "servers",
+                "reports|active|10.0.0.11|5432|1|0xa\nother|active|10.9.9.9|5432|1|0xb\napp|active|10.0.0.12|5432|1|0xc");
+        besideStandby("");
+
+        someCycles(node::view);
+
+        assertThat(told()).containsExactly("6432 RELOAD;");
+        assertThat(poolers.problem()).isEmpty();
+    }
+
+    @Test
+    void a_changed_file_is_written_again_and_reloaded() throws IOException {
+        put("databases", AT_NODE_2);
+        Path file = besideStandby("");
+        someCycles(node::view);
+        Await.until(() -> !poolers.isChecking());
+        Files.writeString(file, "* = host=10.0.0.12 port=5432 pool_size=1\n" + "; a long remark\n".repeat(20));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        // the same inode has the same owner, group and ACL
+        Object inode = Files.getAttribute(file, "unix:ino");
+
+        cyclesUntil(node::view, () -> told().size() == 2);
+
+        assertThat(file).content().endsWith("primary\n* = host=10.0.0.12 port=5432\n");
+        assertThat(Files.getAttribute(file, "unix:ino")).isEqualTo(inode);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-r-----");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '/',
+            value = {
+                "1.18.0/0/6432 RELOAD; 6432 KILL \"app\"; 6432 RESUME \"app\";",
+                "1.18.0/1/6432 RELOAD; 6432 KILL \"app\";",
+                "1.24.0/0/6432 RELOAD; 6432 KILL_CLIENT \"7\";"
+            })
+    void connections_to_a_lost_primary_are_closed(String version, int pausedByHand, String commands)
+            throws IOException {
+        put("version", version);
+        put("configured", "app|10.0.0.12|5432|" + pausedByHand);
+        put("servers", "app|active|10.0.0.99|5432|1|0xa\napp|active|10.0.0.12|5432|0|0xb");
+        besideStandby("");
+
+        someCycles(node::view);
+
+        assertThat(String.join(" ", told())).isEqualTo(commands);
+        assertThat(poolers.problem()).isEmpty();
+    }
+
+    @Test
+    void a_pooler_that_was_paused_by_hand_is_reported_and_stays_paused() throws IOException {
+        put("version", "1.19.0");
+        put("active", "no");
+        put("databases", AT_NODE_2);
+        besideStandby("");
+
+        cyclesUntil(node::view, () -> poolers.problem().isPresent());
+
+        assertThat(poolers.problem().orElseThrow()).contains("is paused, and no switchover is under way");
+        assertThat(told()).containsExactly("6432 RELOAD;");
     }
 }

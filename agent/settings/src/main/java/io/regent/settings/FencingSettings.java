@@ -8,8 +8,10 @@ import java.time.Duration;
  * @param diskProbeTimeout how long the disk of the data directory may accept no write; zero for as long as it likes
  * @param connectionFailures how many new connections in a row may come to nothing; zero for any number
  * @param crashes how often the server may crash
+ * @param switchoverOnFullDisk whether a primary whose disk is full switches over to a standby that has free space
  */
-public record FencingSettings(Duration diskProbeTimeout, int connectionFailures, CrashBudget crashes) {
+public record FencingSettings(
+        Duration diskProbeTimeout, int connectionFailures, CrashBudget crashes, boolean switchoverOnFullDisk) {
 
     /**
      * How often the server may crash before another member leads.
@@ -38,6 +40,7 @@ public record FencingSettings(Duration diskProbeTimeout, int connectionFailures,
                 new CrashBudget(
                         section.number("crash_budget", DEFAULT_CRASH_BUDGET, 0, Integer.MAX_VALUE),
                         section.seconds("crash_window", DEFAULT_CRASH_WINDOW, 1),
-                        section.seconds("crash_hold", DEFAULT_CRASH_HOLD, 0)));
+                        section.seconds("crash_hold", DEFAULT_CRASH_HOLD, 0)),
+                section.flag("switchover_on_full_disk", true));
     }
 }

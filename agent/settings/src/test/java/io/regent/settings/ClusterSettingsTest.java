@@ -50,7 +50,8 @@ class ClusterSettingsTest {
                                                 Duration.ofSeconds(60),
                                                 6,
                                                 new FencingSettings.CrashBudget(
-                                                        3, Duration.ofMinutes(10), Duration.ofMinutes(10)))),
+                                                        3, Duration.ofMinutes(10), Duration.ofMinutes(10)),
+                                                true)),
                                 new ServerSettings(
                                         Map.of(),
                                         Optional.empty(),
@@ -94,6 +95,7 @@ class ClusterSettingsTest {
                   commit_wait_timeout: 8
                   discarded_wal_limit: 256MB
                   disk_probe_timeout: 90
+                  switchover_on_full_disk: false
                   connection_failures: 4
                   crash_budget: 5
                   crash_window: 5min
@@ -144,7 +146,8 @@ class ClusterSettingsTest {
                                 new FencingSettings(
                                         Duration.ofSeconds(90),
                                         4,
-                                        new FencingSettings.CrashBudget(5, Duration.ofMinutes(5), Duration.ZERO))),
+                                        new FencingSettings.CrashBudget(5, Duration.ofMinutes(5), Duration.ZERO),
+                                        false)),
                         new ServerSettings(
                                 Map.of("work_mem", "4MB"),
                                 Optional.of(List.of("local all all peer")),

@@ -18,6 +18,7 @@ public final class Diagnosis {
                     LeaseRules.RULES,
                     RewindRules.RULES,
                     ServerRules.RULES,
+                    DiskRules.RULES,
                     BackupRules.RULES,
                     LoginRules.RULES,
                     HostRules.RULES,

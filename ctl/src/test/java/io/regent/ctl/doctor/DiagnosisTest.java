@@ -15,12 +15,14 @@ import io.regent.ctl.doctor.observation.SecretFile;
 import io.regent.ctl.doctor.observation.Sight;
 import io.regent.ctl.doctor.observation.StoreSettings;
 import io.regent.dcs.ClusterKey;
+import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.sql.survey.SlotUse;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,6 +88,18 @@ class DiagnosisTest {
                         ill -> ill.member(PG_2, "state", "stopped").member(PG_3, "xlog_location", 1L << 29),
                         "pg-3: 512 MB behind, limit 1 MB",
                         "explain pg-3"),
+                new Ill(
+                        Check.DISK_FULL,
+                        ill -> ill.storing(PG_1, new VolumeSpace("data", 0, 1L << 40)),
+                        "the data volume of pg-1 has 0 bytes of 1 TB free",
+                        "df -h"),
+                new Ill(
+                        Check.DISK_SPACE_LOW,
+                        ill -> ill.storing(
+                                PG_2,
+                                new VolumeSpace("wal", 20L << 30, 100L << 30, Optional.of(Duration.ofMinutes(90)))),
+                        "the wal volume of pg-2 has 20 GB of 100 GB free, and will be full in about 90 min",
+                        "df -h"),
                 new Ill(
                         Check.COMMITS_WAIT,
                         ill -> ill.member(PG_1, "commits_wait", true)

@@ -20,6 +20,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.raft.RaftStatus;
+import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.sql.survey.AccessRule;
 import io.regent.postgres.sql.survey.ClockOffset;
 import io.regent.postgres.sql.survey.SlotUse;
@@ -194,6 +195,11 @@ final class Patient {
                 name,
                 new Sight.Seen<>(new Document(
                         Map.of("renewal_delay", Map.of("longest_ms", millis, "watched_s", watchedSeconds)))));
+    }
+
+    /** The member reports the space on one volume. */
+    Patient storing(MemberName name, VolumeSpace space) {
+        return status(name, new Sight.Seen<>(new Document(Map.of("volumes", Map.of(space.volume(), space.fields())))));
     }
 
     Patient status(MemberName name, Sight<Document> status) {

@@ -303,7 +303,10 @@ final class ServerCommands {
         boolean primary = view.isPrimary();
         boolean hangs = view.vitals().postmasterHungFor().isPresent();
         slot.start(Task.DEMOTE, progress -> switch (kind) {
-            case GRACEFUL -> after(beforeStopProgram.patiently(), () -> resting(stop.gracefully(primary, progress)));
+            case GRACEFUL ->
+                after(
+                        beforeStopProgram.patiently(),
+                        () -> resting(stop.gracefully(primary, view.vitals().isDiskFull(), progress)));
             case IMMEDIATE, IMMEDIATE_NOLOCK ->
                 after(beforeStopProgram.withinTheLease(), () -> resting(hangs ? stop.kill() : stop.atOnce()));
             case TO_STANDBY_CLUSTER ->

@@ -56,10 +56,11 @@ final class ServerStop {
     /**
      * A primary writes a checkpoint first, so that the stop itself is short.
      *
+     * @param diskFull then the checkpoint is left out: it would crash the server, which restarts and writes WAL that no standby receives
      * @param progress told as soon as the shutdown checkpoint is on disk
      */
-    Outcome gracefully(boolean primary, Progress progress) {
-        Outcome checkpoint = primary ? whileWritesGoOn() : new Outcome.Done();
+    Outcome gracefully(boolean primary, boolean diskFull, Progress progress) {
+        Outcome checkpoint = primary && !diskFull ? whileWritesGoOn() : new Outcome.Done();
         if (checkpoint instanceof Outcome.Cancelled) {
             return checkpoint;
         }

@@ -5,6 +5,7 @@ import io.regent.agent.decision.explanation.BlockedWrites;
 import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.sync.WaitingCommits;
+import io.regent.agent.decision.takeover.FullDiskSwitchover;
 import io.regent.agent.decision.takeover.ReachableStandbys;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
@@ -83,6 +84,7 @@ public final class MemberRecord {
         }
         BlockedWrites.faultOfLeader(view).ifPresent(blocked -> record.put(WritesBlocked.FIELD, blocked.fields()));
         BlockedWrites.unreachableLeader(view).ifPresent(leader -> record.put("unreachable_leader", leader.value()));
+        FullDiskSwitchover.spareBytes(view).ifPresent(bytes -> record.put("spare_bytes", bytes));
         if (!ReachableStandbys.toTell(view).isEmpty()) {
             record.put(
                     "reaches",

@@ -223,6 +223,7 @@ public enum Rule {
     YIELD_CUT_OFF(
             "LES-049",
             "demoting self because commits wait for standbys that I do not reach, and another member reaches more of them"),
+    YIELD_DISK_FULL("LES-056", "requesting a switchover because my disk is full and a standby has free space"),
     ASK_WHOM_I_REACH("LES-049", "asking whom I reach, because commits wait on the leader ({leader})"),
     ASK_WHETHER_ISOLATED("LES-049", "asking whether any member reaches me"),
     YIELD_ISOLATED("LES-049", "demoting self because no other member reaches me"),

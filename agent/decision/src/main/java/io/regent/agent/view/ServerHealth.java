@@ -77,6 +77,11 @@ public record ServerHealth(
         this(diskSilentFor, failedConnections, spaceForLog, refusal, Optional.empty());
     }
 
+    /** Whether a data, WAL or tablespace volume is full. */
+    public boolean isDiskFull() {
+        return space.flatMap(DiskSpace::fullFor).isPresent();
+    }
+
     /** Nothing is wrong. */
     public static final ServerHealth WELL = new ServerHealth(Duration.ZERO, 0, Optional.empty(), Optional.empty());
 }

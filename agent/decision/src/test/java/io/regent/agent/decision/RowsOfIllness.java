@@ -3,10 +3,17 @@ package io.regent.agent.decision;
 import io.regent.agent.decision.Situations.Word;
 import io.regent.agent.view.Crashes;
 import io.regent.agent.view.Demotion;
+import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.Task;
+import io.regent.agent.view.WriteTrial;
 import io.regent.postgres.PendingRestart;
+import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.SyncFacts;
+import io.regent.postgres.VolumeSpace;
+import io.regent.settings.FencingSettings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -35,6 +42,12 @@ final class RowsOfIllness {
                 Situations.NOTHING,
                 Situations.some(Situations.leases(), "Claimed", "Mine", "Vacant"),
                 illnesses(),
+                Situations.some(Situations.peers(), "not asked", "silent", "equal"));
+        table.add(
+                "The primary's disk is full: lease, free space, peers",
+                Situations.NOTHING,
+                Situations.some(Situations.leases(), "Mine"),
+                fullDisks(),
                 Situations.some(Situations.peers(), "not asked", "silent", "equal"));
         table.add(
                 "A standby does not stream: what else is known", views -> views.whileLeaseIsHeldBy("pg-1"), updates());
@@ -101,6 +114,48 @@ final class RowsOfIllness {
                 views -> views.asStandby()
                         .remembering(past -> past.crashes = new Crashes(List.of(), Optional.of(Views.NOW))));
         return illnesses;
+    }
+
+    private static Map<String, Word> fullDisks() {
+        long enough = 1L << 30;
+        var disks = new LinkedHashMap<String, Word>();
+        disks.put("standbys have space", views -> full(views, 10, enough));
+        disks.put("standbys have little", views -> full(views, 10, enough - 1));
+        disks.put("only just full", views -> full(views, 9, enough));
+        disks.put("paused", views -> full(views, 10, enough).paused());
+        disks.put(
+                "turned off",
+                views -> full(views, 10, enough)
+                        .with(with -> with.fencing = new FencingSettings(
+                                with.fencing.diskProbeTimeout(),
+                                with.fencing.connectionFailures(),
+                                with.fencing.crashes(),
+                                false)));
+        return disks;
+    }
+
+    private static Views full(Views views, int seconds, long spareBytes) {
+        var space = new DiskSpace(
+                List.of(new VolumeSpace(VolumeSpace.DATA, 0, 1L << 40)),
+                Optional.of(Duration.ofSeconds(seconds)),
+                Optional.of(Duration.ZERO));
+        var primary = (PostgresState.Running) views.asPrimary().view().postgres();
+        ServerFacts sending = Servers.waiting(primary.facts(), "", "pg-1/async/0/3000000", "pg-3/async/0/3000000");
+        return views.with(new PostgresState.Running(sending.with(SyncFacts.NONE)))
+                .answered(given -> given.with(new WriteTrial.NotMade()))
+                .withMember("pg-1", Map.of("spare_bytes", spareBytes))
+                .withMember("pg-3", Map.of("spare_bytes", spareBytes))
+                .with(new ServerHealth(
+                        Duration.ZERO,
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Optional.of(space),
+                        Optional.empty()));
     }
 
     private static void crashed(Views views, int... secondsAgo) {

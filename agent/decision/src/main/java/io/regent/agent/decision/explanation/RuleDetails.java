@@ -18,6 +18,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
@@ -55,6 +56,9 @@ final class RuleDetails {
                         .orElse("");
             case PROMOTION_FAILED -> failedPromotion(view);
             case LEAD_UNCONFIRMED, YIELD_CUT_OFF -> WaitingCommits.words(view).orElse("");
+            case LEAD_AILING, YIELD_DISK_FULL ->
+                BlockedWrites.faultOfLeader(view).map(WritesBlocked::detail).orElse("");
+            case STEP_DOWN -> view.vitals().isDiskFull() ? "my disk is full" : "";
             case NOT_SYNC, TOO_FEW_VOTES -> entitled(view);
             case WAIT_TO_COMPARE, START_UNCOMPARED, FOLLOW_LATER, IRRECONCILABLE, LEAVE_IRRECONCILABLE ->
                 compared(view);

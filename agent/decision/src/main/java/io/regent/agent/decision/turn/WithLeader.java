@@ -16,6 +16,7 @@ import io.regent.agent.decision.sync.PrimaryDuties;
 import io.regent.agent.decision.sync.SyncBeforeWriting;
 import io.regent.agent.decision.sync.SyncEntitlement;
 import io.regent.agent.decision.sync.WaitingCommits;
+import io.regent.agent.decision.takeover.FullDiskSwitchover;
 import io.regent.agent.decision.takeover.NamedSuccessor;
 import io.regent.agent.decision.takeover.ReachableStandbys;
 import io.regent.agent.decision.takeover.SwitchoverRequest;
@@ -69,6 +70,7 @@ final class WithLeader {
         var withoutWatchdog = new Decision(new Action.Demote(Demotion.IMMEDIATE), Rule.DEMOTE_WITHOUT_WATCHDOG);
         return WatchdogArming.decide(view, withoutWatchdog)
                 .or(() -> SwitchoverRequest.decide(view))
+                .or(() -> FullDiskSwitchover.request(view))
                 .or(() -> yieldWhenIsolated(view))
                 .or(() -> ReachableStandbys.makeWay(view))
                 .or(() -> UnhealthyServer.toldToStop(view))
@@ -83,7 +85,7 @@ final class WithLeader {
         if (WaitingCommits.areStuck(view)) {
             return Rule.LEAD_UNCONFIRMED;
         }
-        return UnhealthyServer.isSick(view) ? Rule.LEAD_AILING : Rule.LEAD;
+        return UnhealthyServer.isSick(view) || view.vitals().isDiskFull() ? Rule.LEAD_AILING : Rule.LEAD;
     }
 
     /** The lease is confirmed and the server is a standby: it becomes the primary, or the lease is let go. */

@@ -99,7 +99,10 @@ class CrashLoopTest {
         is(
                 crashed(300, 200, 100)
                         .with(with -> with.fencing = new FencingSettings(
-                                Duration.ZERO, 0, new CrashBudget(0, Duration.ofMinutes(10), Duration.ofMinutes(10))))
+                                Duration.ZERO,
+                                0,
+                                new CrashBudget(0, Duration.ofMinutes(10), Duration.ofMinutes(10)),
+                                true))
                         .whileLeaseIsMine(),
                 new Action.StartPrimary(),
                 Rule.RESTART_CRASHED);
@@ -181,7 +184,10 @@ class CrashLoopTest {
 
     private static Views budget(Views views, int allowed, int windowSeconds) {
         return views.with(with -> with.fencing = new FencingSettings(
-                Duration.ZERO, 0, new CrashBudget(allowed, Duration.ofSeconds(windowSeconds), Duration.ofMinutes(10))));
+                Duration.ZERO,
+                0,
+                new CrashBudget(allowed, Duration.ofSeconds(windowSeconds), Duration.ofMinutes(10)),
+                true));
     }
 
     private static void isPause(Views views, int seconds) {

@@ -65,7 +65,8 @@ class UnhealthyServerTest {
     void with_a_limit_of_zero_nothing_is() {
         is(
                 leader(new ServerHealth(Duration.ofDays(1), 0, Optional.empty(), Optional.empty()))
-                        .with(with -> with.fencing = new FencingSettings(Duration.ZERO, 0, with.fencing.crashes()))
+                        .with(with ->
+                                with.fencing = new FencingSettings(Duration.ZERO, 0, with.fencing.crashes(), true))
                         .whileLeaseIsClaimed(),
                 new Action.RenewLease(),
                 Rule.CONFIRM_LEASE);
@@ -114,8 +115,8 @@ class UnhealthyServerTest {
                 false,
                 Optional.empty());
         return leader(health)
-                .with(with ->
-                        with.fencing = new FencingSettings(Duration.ZERO, connectionFailures, with.fencing.crashes()))
+                .with(with -> with.fencing =
+                        new FencingSettings(Duration.ZERO, connectionFailures, with.fencing.crashes(), true))
                 .withPeer("pg-1", 3, "0/3000000")
                 .whileLeaseIsMine();
     }

@@ -58,6 +58,11 @@ final class HostFaults {
                 () -> simulatedNode.disk().full(false));
     }
 
+    static Optional<Runnable> fillDisk(SimulatedScene simulatedScene) {
+        var disk = simulatedScene.node().disk();
+        return SimulatedScene.until(() -> disk.full(true), () -> disk.full(false));
+    }
+
     static Optional<Runnable> toolsDie(SimulatedScene simulatedScene) {
         SimulatedNode simulatedNode = simulatedScene.node();
         return SimulatedScene.until(

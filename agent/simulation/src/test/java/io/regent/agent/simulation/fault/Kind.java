@@ -66,6 +66,8 @@ public enum Kind {
     STALL_DISK(HostFaults::stallDisk),
     /** {@code io.enospc}. */
     FULL_DISK(HostFaults::fullDisk),
+    /** The same, but the server keeps running, and every commit fails. */
+    DISK_FILLS(HostFaults::fillDisk),
     /** {@code tool.die(cmd, point)}: whatever is cloned, rewound or recovered ends part way. */
     TOOLS_DIE(HostFaults::toolsDie),
 
@@ -129,10 +131,11 @@ public enum Kind {
         return effect.begin(simulatedScene);
     }
 
-    /** What random plans are made of. */
+    /** What random plans are made of. {@link #DISK_FILLS} has plans of its own, because a member rejoins the candidates only an hour after it. */
     public static Set<Kind> random() {
         Set<Kind> kinds = EnumSet.allOf(Kind.class);
         kinds.removeAll(Undefended.KINDS.keySet());
+        kinds.remove(DISK_FILLS);
         return kinds;
     }
 }

@@ -111,6 +111,7 @@ public final class Server {
     /** Whether a client's commit would be acknowledged now, if the machine does not stand still. */
     public boolean canCommit() {
         return !simulatedDisk.isStalled()
+                && !simulatedDisk.isFull()
                 && ((runsAs(Role.PRIMARY) && !clientsGone) || (hasSurvivor() && backendFrozenUntil <= scheduler.now()));
     }
 

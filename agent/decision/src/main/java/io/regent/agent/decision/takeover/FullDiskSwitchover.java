@@ -1,0 +1,100 @@
+package io.regent.agent.decision.takeover;
+
+import io.regent.agent.decision.Action;
+import io.regent.agent.decision.Decision;
+import io.regent.agent.decision.Decisions;
+import io.regent.agent.decision.Rule;
+import io.regent.agent.decision.members.KnownMembers;
+import io.regent.agent.view.DiskSpace;
+import io.regent.agent.view.Lease;
+import io.regent.agent.view.Peers;
+import io.regent.agent.view.View;
+import io.regent.agent.view.WriteTrial;
+import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Member;
+import io.regent.dcs.WritesBlocked;
+import io.regent.postgres.VolumeSpace;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A primary whose disk is full requests a switchover to the eligible standby with the most free space. It writes the same request as an operator
+ * does, so {@link SwitchoverRequest} carries it out with all of its checks. Standbys offer their free space in their member keys, and only
+ * while the leader reports a full disk.
+ */
+public final class FullDiskSwitchover {
+
+    /** A query that fills the disk with temporary files fails and frees the space again. */
+    private static final Duration FULL_FOR = Duration.ofSeconds(10);
+
+    /** A standby with less is about to be as full as the primary. */
+    private static final long ENOUGH_BYTES = 1L << 30;
+
+    /** What filled one disk may fill the next while the first is freed; the leader lease must not go round in circles. */
+    private static final Duration HOLD = Duration.ofHours(1);
+
+    private FullDiskSwitchover() {}
+
+    /** For the leader; empty when it keeps the lease. */
+    public static Optional<Decision> request(View view) {
+        List<FailoverRequest> requests = isDue(view) ? bestFirst(view) : List.of();
+        if (requests.isEmpty()) {
+            return Decisions.nothing();
+        }
+        if (view.peers() instanceof Peers.NotAsked) {
+            return Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
+        }
+        return requests.stream()
+                .filter(request -> Takeover.possible(view, request) == Takeover.YES)
+                .filter(request -> Followers.await(view, request).isEmpty())
+                .findFirst()
+                .flatMap(request -> Decisions.does(new Action.NameSuccessor(request), Rule.YIELD_DISK_FULL));
+    }
+
+    /** For a standby's member key: the free bytes on its fullest volume. Empty when the leader has room, or this member had none lately. */
+    public static Optional<Long> spareBytes(View view) {
+        boolean wanted = view.lease() instanceof Lease.Theirs
+                && view.cluster()
+                        .leaderMember()
+                        .flatMap(Member::writesBlocked)
+                        .filter(blocked -> blocked.cause() == WritesBlocked.Cause.DISK_FULL)
+                        .isPresent();
+        return view.vitals()
+                .space()
+                .filter(space -> wanted
+                        && space.lastFullAgo()
+                                .filter(ago -> ago.compareTo(HOLD) < 0)
+                                .isEmpty())
+                .flatMap(DiskSpace::fullest)
+                .map(VolumeSpace::freeBytes);
+    }
+
+    /** An operator's request is never replaced, and a cycle writes one request at most. */
+    private static boolean isDue(View view) {
+        return view.settings().fencing().switchoverOnFullDisk()
+                && !view.paused()
+                && view.vitals()
+                        .space()
+                        .flatMap(DiskSpace::fullFor)
+                        .filter(time -> time.compareTo(FULL_FOR) >= 0)
+                        .isPresent()
+                && view.cluster().failover().isEmpty()
+                && view.answers().trial() instanceof WriteTrial.NotMade
+                && !Takeover.isRefused(view);
+    }
+
+    private static List<FailoverRequest> bestFirst(View view) {
+        return view.cluster().members().stream()
+                .filter(member -> !member.name().equals(view.me()) && offered(member) >= ENOUGH_BYTES)
+                .sorted(Comparator.comparingLong(FullDiskSwitchover::offered).reversed())
+                .map(member ->
+                        new FailoverRequest(Optional.of(view.me()), Optional.of(member.name()), Optional.empty()))
+                .toList();
+    }
+
+    private static long offered(Member member) {
+        return member.spareBytes().orElse(0L);
+    }
+}

@@ -1,0 +1,82 @@
+package io.regent.ctl.doctor;
+
+import static io.regent.ctl.doctor.finding.Check.DISK_FULL;
+import static io.regent.ctl.doctor.finding.Check.DISK_SPACE_LOW;
+
+import io.regent.ctl.doctor.finding.Check;
+import io.regent.ctl.doctor.finding.Finding;
+import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.ctl.doctor.observation.Document;
+import io.regent.ctl.doctor.observation.Observations;
+import io.regent.dcs.MemberName;
+import io.regent.postgres.VolumeSpace;
+import io.regent.postgres.wal.ByteCount;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The free space that members report of their data, WAL and tablespace volumes. The limits are those of the sample alert. */
+final class DiskRules {
+
+    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+            seen -> finding(DISK_FULL, seen, VolumeSpace::isFull),
+            seen -> finding(DISK_SPACE_LOW, seen, space -> !space.isFull() && isLow(space)));
+
+    private static final double LOW = 0.05;
+    private static final double LOW_WHILE_FILLING = 0.25;
+    private static final Duration SOON = Duration.ofHours(4);
+
+    private DiskRules() {}
+
+    private static boolean isLow(VolumeSpace space) {
+        boolean filling =
+                space.fullIn().filter(time -> time.compareTo(SOON) < 0).isPresent();
+        return space.freeBytes() < space.sizeBytes() * (filling ? LOW_WHILE_FILLING : LOW);
+    }
+
+    private static Optional<Finding> finding(Check check, Observations seen, Predicate<VolumeSpace> applies) {
+        var evidence = new ArrayList<String>();
+        seen.members()
+                .forEach((member, status) -> status.seen().map(DiskRules::volumes).orElse(List.of()).stream()
+                        .filter(applies)
+                        .forEach(space -> evidence.add(words(member, space))));
+        var remedy = new RemedyStep(
+                "free or add space, and never delete files in pg_wal; on that host, in the data directory",
+                "df -h . pg_wal/ && du -sh -- *");
+        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, List.of(remedy)));
+    }
+
+    private static List<VolumeSpace> volumes(Document status) {
+        Document volumes = status.below("volumes");
+        return volumes.values().keySet().stream()
+                .map(name -> volume(name, volumes.below(name)))
+                .toList();
+    }
+
+    private static VolumeSpace volume(String name, Document fields) {
+        return new VolumeSpace(
+                name,
+                fields.bytes("free_bytes", Long.MAX_VALUE),
+                fields.bytes("size_bytes", 0),
+                Optional.of(fields.seconds("full_in_seconds", -1))
+                        .filter(seconds -> seconds >= 0)
+                        .map(Duration::ofSeconds));
+    }
+
+    private static String words(MemberName member, VolumeSpace space) {
+        return "the %s volume of %s has %s of %s free%s"
+                .formatted(
+                        space.volume(),
+                        member,
+                        ByteCount.words(space.freeBytes()),
+                        ByteCount.words(space.sizeBytes()),
+                        space.fullIn()
+                                .filter(_ -> !space.isFull())
+                                .map(time ->
+                                        ", and will be full in about %d min".formatted(Math.max(1, time.toMinutes())))
+                                .orElse(""));
+    }
+}

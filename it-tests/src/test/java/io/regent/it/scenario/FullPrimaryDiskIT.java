@@ -1,0 +1,93 @@
+package io.regent.it.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.regent.it.harness.Account;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Rest;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The primary's volume is full, and PostgreSQL keeps running. */
+class FullPrimaryDiskIT {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String INSERT = "INSERT INTO orders SELECT generate_series(1, 1000)";
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @Test
+    void it_is_reported_and_clients_commit_on_the_standby() throws Exception {
+        var cluster = clusters.prepared(2);
+        Node primary = cluster.nodes().getFirst();
+        Path volume = smallVolumeFor(primary);
+        cluster.nodes().forEach(node -> clusters.workspace().closing(node::stop));
+        primary.startAgent();
+        cluster.awaitLeader(primary);
+        cluster.configure("{\"regent\":{\"switchover_on_full_disk\":false}}");
+        cluster.startAgents();
+        commit(cluster, "CREATE TABLE orders AS SELECT 0 AS id");
+
+        Shell.run("dd", "if=/dev/zero", "of=" + volume.resolve("ballast"), "bs=1M");
+
+        assertThatThrownBy(() -> commit(cluster, INSERT)).hasMessageContaining("No space left on device");
+        String report = "Writes are blocked (disk_full): the data volume of %s is full".formatted(primary);
+        WaitFor.until(
+                "the agent log to report it", PATIENCE, () -> primary.logText().contains(report));
+        assertThat(cluster.ctl("list").output()).contains(report);
+        assertThat(Rest.get(primary.url("/console/now")).body()).contains(report);
+        assertThat(Rest.get(primary.url("/metrics")).body()).contains("cause=\"disk_full\"} 1");
+        assertThat(cluster.ctl("doctor").output()).contains("the data volume of %s has".formatted(primary));
+
+        cluster.configure("{\"regent\":{\"switchover_on_full_disk\":null}}");
+
+        WaitFor.until("a client to commit", PATIENCE, () -> {
+            commit(cluster, INSERT);
+            return true;
+        });
+        assertThat(Sql.query(
+                        cluster.nodes().getLast(),
+                        "SELECT count(*) FROM orders WHERE id = 0 AND NOT pg_is_in_recovery()"))
+                .containsExactly("1");
+        assertThat(primary.logText()).as("the first attempt succeeds").doesNotContain("starting as the primary again");
+        WaitFor.until(
+                "list to stop reporting it",
+                PATIENCE,
+                () -> !cluster.ctl("list").output().contains("Writes are blocked"));
+    }
+
+    private Path smallVolumeFor(Node node) throws IOException {
+        Path volume = Files.createDirectory(clusters.workspace().path("volume"));
+        assumeTrue(
+                Shell.run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", volume.toString())
+                                .code()
+                        == 0,
+                "a volume of its own needs root");
+        clusters.workspace().closing(() -> Shell.run("umount", "-l", volume.toString()));
+        Account.own(volume);
+        Files.writeString(
+                node.configuration(),
+                Files.readString(node.configuration())
+                        .replace("data_dir: " + node.dataDirectory(), "data_dir: " + volume.resolve("data")));
+        return volume;
+    }
+
+    private static void commit(ProcessCluster cluster, String sql) throws SQLException {
+        try (var connection = Sql.connectToPrimary(cluster.nodes())) {
+            Sql.execute(connection, sql);
+        }
+    }
+}

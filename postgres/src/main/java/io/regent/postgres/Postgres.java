@@ -66,7 +66,7 @@ public interface Postgres extends AutoCloseable {
     Outcome restart(StartAs role);
 
     /**
-     * Promotes a standby and waits until it has left recovery.
+     * Promotes a standby and waits until it has left recovery. Sessions that hold up its replay are terminated.
      *
      * @param timeout after it the answer is {@link Outcome.StillUnderWay}
      */

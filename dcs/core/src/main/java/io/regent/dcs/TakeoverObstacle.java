@@ -43,6 +43,17 @@ public sealed interface TakeoverObstacle {
      */
     record Lagging(long bytes, long limit) implements TakeoverObstacle {}
 
+    /**
+     * A promotion would have to replay so much WAL before the server accepts writes. It counts against a switchover only.
+     *
+     * @param bytes received and not replayed
+     */
+    record ReplayLag(long bytes) implements TakeoverObstacle {
+
+        /** Replayed within a fraction of a second, and more than a standby under load usually has left. */
+        public static final long LIMIT = 16L << 20;
+    }
+
     /** The last record that the leader wrote is not there yet. */
     record LacksEnd(Lsn holds, Lsn end) implements TakeoverObstacle {}
 
@@ -77,6 +88,12 @@ public sealed interface TakeoverObstacle {
         return bytes > limit ? Optional.of(new Lagging(bytes, limit)) : Optional.empty();
     }
 
+    /** Too much of the received WAL is not replayed for a switchover. */
+    static Optional<TakeoverObstacle> replayLag(Lsn received, Lsn replayed) {
+        long bytes = replayed.bytesBehind(received);
+        return bytes > ReplayLag.LIMIT ? Optional.of(new ReplayLag(bytes)) : Optional.empty();
+    }
+
     /** The log does not reach to the end. */
     static Optional<TakeoverObstacle> missingEnd(Lsn holds, Lsn end) {
         return holds.compareTo(end) >= 0 ? Optional.empty() : Optional.of(new LacksEnd(holds, end));
@@ -92,6 +109,9 @@ public sealed interface TakeoverObstacle {
             case Accepting _ -> "accepts writes already";
             case OlderTimeline(Timeline its, Timeline wanted) -> "on timeline %s, older than %s".formatted(its, wanted);
             case Lagging(long bytes, long limit) -> ByteCount.behind(bytes, limit);
+            case ReplayLag(long bytes) ->
+                "its replay lag is %s, and a switchover allows %s; check for a long query, a paused replay or recovery_min_apply_delay there"
+                        .formatted(ByteCount.words(bytes), ByteCount.words(ReplayLag.LIMIT));
             case LacksEnd(Lsn holds, Lsn end) ->
                 "%s behind the end of the log (%s against %s)"
                         .formatted(ByteCount.words(holds.bytesBehind(end)), holds, end);

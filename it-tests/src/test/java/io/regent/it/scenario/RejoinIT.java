@@ -78,7 +78,16 @@ class RejoinIT {
         execute(leader, "ALTER ROLE rewinder LOGIN");
         WaitFor.until(
                 "the rewind to fail", LIMIT, () -> former.logText().contains("pg_rewind failed: pg_rewind from "));
-        awaitItsOwnData(former);
+        WaitFor.until(
+                "the rewind to be retried",
+                LIMIT,
+                () -> Rest.get(former.url("/patroni"))
+                        .json()
+                        .path("problem")
+                        .asText()
+                        .contains("before it changed a file, and is retried"));
+        assertThat(former.dataDirectory().resolve("postmaster.pid")).doesNotExist();
+        assertThat(former.logText()).doesNotContain("cloning", "only a new copy helps");
 
         processCluster.configure("{\"postgresql\":{\"remove_data_directory_on_rewind_failure\":true}}");
         processCluster.awaitSettled();

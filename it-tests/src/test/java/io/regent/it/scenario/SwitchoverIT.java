@@ -16,7 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -167,19 +166,13 @@ class SwitchoverIT {
             throws Exception {
         var leader = processCluster.awaitLeader();
         var other = processCluster.replicas().getFirst();
-        try (var standby = Sql.connect(other)) {
-            Sql.execute(standby, "ALTER SYSTEM SET wal_retrieve_retry_interval = '1h'");
-            Sql.execute(standby, "SELECT pg_reload_conf()");
+        try (var primary = Sql.connect(leader)) {
+            Sql.execute(primary, "ALTER ROLE replicator NOLOGIN");
             WaitFor.until(
-                    "the standby to know",
+                    "the standby to have lost its connection",
                     PATIENCE,
-                    () -> Sql.query(other, "SHOW wal_retrieve_retry_interval").equals(List.of("1h")));
-            WaitFor.until("the standby to have lost its connection for long", PATIENCE, () -> {
-                var ended = Sql.query(leader, "SELECT pg_terminate_backend(pid)::text FROM pg_stat_replication");
-                return ended.isEmpty()
-                        && Sql.query(standby, "SELECT wait_event FROM pg_stat_activity WHERE backend_type = 'startup'")
-                                .contains("RecoveryRetrieveRetryInterval");
-            });
+                    () -> Sql.query(primary, "SELECT pg_terminate_backend(pid)::text FROM pg_stat_replication")
+                            .isEmpty());
             Sql.query(leader, "SELECT pg_logical_emit_message(true, 'only', 'here')::text");
             var postmaster = leader.postmaster();
 
@@ -191,8 +184,7 @@ class SwitchoverIT {
                     .as("the server, which was not stopped")
                     .isEqualTo(postmaster);
             processCluster.awaitLeader(leader);
-            Sql.execute(standby, "ALTER SYSTEM RESET wal_retrieve_retry_interval");
-            Sql.execute(standby, "SELECT pg_reload_conf()");
+            Sql.execute(primary, "ALTER ROLE replicator LOGIN");
         }
         processCluster.awaitSettled();
     }

@@ -38,6 +38,7 @@ import io.regent.postgres.rewind.Rewinder;
 import io.regent.postgres.rewind.SingleUserRecovery;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.ReceiverWakeup;
+import io.regent.postgres.server.ReceiverWatch;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.FileFaults;
 import io.regent.postgres.sql.LeaderProbe;
@@ -79,6 +80,7 @@ public final class LocalPostgres implements Postgres {
     private final DataDirectoryLock dataDirectoryLock;
     private final RoleConfiguration roleConfiguration;
     private final Observation observation;
+    private final ReceiverWatch receiverWatch;
     private volatile PostgresSettings settings;
     private volatile Optional<PostgresState.Running> lastRunning = Optional.empty();
     private volatile Optional<ListenAddresses> lastListen = Optional.empty();
@@ -90,6 +92,10 @@ public final class LocalPostgres implements Postgres {
                 settings.dataDir(), settings.programs().names().getOrDefault("postgres", "postgres"));
         this.roleConfiguration = new RoleConfiguration(process, standbys);
         this.observation = new Observation(process, monitor, volumes, endOfLog);
+        this.receiverWatch = new ReceiverWatch(
+                process,
+                () -> process.postmaster().flatMap(_ -> roleConfiguration.upstream(this.settings)),
+                upstream -> new LeaderProbe(this.settings).isDown(upstream));
     }
 
     /**
@@ -403,6 +409,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public void close() {
+        receiverWatch.close();
         endSessions();
     }
 
@@ -438,6 +445,9 @@ public final class LocalPostgres implements Postgres {
         lastRunning = Optional.of(running);
         lastListen = Optional.of(given.listen().before(running.facts().pendingRestart()));
         roleConfiguration.adopt(running.facts());
+        if (running.facts().role() == Role.STANDBY && running.facts().upstream().isPresent()) {
+            receiverWatch.start();
+        }
         return new PostgresState.Running(
                 running.facts().with(standbys.seen(settings, running.facts().sync())));
     }

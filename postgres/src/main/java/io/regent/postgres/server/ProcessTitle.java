@@ -45,6 +45,11 @@ final class ProcessTitle {
         return matches(STARTUP, title);
     }
 
+    /** Whether it is the startup process, and waits for a recovery conflict to end. */
+    static boolean isInConflict(String title) {
+        return isStartup(title) && title.strip().endsWith(" waiting");
+    }
+
     /** Whether it is the process that fetches the log from another server. */
     static boolean isReceiver(String title) {
         return matches(RECEIVER, title);

@@ -16,8 +16,12 @@ public record ReceiverWakeup(LinuxServerProcess process) {
             Duration.ofMillis(200),
             Duration.ofMillis(400));
 
-    /** Returns when a receiver streams that was there at the look before, and after a second at the latest. */
-    public void untilItReceives() throws InterruptedException {
+    /**
+     * Returns when a receiver streams that was there at the look before, and after a second at the latest.
+     *
+     * @return whether one streams
+     */
+    public boolean untilItReceives() throws InterruptedException {
         List<Long> before = List.of();
         for (Duration pause : PAUSES) {
             Thread.sleep(pause);
@@ -26,9 +30,10 @@ public record ReceiverWakeup(LinuxServerProcess process) {
                 process.titled(ProcessTitle::isStartup).forEach(startup -> Kernel.signal(startup, Kernel.HUP));
             } else if (receivers.equals(before)
                     && ProcessTable.title(receivers.getFirst()).contains(" streaming ")) {
-                return;
+                return true;
             }
             before = receivers;
         }
+        return false;
     }
 }

@@ -8,6 +8,7 @@ import io.regent.postgres.StopListener;
 import io.regent.postgres.StopMode;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.PostmasterFile;
+import io.regent.postgres.sql.ReplayBlockers;
 import io.regent.postgres.sql.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,7 +120,10 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         if (running.isEmpty() || !isIn(ControlData.State.IN_ARCHIVE_RECOVERY)) {
             return new Outcome.Failed("no standby runs on " + settings.dataDir());
         }
-        try (var request = new PromotionRequest(data(), running.get().pid())) {
+        try (var request = new PromotionRequest(data(), running.get().pid());
+                var _ = ReplayBlockers.end(
+                        settings,
+                        () -> !process.titled(ProcessTitle::isInConflict).isEmpty())) {
             return awaitEndOfRecovery(conditionWait, "the server ended while it was promoted: ", () -> {
                 if (isIn(ControlData.State.IN_PRODUCTION)) {
                     return Optional.of(false);

@@ -9,6 +9,7 @@ import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -85,6 +86,15 @@ public record LeaderProbe(PostgresSettings settings) {
             return Sessions.isWrongPassword(e)
                     ? Optional.of("%s says: %s".formatted(server.name(), e.getMessage()))
                     : Optional.empty();
+        }
+    }
+
+    /** Whether the server is unreachable, starting or stopping. One that refuses the replication role is up. */
+    public boolean isDown(Upstream server) {
+        try (var _ = Sessions.replication(server, settings.authentication().replication(), LIMIT)) {
+            return false;
+        } catch (SQLException e) {
+            return e.getSQLState() == null || Sessions.hasEnded(e) || e.getCause() instanceof IOException;
         }
     }
 

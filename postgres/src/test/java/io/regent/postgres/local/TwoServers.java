@@ -27,10 +27,12 @@ import io.regent.postgres.StopMode;
 import io.regent.postgres.SyncFacts;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.WalSender;
 import io.regent.postgres.server.ConditionWait;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.ReceiverWakeup;
 import io.regent.postgres.sql.Sessions;
+import io.regent.postgres.sql.SqlSession;
 import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,6 +91,7 @@ final class TwoServers {
         startWithWhatTheControlFileSays();
         said("receiver");
         wakeAStandbyThatCameBeforeItsSlot();
+        streamAgainAfterARestartOfTheUpstream();
         tellWhenTheReceiverCannotBeLoaded();
         said("replay");
         resumeReplayThatPostgresStopped();
@@ -231,6 +234,23 @@ final class TwoServers {
         run(settingsOfA, "SELECT pg_drop_replication_slot('late')");
     }
 
+    /** By itself the standby would try again in an hour. */
+    private void streamAgainAfterARestartOfTheUpstream() throws SQLException {
+        run(settingsOfB, "ALTER SYSTEM SET wal_retrieve_retry_interval = '1h'");
+        run(settingsOfB, "SELECT pg_reload_conf()");
+        try (var agent = LocalPostgres.of(settingsOfB)) {
+            await(agent, running -> running.replay().orElseThrow().streaming());
+
+            done(a.stop(StopMode.IMMEDIATE, LIMIT, end -> {}));
+            await(agent, running -> !running.replay().orElseThrow().streaming());
+            done(a.start(new StartAs.Primary()));
+
+            await(a, running -> running.senders().stream().anyMatch(WalSender::isStreaming));
+        }
+        run(settingsOfB, "ALTER SYSTEM RESET wal_retrieve_retry_interval");
+        run(settingsOfB, "SELECT pg_reload_conf()");
+    }
+
     /** The agent's sessions take the search path from their role, so that only they miss the library. */
     private void tellWhenTheReceiverCannotBeLoaded() throws SQLException {
         assertThat(b.receiverFault()).isEmpty();
@@ -277,7 +297,9 @@ final class TwoServers {
         await(b, running -> running.pendingRestart().isEmpty());
     }
 
-    private void switchOverWithoutRewind() {
+    /** A query holds up the standby's replay, and must not hold up its promotion. */
+    private void switchOverWithoutRewind() throws SQLException {
+        SqlSession query = BlockedStandby.query(b, settingsOfB, settingsOfA);
         var told = new ArrayList<ShutdownCheckpoint>();
         done(a.stop(StopMode.FAST, LIMIT, told::add));
         assertThat(told).hasSize(1);
@@ -288,6 +310,7 @@ final class TwoServers {
                         && !told.getFirst().end().isAfter(running.position().lsn()));
 
         done(b.promote(LIMIT));
+        query.close();
         assertThat(a.examineDivergence(to(settingsOfB, "a")))
                 .isInstanceOfAny(Divergence.NotKnown.class, Divergence.Follows.class);
         done(b.checkpoint());

@@ -35,6 +35,11 @@ public sealed interface PeerStatus {
                     .reduce(Lsn.NONE, Lsn::max);
         }
 
+        /** How far a standby has replayed. */
+        public Optional<Lsn> replayed() {
+            return position("replayed_location");
+        }
+
         /** Whether the server is not in recovery. */
         public boolean isPrimary() {
             return position(WRITTEN).isPresent();

@@ -5,16 +5,20 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberRole;
 import io.regent.dcs.MonotonicClock;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
+import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.WriteAnswer;
 import io.regent.restapi.FailoverAnswer.NotSupported;
 import io.regent.restapi.FailoverAnswer.NotWritten;
 import io.regent.restapi.FailoverAnswer.Requested;
 import io.regent.restapi.Operations;
 import io.regent.restapi.StatusSource;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.PeerStatus;
 import io.regent.restapi.operations.ApiReply.Sentence;
 import io.regent.settings.ClusterModes;
 import java.time.Duration;
@@ -22,6 +26,7 @@ import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +39,8 @@ public final class Switchover {
     private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
     private static final Duration SHORTEST_LOOP = Duration.ofSeconds(10);
     private static final Duration LONGEST_LOOK = Duration.ofSeconds(1);
-    /** How long the answer waits for the new leader to say that it accepts writes. Members of Patroni say so later than they do. */
-    private static final Duration PROMOTION = Duration.ofSeconds(3);
+    /** After so long the new leader is asked directly whether it accepts writes: members of Patroni publish that later than they do. */
+    private static final Duration USUAL_PROMOTION = Duration.ofSeconds(3);
 
     private final Operations operations;
     private final StatusSource status;
@@ -148,45 +153,76 @@ public final class Switchover {
         Duration loopWait = status.snapshot().settings().loopWait();
         Duration limit = (loopWait.compareTo(SHORTEST_LOOP) > 0 ? loopWait : SHORTEST_LOOP).multipliedBy(2);
         Deadline deadline = Deadline.after(clock.nanos(), limit);
-        for (Duration left = limit; left.isPositive(); left = deadline.leftAt(clock.nanos())) {
-            ReadAnswer answer =
-                    operations.readClusterAfterChange(left.compareTo(LONGEST_LOOK) < 0 ? left : LONGEST_LOOK);
-            var outcome = answer instanceof Seen(Cluster now) ? outcome(rules, now) : Optional.<ApiReply>empty();
-            if (outcome.isPresent()) {
-                awaitPromotion(answer);
-                return withPoolers(outcome.get());
+        while (!deadline.passedAt(clock.nanos())) {
+            if (nextReading(deadline) instanceof Seen(Cluster now)
+                    && outcome(rules, now).isPresent()) {
+                return awaitWrites(rules, now, limit);
             }
         }
-        return new Sentence(503, rules.action().word() + " status unknown")
+        return unknown(rules)
                 .because("no outcome within %d seconds, it may still be in progress".formatted(limit.toSeconds()));
     }
 
-    private ApiReply withPoolers(ApiReply outcome) {
-        return outcome instanceof Sentence sentence && sentence.code() == 200
-                ? operations.reportOnPoolers().map(sentence::because).orElse(sentence)
-                : outcome;
-    }
-
-    /** Who has the lead handed over wants to write to the new leader next. */
-    private void awaitPromotion(ReadAnswer first) {
-        Deadline deadline = Deadline.after(clock.nanos(), PROMOTION);
-        ReadAnswer answer = first;
-        while (isLedByStandby(answer) && !deadline.passedAt(clock.nanos())) {
-            answer = operations.readClusterAfterChange(deadline.leftAt(clock.nanos()));
+    /** The leader lease alone is no success: the promotion may take long, or fail, and then another member takes over. */
+    private ApiReply awaitWrites(SwitchoverRules rules, Cluster first, Duration limit) {
+        Deadline deadline = Deadline.after(clock.nanos(), limit);
+        Deadline usual = Deadline.after(clock.nanos(), USUAL_PROMOTION);
+        Cluster now = first;
+        while (true) {
+            Optional<Sentence> outcome = outcome(rules, now);
+            if (outcome.isPresent() && outcome.get().code() != 200) {
+                return outcome.get();
+            }
+            if (outcome.isPresent() && isPromoted(now, usual.passedAt(clock.nanos()))) {
+                return operations.reportOnPoolers().map(outcome.get()::because).orElse(outcome.get());
+            }
+            if (deadline.passedAt(clock.nanos())) {
+                return unknown(rules).because(whyNoWrites(now, limit));
+            }
+            if (nextReading(deadline) instanceof Seen(Cluster later)) {
+                now = later;
+            }
         }
     }
 
-    private static boolean isLedByStandby(ReadAnswer answer) {
-        return answer instanceof Seen(Cluster now)
-                && now.leader()
-                        .flatMap(now::member)
-                        .flatMap(Member::role)
-                        .filter(role -> !role.leads())
-                        .isPresent();
+    private ReadAnswer nextReading(Deadline deadline) {
+        Duration left = deadline.leftAt(clock.nanos());
+        return operations.readClusterAfterChange(left.compareTo(LONGEST_LOOK) < 0 ? left : LONGEST_LOOK);
     }
 
-    /** What a later reading of the cluster says; empty while it says nothing yet. */
-    static Optional<ApiReply> outcome(SwitchoverRules rules, Cluster now) {
+    private boolean isPromoted(Cluster now, boolean ask) {
+        Optional<Member> leader = now.leaderMember();
+        return leader.flatMap(Member::role).filter(MemberRole::leads).isPresent()
+                || (ask
+                        && leader.flatMap(Member::apiUrl)
+                                .filter(this::saysPrimary)
+                                .isPresent());
+    }
+
+    private boolean saysPrimary(String apiUrl) {
+        return PeerStatus.of(operations.send(MemberRequest.status(apiUrl), LONGEST_LOOK))
+                        instanceof PeerStatus.Told told
+                && told.isPrimary();
+    }
+
+    private static String whyNoWrites(Cluster now, Duration limit) {
+        String state = now.leader()
+                .map(leader -> "%s has the leader lease, but accepts no writes after %d seconds"
+                        .formatted(leader, limit.toSeconds()))
+                .orElse("the new leader has released the leader lease, and no member has it now");
+        return state
+                + now.leaderMember()
+                        .flatMap(Member::problem)
+                        .map(problem -> ": " + problem)
+                        .orElse("") + ". Check with regentctl list";
+    }
+
+    private static Sentence unknown(SwitchoverRules rules) {
+        return new Sentence(503, rules.action().word() + " status unknown");
+    }
+
+    /** What a later reading of the cluster says about the leader lease; empty while it says nothing yet. */
+    private static Optional<Sentence> outcome(SwitchoverRules rules, Cluster now) {
         Optional<MemberName> before = rules.cluster().leader();
         if (now.leader().isPresent() && !now.leader().equals(before)) {
             MemberName leader = now.leader().get();
@@ -201,8 +237,24 @@ public final class Switchover {
                                     .formatted(rules.action().done(), leader)));
         }
         return now.leader().isPresent() && now.failover().isEmpty()
-                ? Optional.of(new Sentence(503, rules.action().word() + " failed"))
+                ? Optional.of(failed(rules, now))
                 : Optional.empty();
+    }
+
+    /** The leader drops a request without a word, so the members' records have to show the cause. */
+    private static Sentence failed(SwitchoverRules rules, Cluster now) {
+        var failed = new Sentence(503, rules.action().word() + " failed");
+        String lagging = rules.candidates().stream()
+                .flatMap(candidate -> now.member(candidate.name()).stream())
+                .flatMap(member -> replayLag(member).map(lag -> member.name() + ": " + lag.words()).stream())
+                .collect(Collectors.joining("; "));
+        return lagging.isEmpty() || rules.action() != FailoverAction.SWITCHOVER ? failed : failed.because(lagging);
+    }
+
+    private static Optional<TakeoverObstacle> replayLag(Member member) {
+        return member.receiveLsn()
+                .flatMap(received ->
+                        member.replayLsn().flatMap(replayed -> TakeoverObstacle.replayLag(received, replayed)));
     }
 
     private static String capitalized(String words) {

@@ -14,11 +14,13 @@ import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
 import io.regent.dcs.SyncState;
 import io.regent.dcs.Tags;
+import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.WriteAnswer;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.FailoverAnswer;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.TestNode;
+import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.operations.ApiReply.Sentence;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,11 +170,42 @@ class SwitchoverTest {
     }
 
     @Test
-    void a_promotion_that_takes_long_is_not_waited_for() {
-        agent.laterReadings.addAll(Collections.nCopies(10, promoting(OTHER)));
+    void a_promotion_that_does_not_end_is_no_success() {
+        agent.laterReadings.addAll(Collections.nCopies(30, promoting(OTHER)));
+
+        assertThat(switchover.switchover(Map.of("leader", "pg-1", "candidate", "pg-2")))
+                .isEqualTo(
+                        new Sentence(503, "Switchover status unknown")
+                                .because(
+                                        "pg-2 has the leader lease, but accepts no writes after 20 seconds. Check with regentctl list"));
+    }
+
+    @Test
+    void the_answer_names_the_member_that_took_over_after_a_failed_promotion() {
+        agent.laterReadings.addAll(List.of(promoting(OTHER), promoting(THIRD), ledBy(THIRD, Map.of())));
+
+        assertThat(switchover.failover(Map.of("candidate", "pg-2")))
+                .isEqualTo(new Sentence(200, "Failed over to \"pg-3\" instead of \"pg-2\""));
+    }
+
+    @Test
+    void a_leader_that_publishes_its_role_late_is_asked() {
+        agent.laterReadings.addAll(Collections.nCopies(30, promoting(OTHER)));
+        agent.others = _ -> new RestAnswer.Replied(200, "{\"xlog\": {\"location\": 100}}");
 
         assertThat(codeOf("leader", "pg-1", "candidate", "pg-2")).isEqualTo(200);
         assertThat(nanos.get() - TestNode.NOW).isEqualTo(Duration.ofSeconds(4).toNanos());
+    }
+
+    @Test
+    void a_switchover_that_was_dropped_names_the_replay_lag_of_the_candidate() {
+        Member lagging = member("pg-2", Map.of("receive_lsn", 80L << 20, "replay_lsn", 40L << 20));
+        agent.laterReadings.add(new Seen(
+                TestNode.cluster(Map.of(), Optional.of(ME), Optional.empty(), Optional.empty(), MEMBERS[0], lagging)));
+
+        assertThat(switchover.switchover(Map.of("leader", "pg-1", "candidate", "pg-2")))
+                .isEqualTo(new Sentence(503, "Switchover failed")
+                        .because("pg-2: " + new TakeoverObstacle.ReplayLag(40L << 20).words()));
     }
 
     @Test

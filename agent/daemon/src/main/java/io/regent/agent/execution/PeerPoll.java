@@ -111,7 +111,8 @@ public final class PeerPoll {
                                         told.furthest(),
                                         told.timeline(),
                                         told.tags(),
-                                        told.watchdogFailed());
+                                        told.watchdogFailed(),
+                                        told.replayed());
                             case PeerStatus.Silent(String cause) -> unreached(name, cause);
                         }));
         return Peers.asked(answers);

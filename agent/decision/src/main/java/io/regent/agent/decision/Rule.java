@@ -157,7 +157,8 @@ public enum Rule {
     AWAIT_WHOLE_STANDBY("LES-073", "my data diverged from the leader's, and stay until another standby is whole"),
     AWAIT_TURN("LES-073", "my data diverged from the leader's, and stay until the data of another member are replaced"),
     NEXT_TURN("LES-073", "my data diverged from the leader's, and are replaced next, after those of another member"),
-    START_UNREWOUND("HA-116", "the timelines diverged and pg_rewind failed, only a new copy helps (regentctl reinit)"),
+    START_UNREWOUND(
+            "HA-116", "the timelines diverged and pg_rewind did not help, only a new copy helps (regentctl reinit)"),
     START_DIVERGED(
             "D-106", "the timelines diverged, but neither use_pg_rewind nor removing the data directory is allowed"),
     START_UNCOMPARED("LES-023", "starting as a secondary without a leader, until the logs can be compared"),
@@ -269,6 +270,8 @@ public enum Rule {
     REQUEST_REFUSED("D-126", "cleaning up the failover key, the DCS takes no writes, so that nobody could take over"),
     AWAIT_FOLLOWER("HA-073", "manual failover: waiting for a member that can take over to stream from me"),
     REQUEST_UNFOLLOWED("HA-073", "cleaning up the failover key, nobody who can take over streams from me"),
+    AWAIT_REPLAY("HA-073", "switchover: waiting for the candidate to replay its WAL before the primary is stopped"),
+    REQUEST_UNREPLAYED("HA-073", "cleaning up the failover key, no candidate has replayed its WAL in time"),
     STEP_DOWN("D-125", "manual failover: demoting myself"),
     STEP_DOWN_STANDBY_LEADER("D-125", "manual failover: released the leader lock of the standby cluster"),
     COMPARE("D-104", "comparing histories with the leader"),

@@ -29,7 +29,10 @@ public record FailedWork(Task task, String reason, int times, long at) {
     /** What a rewind left half done is run again for ever, and may be past mending. Data that nobody has touched are not. */
     private String remedy(View view) {
         boolean spoilt = view.postgres() instanceof PostgresState.HalfDone;
-        return task == Task.REWIND && spoilt ? " (regentctl reinit makes a new copy)" : "";
+        if (task != Task.REWIND) {
+            return "";
+        }
+        return spoilt ? " (regentctl reinit makes a new copy)" : " before it changed a file, and is retried";
     }
 
     /** The failure that this turn has to reckon with: one that was reported just now, or an earlier one. */

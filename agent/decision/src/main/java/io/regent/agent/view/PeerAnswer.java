@@ -18,9 +18,27 @@ public sealed interface PeerAnswer {
      * @param position the furthest position received or replayed, or written on a primary
      * @param timeline absent when it does not know
      * @param watchdogFailed whether it must not become leader for want of a watchdog
+     * @param replayed how far a standby has replayed; absent when it does not say
      */
-    record Reached(boolean accepting, Lsn position, Optional<Timeline> timeline, Tags tags, boolean watchdogFailed)
+    record Reached(
+            boolean accepting,
+            Lsn position,
+            Optional<Timeline> timeline,
+            Tags tags,
+            boolean watchdogFailed,
+            Optional<Lsn> replayed)
             implements PeerAnswer {
+
+        /** Of a member that does not say how far it has replayed. */
+        public Reached(
+                boolean accepting, Lsn position, Optional<Timeline> timeline, Tags tags, boolean watchdogFailed) {
+            this(accepting, position, timeline, tags, watchdogFailed, Optional.empty());
+        }
+
+        /** Its replay lag, when that is too large for a switchover. */
+        public Optional<TakeoverObstacle> replayLag() {
+            return replayed.flatMap(lsn -> TakeoverObstacle.replayLag(position, lsn));
+        }
 
         /** Whether it may become leader at all. */
         public boolean isElectable() {
@@ -36,7 +54,7 @@ public sealed interface PeerAnswer {
         Reached withoutFailover() {
             var forbidden = new LinkedHashMap<>(tags.values());
             forbidden.put("nofailover", true);
-            return new Reached(accepting, position, timeline, new Tags(forbidden), watchdogFailed);
+            return new Reached(accepting, position, timeline, new Tags(forbidden), watchdogFailed, replayed);
         }
 
         /**

@@ -9,9 +9,19 @@ import java.util.Optional;
  * @param postponed how often in a row a rewind could not be done, because its source was not ready
  * @param failed why the data cannot be rewound, as {@code pg_rewind} says or has left them; what else goes wrong with a rewind is no reason to give data
  *     up, and is tried again ({@link RetryAfterFailure}). Kept until the histories agree, the leader or its timeline changes, the data is replaced, or a
- *     pause ends, so that a rewind that cannot succeed does not stop the server again and again
+ *     pause ends. It permits a clone where the operator wants one; otherwise the rewind is retried
+ * @param futile whether {@code pg_rewind} succeeded and the histories still differ, so that it is not retried
  */
-public record RewindMemory(int postponed, Optional<String> failed) {
+public record RewindMemory(int postponed, Optional<String> failed, boolean futile) {
+
+    /** Of rewinds that may be retried. */
+    public RewindMemory(int postponed, Optional<String> failed) {
+        this(postponed, failed, false);
+    }
+
+    /** A rewind that succeeded, and would do nothing more the next time. */
+    public static final RewindMemory FUTILE =
+            new RewindMemory(0, Optional.of("pg_rewind ended well, and the histories still differ"), true);
 
     /** Nothing is remembered. */
     public static final RewindMemory NONE = new RewindMemory(0, Optional.empty());
@@ -28,7 +38,7 @@ public record RewindMemory(int postponed, Optional<String> failed) {
     public RewindMemory postponedOnceMore(String reason) {
         int times = postponed + 1;
         return times < PATIENCE
-                ? new RewindMemory(times, failed)
+                ? new RewindMemory(times, failed, futile)
                 : failed("the source was not ready %d times in a row: %s".formatted(times, reason));
     }
 }

@@ -4,6 +4,7 @@ import io.regent.agent.decision.Situations.Word;
 import io.regent.agent.view.OperatorRequest;
 import io.regent.agent.view.WriteTrial;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Tags;
 import io.regent.postgres.ControlData;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -52,6 +53,14 @@ final class RowsOfRequests {
                 Situations.some(Situations.requests(), "anybody", "to pg-1", "failover to pg-1"),
                 streams(),
                 Situations.somePeers());
+        table.add(
+                "The leader is asked to step down, and pg-1 has a large replay lag: request, for how long, peers",
+                views -> views.asPrimary()
+                        .whileLeaseIsMine()
+                        .withPeer("pg-1", Servers.replaying("0/3000000", "0/1000000", Tags.NONE)),
+                Situations.some(Situations.requests(), "anybody", "to pg-1", "failover to pg-1"),
+                streams(),
+                third());
         table.add(
                 "The leader is asked to step down by a store that may take no writes: request, server, store",
                 views -> views.whileLeaseIsMine().withPeer("pg-1", 3, "0/3000000"),
@@ -112,6 +121,13 @@ final class RowsOfRequests {
                 "for 10 s",
                 views -> views.remembering(past -> past.successorAwaitedFor = Optional.of(Duration.ofSeconds(10))));
         return streams;
+    }
+
+    private static Map<String, Word> third() {
+        var third = new LinkedHashMap<String, Word>();
+        third.put("pg-3 unreachable", Situations.NOTHING);
+        third.put("pg-3 has replayed", views -> views.withPeer("pg-3", 3, "0/3000000"));
+        return third;
     }
 
     private static Map<String, Word> searches() {

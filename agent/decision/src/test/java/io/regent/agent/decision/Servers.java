@@ -287,4 +287,15 @@ public final class Servers {
                 List.of(pending),
                 false));
     }
+
+    /** A standby on timeline 3 that has received more than it has replayed. */
+    public static PeerAnswer replaying(String received, String replayed, Tags tags) {
+        return new PeerAnswer.Reached(
+                false,
+                Lsn.parse(received),
+                Optional.of(new Timeline(3)),
+                tags,
+                false,
+                Optional.of(Lsn.parse(replayed)));
+    }
 }

@@ -110,6 +110,14 @@ public final class Situations {
                             with.removeDataAfterFailedRewind = true;
                         })
                         .remembering(past -> past.rewind = RewindMemory.failed("source died")));
+        remedies.put(
+                "rewind failed",
+                views -> views.with(with -> with.rewindAllowed = true)
+                        .remembering(past -> past.rewind = RewindMemory.failed("source died")));
+        remedies.put(
+                "rewind is futile",
+                views -> views.with(with -> with.rewindAllowed = true)
+                        .remembering(past -> past.rewind = RewindMemory.FUTILE));
         return remedies;
     }
 

@@ -100,7 +100,7 @@ class FailedWorkTest {
         assertThat(rewind.words(seenBy("pg-2").withHalfDone(Work.REWIND).view()))
                 .isEqualTo("pg_rewind failed 2 times in a row (regentctl reinit makes a new copy): no ancestor");
         assertThat(rewind.words(seenBy("pg-2").stopped(State.SHUT_DOWN).view()))
-                .isEqualTo("pg_rewind failed 2 times in a row: no ancestor");
+                .isEqualTo("pg_rewind failed 2 times in a row before it changed a file, and is retried: no ancestor");
         assertThat(MemberProblem.of(seenBy("pg-2").asStandby().view())).isEmpty();
     }
 

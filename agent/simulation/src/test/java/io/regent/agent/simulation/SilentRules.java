@@ -94,6 +94,10 @@ final class SilentRules {
         because("the simulated store has always room to forget (RowsOfRequests)", Rule.SUCCESSOR_KEPT);
         because("operators write times that can be read (SwitchoverRequestTest)", Rule.REQUEST_UNREADABLE);
         because("PostgreSQL is updated in scenarios only (StandbyScenariosTest)", Rule.RESTART_UPDATED_STANDBY);
+        because(
+                "clients write too little for a large replay lag (StandbyScenariosTest)",
+                Rule.AWAIT_REPLAY,
+                Rule.REQUEST_UNREPLAYED);
         because("nobody keeps a backup", Rule.CLONE_WITHOUT_LEADER);
         because("servers are killed here, and not told to stop (AilingTest)", Rule.FINISH_STOP);
         because(

@@ -2,11 +2,13 @@ package io.regent.agent.simulation;
 
 import static io.regent.agent.simulation.Play.MINUTES;
 import static io.regent.agent.simulation.Play.TTL;
+import static io.regent.agent.simulation.Play.becomesHealthy;
 import static io.regent.agent.simulation.Play.leader;
 import static io.regent.agent.simulation.Play.play;
 import static io.regent.agent.simulation.Play.standby;
 import static io.regent.agent.simulation.Play.writer;
 import static io.regent.agent.simulation.fault.Kind.FREEZE_POSTMASTER;
+import static io.regent.agent.simulation.fault.Kind.ISOLATE;
 import static io.regent.agent.simulation.fault.Kind.POWER_CUT;
 import static io.regent.agent.simulation.fault.Kind.SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,9 +20,11 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
+import io.regent.dcs.TakeoverObstacle;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Goal: a standby that cannot be promoted keeps no writes away, and one that cannot stream is brought back. */
@@ -96,6 +100,94 @@ class StandbyScenariosTest {
             stage.runFor(MINUTES);
             assertThat(stage.world().rulesFired()).containsEntry(Rule.RESTART_UPDATED_STANDBY, 1);
         });
+    }
+
+    @Test
+    @Spec("HA-073")
+    void a_switchover_to_standbys_that_do_not_replay_is_refused_without_a_stop() {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            blockReplay(stage, node -> node != first);
+
+            stage.happen(SWITCHOVER, first.name(), TTL);
+
+            assertThat(stage.runUntil(() -> !first.canCommit(), MINUTES))
+                    .describedAs(stage.story())
+                    .isFalse();
+            assertThat(stage.world().cluster().failover()).isEmpty();
+            assertThat(stage.world().rulesFired()).containsKey(Rule.REQUEST_UNREPLAYED);
+        });
+    }
+
+    @Test
+    @Spec("HA-073")
+    void a_switchover_waits_for_replay_while_the_primary_accepts_writes() {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            blockReplay(stage, node -> node != first);
+            stage.happen(SWITCHOVER, first.name(), TTL);
+            assertThat(stage.runUntil(() -> !first.canCommit(), Duration.ofSeconds(5)))
+                    .isFalse();
+
+            stage.world().nodes().forEach(node -> node.replay().unblock());
+
+            assertThat(stage.runUntil(
+                            () -> writer(stage).filter(node -> node != first).isPresent(), TTL))
+                    .describedAs(stage.story())
+                    .isTrue();
+            assertThat(stage.world().rulesFired()).containsKey(Rule.AWAIT_REPLAY);
+        });
+    }
+
+    @Test
+    @Spec({"HA-116", "LES-073"})
+    void a_rewind_that_changed_nothing_is_retried_with_back_off_and_the_diverged_server_stays_stopped() {
+        play(new KeepingData(), stage -> {
+            SimulatedNode former = leader(stage);
+            stage.happen(ISOLATE, former.name(), Duration.ofMinutes(2));
+            stage.runUntil(() -> writer(stage).filter(node -> node != former).isPresent(), MINUTES);
+            former.server().oldLog().loseUpTo(Long.MAX_VALUE);
+            stage.runFor(MINUTES);
+            long postmaster = former.server().incarnation();
+            int attempts = stage.world().rulesFired().getOrDefault(Rule.REWIND, 0);
+
+            stage.runFor(Duration.ofMinutes(10));
+
+            assertThat(former.server().incarnation()).describedAs(stage.story()).isEqualTo(postmaster);
+            assertThat(stage.world().rulesFired().getOrDefault(Rule.REWIND, 0) - attempts)
+                    .isBetween(5, 12);
+            assertThat(stage.world()
+                            .cluster()
+                            .member(former.name())
+                            .orElseThrow()
+                            .problem()
+                            .orElseThrow())
+                    .contains("before it changed a file");
+            former.server().oldLog().find();
+            assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
+            assertThat(stage.world().ledger().removals()).isEmpty();
+        });
+    }
+
+    /** The defaults: no data directory is removed. */
+    private static final class KeepingData implements Wiring {
+        @Override
+        public Map<String, Object> server() {
+            return Map.of(
+                    "remove_data_directory_on_rewind_failure",
+                    false,
+                    "remove_data_directory_on_diverged_timelines",
+                    false);
+        }
+    }
+
+    /** These standbys receive a large transaction, and do not replay it. */
+    private static void blockReplay(Stage stage, Predicate<SimulatedNode> blocked) {
+        stage.world().nodes().stream()
+                .filter(blocked)
+                .forEach(node -> node.replay().block());
+        leader(stage).server().commit(2 * TakeoverObstacle.ReplayLag.LIMIT, _ -> {});
+        stage.runFor(TTL);
     }
 
     /** The member that has just been told to promote. */

@@ -25,7 +25,7 @@ public final class Rejoin {
 
     /** Empty when nothing is allowed. */
     public static Optional<Decision> decide(View view, DataSource dataSource) {
-        if (view.settings().rewindAllowed() && !rewindFailed(view)) {
+        if (isRewound(view)) {
             return rewind(view, dataSource, dataSource instanceof DataSource.Peer ? Rule.REWIND : Rule.REWIND_REMOTE);
         }
         return mayRemove(view)
@@ -35,7 +35,19 @@ public final class Rejoin {
                 : Decisions.nothing();
     }
 
-    /** Whether another rewind would only fail again. */
+    /**
+     * Whether a rewind is the way back. One that failed has changed no file, or else the data directory would be marked; its cause, such as a
+     * missing privilege or WAL segment, can be fixed. So it is retried unless the operator prefers a clone.
+     */
+    public static boolean isRewound(View view) {
+        return view.settings().rewindAllowed() && !isFutile(view) && !(rewindFailed(view) && mayRemove(view));
+    }
+
+    private static boolean isFutile(View view) {
+        return view.memory().log().rewind().futile() || changedNothing(view) || isBlindTo(view);
+    }
+
+    /** Whether a rewind has failed, or would not help. */
     public static boolean rewindFailed(View view) {
         return view.memory().log().rewind().failed().isPresent() || changedNothing(view) || isBlindTo(view);
     }

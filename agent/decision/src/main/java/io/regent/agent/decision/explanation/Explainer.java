@@ -170,7 +170,7 @@ public final class Explainer {
         return Stream.of(
                         unless(settings.rewindAllowed(), "pg_rewind is not used: use_pg_rewind is off"),
                         unless(
-                                !Rejoin.rewindFailed(view),
+                                !Rejoin.rewindFailed(view) || Rejoin.isRewound(view),
                                 Rejoin.isBlindTo(view)
                                         ? "pg_rewind does not help: it believes that timelines of one number are one timeline"
                                         : "pg_rewind is not tried again: "

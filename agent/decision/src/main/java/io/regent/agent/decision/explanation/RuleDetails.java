@@ -72,6 +72,8 @@ final class RuleDetails {
             case RESTART_UPDATED_STANDBY -> view.vitals().receiverFault().orElse("");
             case REQUEST_UNREADABLE -> unreadableTime(view);
             case REQUEST_IMPOSSIBLE -> unfit(view, peer -> Takeover.obstacles(view, peer));
+            case AWAIT_REPLAY, REQUEST_UNREPLAYED ->
+                unfit(view, peer -> Stream.concat(Takeover.obstacles(view, peer), peer.replayLag().stream()));
             case REQUEST_REFUSED, SUCCESSOR_KEPT -> Takeover.refusal(view).orElse("");
             case STEPPING_DOWN, STOPPING ->
                 shutDownAt(view)

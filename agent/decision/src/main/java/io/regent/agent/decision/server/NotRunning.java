@@ -145,9 +145,7 @@ public final class NotRunning {
                 Rejoin.decide(view, historian.orElseThrow())
                         .or(() -> Decisions.does(
                                 start,
-                                view.memory().log().rewind().failed().isPresent()
-                                        ? Rule.START_UNREWOUND
-                                        : Rule.START_DIVERGED));
+                                view.memory().log().rewind().futile() ? Rule.START_UNREWOUND : Rule.START_DIVERGED));
         };
     }
 

@@ -1,5 +1,6 @@
 package io.regent.agent.decision.server;
 
+import io.regent.agent.decision.data.Rejoin;
 import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.FailedWork;
@@ -60,6 +61,7 @@ public final class StuckStandby {
                 .log()
                 .rewind()
                 .failed()
+                .filter(_ -> !Rejoin.isRewound(view))
                 .map("; they cannot be rewound, regentctl reinit makes a new copy: %s"::formatted)
                 .or(() -> FailedWork.known(view)
                         .filter(failedWork -> failedWork.task() == Task.REWIND)

@@ -13,6 +13,7 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WalSender;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -29,29 +30,36 @@ final class Followers {
 
     private Followers() {}
 
-    /** Waits for a member that can take over and streams, while the server goes on; the request is dropped if none does. Empty when one does. */
+    /**
+     * Waits for a member that can take over, streams and has no large replay lag, while the server goes on; the request is dropped if there is none.
+     * Empty when there is one. A server that does not say who streams from it is believed to have somebody; the stop will show it.
+     */
     static Optional<Decision> await(View view, FailoverRequest request) {
-        if (areReady(view, request)) {
+        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))
+                || !(view.peers() instanceof Peers.Asked asked)) {
             return Decisions.nothing();
         }
+        List<MemberName> streaming = Takeover.fit(view, asked, Optional.of(request)).stream()
+                .filter(member -> SyncEntitlement.mayBeNext(view, member))
+                .filter(member -> streams(facts, asked, member, asked.answers().size()))
+                .toList();
+        if (streaming.isEmpty()) {
+            return waitOrRefuse(view, Rule.AWAIT_FOLLOWER, Rule.REQUEST_UNFOLLOWED);
+        }
+        return asked.those(peer -> peer.replayLag().isEmpty()).stream().anyMatch(streaming::contains)
+                ? Decisions.nothing()
+                : waitOrRefuse(view, Rule.AWAIT_REPLAY, Rule.REQUEST_UNREPLAYED);
+    }
+
+    private static Optional<Decision> waitOrRefuse(View view, Rule waiting, Rule refusal) {
         boolean over = view.memory()
                 .leadership()
                 .successorAwaitedSince()
                 .filter(since -> view.now() - since >= COMING_BACK.toNanos())
                 .isPresent();
         return over
-                ? Decisions.does(new Action.ClearFailover(), Rule.REQUEST_UNFOLLOWED)
-                : Decisions.looksAgain(BETWEEN_LOOKS, Rule.AWAIT_FOLLOWER);
-    }
-
-    /** A server that does not say who streams from it is believed to have somebody; the stop will show it. */
-    private static boolean areReady(View view, FailoverRequest request) {
-        return !(view.postgres() instanceof PostgresState.Running(ServerFacts facts))
-                || !(view.peers() instanceof Peers.Asked asked)
-                || Takeover.fit(view, asked, Optional.of(request)).stream()
-                        .filter(member -> SyncEntitlement.mayBeNext(view, member))
-                        .anyMatch(member ->
-                                streams(facts, asked, member, asked.answers().size()));
+                ? Decisions.does(new Action.ClearFailover(), refusal)
+                : Decisions.looksAgain(BETWEEN_LOOKS, waiting);
     }
 
     /**

@@ -38,6 +38,11 @@ public final class LeaseHandOver {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
 
+    private static final Comparator<PeerAnswer.Reached> PREFERENCE = Comparator.comparing(
+                    (PeerAnswer.Reached peer) -> peer.replayLag().isEmpty())
+            .thenComparingInt(peer -> peer.tags().failoverPriority())
+            .thenComparing(peer -> peer.replayed().orElse(peer.position()));
+
     private LeaseHandOver() {}
 
     /** The server is being stopped, and has written its last record. */
@@ -142,12 +147,25 @@ public final class LeaseHandOver {
         return wanted;
     }
 
-    /** The member that may lead and has everything; of several the one that is preferred. */
+    /** The member that may lead and has everything; of several one without a large replay lag, then by priority, then the one that has replayed most. */
     private static Optional<MemberName> successor(View view, Peers.Asked asked, ShutdownCheckpoint shutDownAt) {
-        return asked.those(peer -> obstacles(view, peer, shutDownAt).findAny().isEmpty()).stream()
+        boolean passOverLagging = hasReplayedCandidate(view, asked);
+        return asked
+                .those(peer -> obstacles(view, peer, shutDownAt).findAny().isEmpty()
+                        && !(passOverLagging && peer.replayLag().isPresent()))
+                .stream()
                 .filter(member -> isWanted(view, member) && SyncEntitlement.mayBeNext(view, member))
-                .max(Comparator.comparingInt(
-                        member -> asked.of(member).orElseThrow().tags().failoverPriority()));
+                .max(Comparator.comparing(member -> asked.of(member).orElseThrow(), PREFERENCE));
+    }
+
+    /** A switchover waits for such a member to receive the shutdown checkpoint, even if one with a large replay lag has received it first. */
+    private static boolean hasReplayedCandidate(View view, Peers.Asked asked) {
+        Optional<FailoverRequest> switchover = view.failover().filter(FailoverRequest::isSwitchover);
+        return switchover.isPresent()
+                && Takeover.fit(view, asked, switchover).stream()
+                        .filter(member -> SyncEntitlement.mayBeNext(view, member))
+                        .anyMatch(member ->
+                                asked.of(member).orElseThrow().replayLag().isEmpty());
     }
 
     /** Everything that keeps a member that answered from being handed the lease. */

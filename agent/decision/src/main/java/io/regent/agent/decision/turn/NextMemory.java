@@ -274,7 +274,9 @@ public final class NextMemory {
     }
 
     private static Optional<Long> successorAwaitedSince(View view, Decision decision) {
-        return decision.rule() == Rule.AWAIT_SUCCESSOR || decision.rule() == Rule.AWAIT_FOLLOWER
+        return decision.rule() == Rule.AWAIT_SUCCESSOR
+                        || decision.rule() == Rule.AWAIT_FOLLOWER
+                        || decision.rule() == Rule.AWAIT_REPLAY
                 ? Optional.of(view.memory().leadership().successorAwaitedSince().orElse(view.now()))
                 : Optional.empty();
     }
@@ -302,7 +304,7 @@ public final class NextMemory {
             return RewindMemory.failed(reason);
         }
         if (Rejoin.changedNothing(view)) {
-            return RewindMemory.failed("pg_rewind ended well, and the histories still differ");
+            return RewindMemory.FUTILE;
         }
         RewindMemory before = isRewindSettled(view, decision)
                 ? RewindMemory.NONE

@@ -1,6 +1,7 @@
 package io.regent.agent.decision.takeover;
 
 import static io.regent.agent.decision.Decided.is;
+import static io.regent.agent.decision.Decided.isWait;
 import static io.regent.agent.decision.Views.seenBy;
 
 import io.regent.Spec;
@@ -43,6 +44,30 @@ class NamedSuccessorTest {
                 stopped()
                         .withPeer("pg-1", 3, "0/3000000")
                         .withPeer("pg-3", Servers.peer(3, "0/3000000", new Tags(Map.of("failover_priority", 5)))),
+                new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-3")),
+                Rule.NAME_SUCCESSOR);
+    }
+
+    @Test
+    void of_equal_members_the_one_that_has_replayed_most_is_named() {
+        is(
+                stopped()
+                        .withPeer("pg-1", Servers.replaying("0/3000000", "0/2FF0000", Tags.NONE))
+                        .withPeer("pg-3", Servers.replaying("0/3000000", "0/2FFFF00", Tags.NONE)),
+                new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-3")),
+                Rule.NAME_SUCCESSOR);
+    }
+
+    @Test
+    void a_large_replay_lag_counts_more_than_the_priority_and_than_who_has_the_shutdown_checkpoint_first() {
+        Views lagging = stopped()
+                .withFailover("pg-2", "")
+                .withPeer(
+                        "pg-1", Servers.replaying("0/3000000", "0/1000000", new Tags(Map.of("failover_priority", 5))));
+
+        isWait(lagging.withPeer("pg-3", 3, "0/2FFFF00"), Rule.STEPPING_DOWN);
+        is(
+                lagging.withPeer("pg-3", 3, "0/3000000"),
                 new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-3")),
                 Rule.NAME_SUCCESSOR);
     }

@@ -2,6 +2,7 @@ package io.regent.agent.simulation.server;
 
 import io.regent.agent.simulation.server.Tempo.Slowness;
 import io.regent.postgres.Role;
+import java.util.OptionalLong;
 
 /**
  * How far a standby has replayed the log that it holds. A server that was started lets clients in before it has come to the end, tells how far it
@@ -15,6 +16,7 @@ public final class Replay {
     private final Server server;
     private final boolean endIsFound;
     private long caughtUp = -1;
+    private OptionalLong blockedAt = OptionalLong.empty();
 
     /**
      * Of a server.
@@ -33,6 +35,15 @@ public final class Replay {
         }
     }
 
+    /** A query holds replay up where it is, while the standby goes on receiving. */
+    public void block() {
+        blockedAt = OptionalLong.of(server.data().orElseThrow().wal().end());
+    }
+
+    public void unblock() {
+        blockedAt = OptionalLong.empty();
+    }
+
     public boolean isUnderWay() {
         return server.runsAs(Role.STANDBY) && caughtUp != server.incarnation();
     }
@@ -44,6 +55,9 @@ public final class Replay {
 
     /** The log as far as it is replayed. */
     Wal replayed(Wal held) {
+        if (blockedAt.isPresent()) {
+            return held.upTo(blockedAt.getAsLong());
+        }
         long begin = held.branches().getFirst().start();
         return isUnderWay() ? held.upTo(Math.max(begin, held.end() - LEFT_AT_FIRST)) : held;
     }

@@ -115,7 +115,7 @@ public final class SimulatedNode {
         return server;
     }
 
-    Replay replay() {
+    public Replay replay() {
         return replay;
     }
 

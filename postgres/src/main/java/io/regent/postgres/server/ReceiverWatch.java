@@ -1,0 +1,93 @@
+package io.regent.postgres.server;
+
+import io.regent.postgres.Upstream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a standby reconnect as soon as its upstream is back, where PostgreSQL would sleep for {@code wal_retrieve_retry_interval} while commits go
+ * unreplicated. It needs neither the DCS nor the HA cycle. While a WAL receiver runs, its thread sleeps in the kernel.
+ */
+public final class ReceiverWatch implements AutoCloseable {
+
+    /** Longer than an ordinary switchover, which then has the processors to itself. */
+    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(400);
+
+    /** A WAL receiver that lives so long was not turned away. */
+    private static final Duration STREAMED = Duration.ofSeconds(1);
+
+    /** An upstream that is down for longer is left to PostgreSQL's own pace. */
+    private static final Duration LONGEST_RESTART = Duration.ofMinutes(5);
+
+    private static final Duration WHILE_IT_STREAMS = Duration.ofMinutes(1);
+
+    private final LinuxServerProcess process;
+    private final Supplier<Optional<Upstream>> upstream;
+    private final Predicate<Upstream> isDown;
+    private @Nullable Thread thread;
+
+    /**
+     * @param upstream of the running standby; empty when there is none
+     * @param isDown whether a server is unreachable, starting or stopping
+     */
+    public ReceiverWatch(
+            LinuxServerProcess process, Supplier<Optional<Upstream>> upstream, Predicate<Upstream> isDown) {
+        this.process = process;
+        this.upstream = upstream;
+        this.isDown = isDown;
+    }
+
+    /** Watches from now on, for as long as the server is a standby with an upstream. */
+    public synchronized void start() {
+        if (thread == null || !thread.isAlive()) {
+            thread = Thread.ofPlatform().daemon().name("receiver watch").start(this::watch);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+
+    /** A standby that an upstream turns away is woken once and not again, so that neither server log fills up. */
+    private void watch() {
+        ConditionWait restart = ConditionWait.of(LONGEST_RESTART);
+        try {
+            while (upstream.get().isPresent()) {
+                List<Long> receivers = process.titled(ProcessTitle::isReceiver);
+                if (!receivers.isEmpty()) {
+                    restart = streamsUntilItEnds(receivers.getFirst()) ? ConditionWait.of(LONGEST_RESTART) : restart;
+                } else if (!restart.isOver() && isTurnedAway()) {
+                    restart = ConditionWait.of(Duration.ZERO);
+                }
+                Thread.sleep(restart.isOver() ? STREAMED : BETWEEN_CHECKS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean streamsUntilItEnds(long receiver) throws InterruptedException {
+        ConditionWait streamed = ConditionWait.of(STREAMED);
+        if (!Kernel.awaitEnd(receiver, WHILE_IT_STREAMS)) {
+            Thread.sleep(STREAMED);
+            return ProcessTable.find(receiver).isPresent();
+        }
+        return streamed.isOver();
+    }
+
+    /** Wakes the standby if its upstream is up; whether it does not stream although the upstream still is. */
+    private boolean isTurnedAway() throws InterruptedException {
+        return isUpstreamUp() && !new ReceiverWakeup(process).untilItReceives() && isUpstreamUp();
+    }
+
+    private boolean isUpstreamUp() {
+        return upstream.get().filter(isDown.negate()).isPresent();
+    }
+}

@@ -1,0 +1,110 @@
+package io.regent.postgres.sql;
+
+import io.regent.postgres.PostgresSettings;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends what holds up replay during a promotion, on a thread of its own. PostgreSQL replays all received WAL first, and for each recovery conflict
+ * it waits for {@code max_standby_streaming_delay}, which may be for ever. It does not reload its settings during that wait, so the sessions have to go.
+ */
+public final class ReplayBlockers implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplayBlockers.class);
+
+    /** Longer than an ordinary promotion, which then pays for no session. */
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    /** From this version on a promotion ends a paused replay by itself, and the startup process shows every conflict as a wait event. */
+    private static final int PROMOTION_RESUMES = 13;
+
+    private static final String IN_CONFLICT = """
+        SELECT 1 FROM pg_stat_activity
+         WHERE backend_type = 'startup' AND (wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%' OR wait_event = 'BufferCleanup')
+        """;
+
+    /** PostgreSQL does not show whose snapshot or buffer pin is in the way; every open transaction holds a lock on its virtual ID. */
+    private static final String TERMINATE = """
+        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+         WHERE pg_is_in_recovery() AND datid IS NOT NULL AND application_name <> current_setting('application_name')
+           AND pid IN (SELECT pid FROM pg_locks WHERE locktype = 'virtualxid')
+        """;
+
+    private static final String RESUME =
+            "SELECT pg_wal_replay_resume() WHERE CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END";
+
+    private final PostgresSettings settings;
+    private final BooleanSupplier titleShowsConflict;
+    private final Thread thread;
+
+    private ReplayBlockers(PostgresSettings settings, BooleanSupplier titleShowsConflict) {
+        this.settings = settings;
+        this.titleShowsConflict = titleShowsConflict;
+        this.thread = Thread.ofVirtual().name("replay blockers").unstarted(this::watch);
+    }
+
+    /**
+     * Ends them until it is closed.
+     *
+     * @param titleShowsConflict whether the title of the startup process says that it waits, which is all that older versions tell
+     */
+    public static ReplayBlockers end(PostgresSettings settings, BooleanSupplier titleShowsConflict) {
+        var blockers = new ReplayBlockers(settings, titleShowsConflict);
+        blockers.thread.start();
+        return blockers;
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+
+    private void watch() {
+        try {
+            while (true) {
+                Thread.sleep(PAUSE);
+                endOnce();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void endOnce() {
+        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT));
+                var statement = sqlSession.createStatement()) {
+            boolean older = sqlSession.majorVersion() < PROMOTION_RESUMES;
+            if (older) {
+                statement.execute(sqlSession.inItsWords(RESUME));
+            }
+            if (older ? titleShowsConflict.getAsBoolean() : isInConflict(statement)) {
+                terminate(statement);
+            }
+        } catch (SQLException e) {
+            LOG.debug("the standby does not say what holds up its promotion", e);
+        }
+    }
+
+    private static boolean isInConflict(Statement statement) throws SQLException {
+        try (var row = statement.executeQuery(IN_CONFLICT)) {
+            return row.next();
+        }
+    }
+
+    private static void terminate(Statement statement) throws SQLException {
+        try (var row = statement.executeQuery(TERMINATE)) {
+            if (row.next() && row.getInt(1) > 0) {
+                LOG.warn(
+                        "A recovery conflict holds up the promotion: terminated {} session(s) with an open transaction",
+                        row.getInt(1));
+            }
+        }
+    }
+}

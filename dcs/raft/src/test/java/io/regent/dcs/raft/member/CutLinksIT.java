@@ -24,7 +24,7 @@ class CutLinksIT {
     private static final int CUTS = 1000;
     private static final int ROUNDS = Integer.getInteger("regent.raft.rounds", 20);
     private static final int SNAPSHOT_EVERY = 30;
-    private static final Duration TO_COMMIT = Duration.ofSeconds(25);
+    private static final Duration TO_COMMIT = Duration.ofSeconds(60);
     private static final Duration TO_CATCH_UP = Duration.ofSeconds(60);
 
     @TempDir
@@ -48,6 +48,7 @@ class CutLinksIT {
     void two_of_three_voters_commit_although_one_of_them_was_behind() throws Exception {
         var random = new Random();
         try (var store = new CutStore(folder, 3, random, SNAPSHOT_EVERY)) {
+            store.awaitFirstEntries(TO_COMMIT);
             for (int round = 0; round < ROUNDS; round++) {
                 store.isolate(store.any());
                 store.awaitCommits(1 + random.nextInt(SNAPSHOT_EVERY), TO_COMMIT);
@@ -63,7 +64,7 @@ class CutLinksIT {
     @Test
     void a_leader_without_a_quorum_steps_down_although_writes_keep_arriving() throws Exception {
         try (var store = new CutStore(folder, 3, new Random())) {
-            store.awaitCommits(1, TO_COMMIT);
+            store.awaitFirstEntries(TO_COMMIT);
             HostPort leader = store.leader();
 
             store.isolate(leader);

@@ -136,6 +136,14 @@ final class CutStore implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
+    /** Ratis does not count the vote of a voter whose log is empty, because that one may have lost its disk. */
+    void awaitFirstEntries(Duration atMost) {
+        writeUntil(
+                () -> members.stream()
+                        .allMatch(member -> member.consensus().progress().applied() > 0),
+                atMost);
+    }
+
     /** Reads and writes, as agents do, until the voters have committed so many more writes. */
     void awaitCommits(int count, Duration atMost) {
         int wanted = confirmed.size() + count;

@@ -7,13 +7,11 @@ import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.PostmasterFile;
 import io.regent.postgres.sql.SessionFailure;
-import io.regent.postgres.sql.Sessions;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,18 +35,15 @@ final class LoginCheck {
         }
         PostgresSettings settings = ServerConfiguration.of(
                 LiveSettings.atStart(Optional.empty(), environment, file, new DynamicConfigFile(data).load()));
-        try {
-            Sessions.local(settings, Optional.of(settings.statementTimeout())).close();
-        } catch (SQLException e) {
-            SessionFailure failure = SessionFailure.of(e);
-            if (failure.login().isEmpty() || SessionFailure.isFull(e)) {
+        SessionFailure.ofLogin(settings).ifPresent(failure -> {
+            if (failure.login().isEmpty()) {
                 problems.warn(SETTING, "the login could not be tried: " + failure.reason());
             } else if (isOwner(data)) {
                 problems.fault(SETTING, failure.words());
             } else {
                 problems.warn(SETTING, failure.words() + ". Run this check as the owner of " + data);
             }
-        }
+        });
     }
 
     /** Peer authentication and the files in {@code ~/.postgresql} depend on the user, and the agent runs as the owner of the data. */

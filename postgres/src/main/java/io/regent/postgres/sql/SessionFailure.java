@@ -1,6 +1,7 @@
 package io.regent.postgres.sql;
 
 import io.regent.postgres.LoginFailure;
+import io.regent.postgres.PostgresSettings;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -51,9 +52,18 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
         };
     }
 
-    /** Whether the server has no free connection, which no setting of the login can change. */
-    public static boolean isFull(SQLException failure) {
-        return TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
+    /** Tries the agent's login at the local server; empty when it works. A server without a free connection has not judged the login. */
+    public static Optional<SessionFailure> ofLogin(PostgresSettings settings) {
+        try {
+            Sessions.local(settings, Optional.of(settings.statementTimeout())).close();
+            return Optional.empty();
+        } catch (SQLException e) {
+            SessionFailure failure = of(e);
+            return Optional.of(
+                    TOO_MANY_CONNECTIONS.equals(e.getSQLState())
+                            ? new SessionFailure(Optional.empty(), failure.reason())
+                            : failure);
+        }
     }
 
     /** The kind of failure and its reason. */

@@ -484,6 +484,30 @@ paths:
         '411': {$ref: '#/components/responses/ErrorPage'}
         '413': {$ref: '#/components/responses/ErrorPage'}
         '503': {$ref: '#/components/responses/Refusal'}
+  /vip:
+    post:
+      tags: [members]
+      summary: The standby that holds the virtual IP for readers cannot reach the DCS, and asks to keep it
+      description: With 200 this member promises not to take that address for `ttl` seconds. It is asked in failsafe mode only.
+      security: [{basic: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ttl]
+              properties:
+                ttl: {type: integer}
+            example: {ttl: 30}
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/ErrorPage'}
+        '401': {$ref: '#/components/responses/NotAuthenticated'}
+        '403': {$ref: '#/components/responses/Refusal'}
+        '409': {$ref: '#/components/responses/Refusal'}
+        '411': {$ref: '#/components/responses/ErrorPage'}
+        '413': {$ref: '#/components/responses/ErrorPage'}
   /sigterm:
     post:
       tags: [server]

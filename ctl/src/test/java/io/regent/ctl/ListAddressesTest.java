@@ -25,6 +25,19 @@ class ListAddressesTest {
         }
     }
 
+    @Test
+    void the_list_says_why_a_host_lacks_its_address() throws IOException {
+        try (var members = new StubMembers()) {
+            Cli cli = members.cluster();
+            String problem = "Virtual IP 10.0.0.100/24 cannot be set on eth0: No such device";
+            cli.put(
+                    "members/pg-1",
+                    cli.get("members/pg-1").replaceFirst("\\{", "{\"vip_problem\":\"" + problem + "\","));
+
+            assertThat(cli.run("list", "demo").output()).contains("pg-1: " + problem);
+        }
+    }
+
     private static void has(Cli cli, String member, String addresses) {
         String key = "members/" + member;
         cli.put(key, cli.get(key).replaceFirst("\\{", "{\"vip\":{%s},".formatted(addresses)));

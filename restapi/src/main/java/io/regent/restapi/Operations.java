@@ -107,6 +107,13 @@ public interface Operations {
     /** What became of the poolers when this member's primary was stopped last; returns at once. */
     Optional<String> reportOnPoolers();
 
+    /**
+     * Promises another member not to take the virtual IP for readers for so long; returns at once.
+     *
+     * @return why not
+     */
+    Optional<String> leaveReaderAddress(Duration time);
+
     /** Has the configuration read again soon, like SIGHUP; returns at once. */
     void reload();
 

@@ -58,6 +58,7 @@ public final class FakeOperations implements Operations {
     public RestoreAnswer restore = new RestoreAnswer.Running(Optional.empty());
     public boolean hasScheduledRestart;
     public List<Member> workers = List.of();
+    public Optional<String> readerAddressRefusal = Optional.empty();
     public Optional<String> poolerFault = Optional.empty();
     public Optional<String> poolersObjection = Optional.empty();
     public Optional<String> poolersReport = Optional.empty();
@@ -179,6 +180,12 @@ public final class FakeOperations implements Operations {
     public Outcome changePassword(LoginRole role, ScramVerifier wanted) {
         calls.add("change password of " + role);
         return passwordChange;
+    }
+
+    @Override
+    public Optional<String> leaveReaderAddress(Duration time) {
+        calls.add("leave the readers' address for " + time.toSeconds());
+        return readerAddressRefusal;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.regent.agent;
 
 import io.regent.agent.address.HeldAddresses;
-import io.regent.agent.address.HostAddresses;
 import io.regent.agent.address.SharedAddress;
 import io.regent.agent.backup.Backups;
 import io.regent.agent.callback.Callbacks;
@@ -153,7 +152,7 @@ public class Agent implements AutoCloseable {
     }
 
     /** The addresses of this host; the agent tells of those that are put up through this. */
-    HostAddresses addresses() {
+    HeldAddresses addresses() {
         return components.addresses();
     }
 
@@ -173,7 +172,10 @@ public class Agent implements AutoCloseable {
     private int fenced(TurnSchedule schedule, Journal journal, Entrance entrance, Runnable reload) {
         var board = new PublishedStatus(settings, components.requests(), clock.nanos());
         try (var address = new SharedAddress(
-                        components.addresses(), () -> settings.file().vip().leader(), clock);
+                        components.addresses(),
+                        () -> settings.file().vip().leader(),
+                        clock,
+                        components.addresses().problemsOf("leader"));
                 var fence = new FenceTimer(
                         clock, postgres::process, () -> settings.lease().grace(), () -> {
                             board.notLeading();
@@ -181,6 +183,7 @@ public class Agent implements AutoCloseable {
                         })) {
             fence.start();
             Supervision supervisor = surroundings.supervisor().get();
+            components.addresses().supervisedBy(supervisor);
             var leadership = new Leadership(
                     new LeaseHolder(store, clock, settings.file().name()),
                     fence(fence),

@@ -1,7 +1,7 @@
 package io.regent.agent;
 
 import io.regent.agent.address.AddressCheck;
-import io.regent.agent.address.HostAddresses;
+import io.regent.agent.address.HeldAddresses;
 import io.regent.agent.address.LinuxAddresses;
 import io.regent.agent.address.ReaderAddress;
 import io.regent.agent.address.SharedAddress;
@@ -130,7 +130,7 @@ final class Daemon {
             PresentStatusSource status,
             Operations operations,
             Reloader reloader,
-            HostAddresses addresses) {
+            HeldAddresses addresses) {
         apiClasses.await();
         var api = RestApiServer.start(file.restapi(), status, journal, operations, clocks.monotonic(), clocks.wall());
         members.keepFresh();
@@ -160,13 +160,24 @@ final class Daemon {
     }
 
     /** Where readers are sent follows the health check that load balancers ask. */
-    private Optional<ReaderAddress> readerAddress(PresentStatusSource status, HostAddresses addresses) {
+    private Optional<ReaderAddress> readerAddress(PresentStatusSource status, HeldAddresses addresses) {
         return file.vip()
                 .replica()
                 .map(wanted -> new ReaderAddress(
                         Backends.open(file, ReaderAddress.path(file.storePath())),
                         file.name(),
-                        new SharedAddress(addresses, () -> Optional.of(wanted), clocks.monotonic()),
+                        new SharedAddress(
+                                addresses,
+                                () -> Optional.of(wanted),
+                                clocks.monotonic(),
+                                addresses.problemsOf("replica")),
+                        new ReaderAddress.Failsafe(
+                                addresses.readerConsent(),
+                                () -> status.snapshot()
+                                        .dcs()
+                                        .lastRead()
+                                        .filter(_ -> settings.cluster().failsafe()),
+                                members::current),
                         () -> new Health(
                                         status.snapshot(),
                                         Query.NONE,

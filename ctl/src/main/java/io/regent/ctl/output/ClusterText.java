@@ -148,7 +148,8 @@ public final class ClusterText {
                                 .filter(why -> member.isRunning())
                                 .map(why -> "%s is stuck: %s".formatted(member.name(), why))
                                 .stream(),
-                        Stream.concat(member.problem().stream(), member.pgbouncerProblem().stream())
+                        Stream.of(member.problem(), member.pgbouncerProblem(), member.vipProblem())
+                                .flatMap(Optional::stream)
                                 .map(what -> "%s: %s".formatted(member.name(), onOneLine(what)))))
                 .map(line -> " " + line + "\n")
                 .collect(Collectors.joining());

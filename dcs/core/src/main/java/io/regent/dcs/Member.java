@@ -106,6 +106,11 @@ public record Member(MemberName name, Map<String, Object> data) {
         return text("problem");
     }
 
+    /** Why its host lacks a virtual IP that it should have, or has one that it should not. */
+    public Optional<String> vipProblem() {
+        return text("vip_problem");
+    }
+
     /** Whether it leads, and its clients wait for standbys that do not confirm their commits. */
     public boolean commitsWait() {
         return isTrue("commits_wait");

@@ -55,6 +55,7 @@ final class ApiResponses {
     private static final int OK = 200;
     private static final int ACCEPTED = 202;
     private static final int BAD_REQUEST = 400;
+    private static final int CONFLICT = 409;
     private static final int BAD_GATEWAY = 502;
     private static final int UNAVAILABLE = 503;
 
@@ -270,6 +271,17 @@ final class ApiResponses {
             case Seen(Cluster cluster) -> reply.apply(cluster);
             case Unreachable _ -> new ErrorPage(UNAVAILABLE);
         };
+    }
+
+    /** The standby that holds the virtual IP for readers cannot reach the DCS, and asks to keep it. */
+    ApiReply leaveReaderAddress(Map<String, Object> body) {
+        if (!(body.get("ttl") instanceof Number ttl) || ttl.intValue() <= 0) {
+            return new ErrorPage(BAD_REQUEST);
+        }
+        return operations
+                .leaveReaderAddress(Duration.ofSeconds(ttl.intValue()))
+                .map(why -> new Sentence(CONFLICT, why))
+                .orElseGet(() -> new Sentence(OK, "OK"));
     }
 
     ApiReply reload() {

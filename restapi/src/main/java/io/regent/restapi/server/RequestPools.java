@@ -25,7 +25,7 @@ final class RequestPools implements AutoCloseable {
 
     /** Where a request is handled. */
     RequestPool of(String segment) {
-        if (segment.equals("failsafe")) {
+        if (segment.equals("failsafe") || segment.equals("vip")) {
             return failsafe;
         }
         return ASKED_BY_MEMBERS.contains(segment) ? members : operators;

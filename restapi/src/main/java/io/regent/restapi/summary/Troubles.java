@@ -189,6 +189,11 @@ public final class Troubles {
                             .formatted(name, member.state().orElseThrow()),
                     look));
         }
+        member.vipProblem()
+                .ifPresent(what -> troubles.add(new Trouble(
+                        severity,
+                        "%s: %s".formatted(name, what),
+                        new Next("Check the section vip and the network of that host: ip address."))));
         return troubles;
     }
 

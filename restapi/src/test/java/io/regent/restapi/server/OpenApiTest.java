@@ -214,6 +214,7 @@ class OpenApiTest {
                     agent.passwordChange = new Outcome.Failed("cannot execute ALTER ROLE in a read-only transaction");
                     agent.poolerFault = Optional.of("its file cannot be written");
                     agent.schedule = new ScheduleAnswer.AlreadyScheduled();
+                    agent.readerAddressRefusal = Optional.of("ttl is 20 s on this member");
                     agent.hasScheduledRestart = true;
                     agent.consent = new FailsafeReply.Leading();
                     agent.candidate = new CandidateAnswer.Silent("timeout");

@@ -1,6 +1,7 @@
 package io.regent.agent.address;
 
 import io.regent.agent.clock.MachineClock;
+import io.regent.agent.fence.Supervision;
 import io.regent.dcs.Deadline;
 import io.regent.settings.VipSettings;
 import io.regent.settings.values.HostAddress;
@@ -10,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -22,12 +25,36 @@ public final class HeldAddresses implements HostAddresses {
     private final Supplier<VipSettings> settings;
     private final MachineClock clock;
     private final Map<HostAddress, Deadline> ends = new ConcurrentHashMap<>();
+    private final Map<String, String> problems = new ConcurrentSkipListMap<>();
+    private final ReaderConsent readerConsent;
+    private volatile Supervision supervisor = Supervision.NONE;
 
     /** @param settings those of the moment */
     public HeldAddresses(HostAddresses host, Supplier<VipSettings> settings, MachineClock clock) {
         this.host = host;
         this.settings = settings;
         this.clock = clock;
+        this.readerConsent = new ReaderConsent(clock);
+    }
+
+    /** The supervisor learns the end of each address that is put up from now on. */
+    public void supervisedBy(Supervision supervision) {
+        supervisor = supervision;
+    }
+
+    /** Whether this member may take the readers' address. */
+    public ReaderConsent readerConsent() {
+        return readerConsent;
+    }
+
+    /** Takes note of why the addresses for a role are not as they should be. */
+    public Consumer<Optional<String>> problemsOf(String role) {
+        return problem -> problems.compute(role, (_, _) -> problem.orElse(null));
+    }
+
+    /** Why this host lacks an address that it should have, or has one that it should not. Any thread may ask. */
+    public Optional<String> problem() {
+        return problems.values().stream().findFirst();
     }
 
     /** Those that are up at this moment, each with whom clients find there: {@code leader} or {@code replica}. Any thread may ask. */
@@ -59,13 +86,16 @@ public final class HeldAddresses implements HostAddresses {
 
     @Override
     public void put(String networkInterface, HostAddress address, Duration lifetime) throws IOException {
+        Deadline latest = Deadline.after(clock.nanos(), lifetime.plus(SharedAddress.KERNEL_IS_LATE));
         host.put(networkInterface, address, lifetime);
+        supervisor.addressEnds(networkInterface, address, Optional.of(latest));
         ends.put(address, Deadline.after(clock.nanos(), lifetime));
     }
 
     @Override
     public void remove(String networkInterface, HostAddress address) throws IOException {
         host.remove(networkInterface, address);
+        supervisor.addressEnds(networkInterface, address, Optional.empty());
         ends.remove(address);
     }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The addresses as Linux has them. {@code CAP_NET_ADMIN} is all that is needed, also to tell the neighbours: the kernel does it.
+ *
+ * <p>An IPv4 address is added as /32, whatever its prefix. Linux makes the first address of a subnet the primary one, which owns the subnet's route
+ * and takes the others with it when it is removed. A virtual IP would become that whenever a network manager adds the host's own address again.
  */
 public final class LinuxAddresses implements HostAddresses {
 
@@ -42,16 +46,25 @@ public final class LinuxAddresses implements HostAddresses {
     private static final int RTA_DST = 1;
     private static final int RTA_OIF = 4;
     private static final int RTA_GATEWAY = 5;
+    private static final int RTA_PRIORITY = 6;
+    private static final int RTA_PREFSRC = 7;
+    /** The highest metric: any other route to the same subnet wins. */
+    private static final int LAST_RESORT = Integer.MAX_VALUE;
+
+    private static final byte LINK_SCOPE = (byte) 253;
     private static final byte MAIN_TABLE = (byte) 254;
     private static final byte STATIC = 4;
     private static final byte UNICAST = 1;
     private static final int ON_LINK = 4;
+
+    private static final int NDA_DST = 1;
 
     /** Nobody has it (RFC 7600, 192.0.0.8 is the dummy address), so that nothing is ever sent there. */
     private static final byte[] NOBODY = {(byte) 192, 0, 0, 8};
 
     private static final int DISCARD_PORT = 9;
 
+    private static final Path IPV4_SETTINGS = Path.of("/proc/sys/net/ipv4/conf");
     private static final Path IPV6_SETTINGS = Path.of("/proc/sys/net/ipv6/conf");
     private static final int LOOKS = 200;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
@@ -61,6 +74,11 @@ public final class LinuxAddresses implements HostAddresses {
         /** An address that DHCP brought ends as well, but is there to be used by the host. */
         boolean isOurs() {
             return (flags & (PERMANENT | DEPRECATED)) == DEPRECATED;
+        }
+
+        /** Whether the other address is in this one's subnet. */
+        boolean covers(HostAddress other) {
+            return Arrays.equals(subnet(address, prefix), subnet(other.address(), prefix));
         }
     }
 
@@ -76,18 +94,63 @@ public final class LinuxAddresses implements HostAddresses {
     @Override
     public void put(String networkInterface, HostAddress address, Duration lifetime) throws IOException {
         int index = index(networkInterface);
-        List<Found> before = all();
-        boolean isThere = before.stream().anyMatch(found -> found.index() == index && isSame(found, address));
+        List<Found> before =
+                all().stream().filter(found -> found.index() == index).toList();
+        if (address.isIpv6()) {
+            putIpv6(networkInterface, index, address, lifetime, before);
+        } else {
+            putIpv4(networkInterface, index, address, lifetime, before);
+        }
+    }
+
+    private static void putIpv6(
+            String networkInterface, int index, HostAddress address, Duration lifetime, List<Found> before)
+            throws IOException {
         // another address of the network has brought the route, which must not end with this one
         boolean hasRoute = before.stream()
-                .anyMatch(found -> found.index() == index && !isSame(found, address) && isInNetwork(found, address));
+                .anyMatch(found -> !found.isOurs() && found.prefix() == address.prefix() && found.covers(address));
         int flags = hasRoute ? WITHOUT_ROUTE : 0;
-        if (isThere) {
+        if (before.stream().anyMatch(found -> found.address().equals(address.address()))) {
             change(RouteMessage.NEW_ADDRESS, index, address, flags | WITHOUT_DUPLICATE_DETECTION, lifetime);
-        } else if (address.isIpv6()) {
-            putAndAdvertise(networkInterface, index, address, flags, lifetime);
         } else {
-            putAndAnnounce(index, address, flags, lifetime);
+            putAndAdvertise(networkInterface, index, address, flags, lifetime);
+        }
+    }
+
+    private static void putIpv4(
+            String networkInterface, int index, HostAddress address, Duration lifetime, List<Found> before)
+            throws IOException {
+        var alone = new HostAddress(address.address(), Integer.SIZE);
+        List<Found> there = before.stream()
+                .filter(found -> found.address().equals(address.address()))
+                .toList();
+        if (there.isEmpty()) {
+            putAndAnnounce(index, alone, lifetime);
+        } else {
+            change(RouteMessage.NEW_ADDRESS, index, alone, 0, lifetime);
+        }
+        for (Found found : there) {
+            if (found.isOurs() && found.prefix() != Integer.SIZE) {
+                remove(networkInterface, found);
+            }
+        }
+        if (address.prefix() != Integer.SIZE
+                && before.stream().noneMatch(found -> !found.isOurs() && found.covers(address))) {
+            routeSubnet(index, address);
+        }
+    }
+
+    /** For a host that has no address of its own in the subnet. The kernel removes the route together with its source address. */
+    private static void routeSubnet(int index, HostAddress address) throws IOException {
+        var fixed =
+                new byte[] {AF_INET, (byte) address.prefix(), 0, 0, MAIN_TABLE, STATIC, LINK_SCOPE, UNICAST, 0, 0, 0, 0
+                };
+        try (var kernel = new RouteSocket()) {
+            kernel.ask(new RouteMessage(RouteMessage.NEW_ROUTE, fixed)
+                    .with(RTA_DST, subnet(address.address(), address.prefix()))
+                    .with(RTA_PREFSRC, address.address().getAddress())
+                    .with(RTA_PRIORITY, LAST_RESORT)
+                    .with(RTA_OIF, index));
         }
     }
 
@@ -95,13 +158,21 @@ public final class LinuxAddresses implements HostAddresses {
     public void remove(String networkInterface, HostAddress address) throws IOException {
         for (Found found : all()) {
             if (found.address().equals(address.address()) && found.isOurs()) {
-                change(
-                        RouteMessage.REMOVE_ADDRESS,
-                        found.index(),
-                        new HostAddress(found.address(), found.prefix()),
-                        0,
-                        Duration.ZERO);
+                remove(networkInterface, found);
             }
+        }
+    }
+
+    /** Earlier versions add an IPv4 address with its prefix. If that has become the primary one, the host's own has to be promoted in its place. */
+    private static void remove(String networkInterface, Found found) throws IOException {
+        var address = new HostAddress(found.address(), found.prefix());
+        Path promotion = IPV4_SETTINGS.resolve(networkInterface).resolve("promote_secondaries");
+        Optional<String> before =
+                address.isIpv6() || found.prefix() == Integer.SIZE ? Optional.empty() : set(promotion, "1");
+        try {
+            change(RouteMessage.REMOVE_ADDRESS, found.index(), address, 0, Duration.ZERO);
+        } finally {
+            before.ifPresent(value -> set(promotion, value));
         }
     }
 
@@ -109,12 +180,12 @@ public final class LinuxAddresses implements HostAddresses {
      * Has the kernel ask for the new address from the new address, which is what a gratuitous ARP is (RFC 5227, "announcement"): a datagram
      * leaves it on a route that leads over the address itself. Nobody answers, so the kernel asks three times, a second apart.
      */
-    private static void putAndAnnounce(int index, HostAddress address, int flags, Duration lifetime)
-            throws IOException {
+    private static void putAndAnnounce(int index, HostAddress address, Duration lifetime) throws IOException {
         boolean led = leads(RouteMessage.NEW_ROUTE, index, address);
         try {
-            change(RouteMessage.NEW_ADDRESS, index, address, flags, lifetime);
+            change(RouteMessage.NEW_ADDRESS, index, address, 0, lifetime);
             if (led) {
+                forgetNeighbour(index, address);
                 announce(address);
             } else {
                 LOG.warn("The neighbours are not told that {} is here, they find out within some seconds", address);
@@ -123,6 +194,18 @@ public final class LinuxAddresses implements HostAddresses {
             if (led) {
                 leads(RouteMessage.REMOVE_ROUTE, index, address);
             }
+        }
+    }
+
+    /** The kernel asks only for what is not in its ARP cache, and the previous holder of the address may be there. */
+    private static void forgetNeighbour(int index, HostAddress address) {
+        var fixed = ByteBuffer.allocate(12).order(ByteOrder.nativeOrder());
+        fixed.put(0, AF_INET).putInt(4, index);
+        try (var kernel = new RouteSocket()) {
+            kernel.ask(new RouteMessage(RouteMessage.REMOVE_NEIGHBOUR, fixed.array())
+                    .with(NDA_DST, address.address().getAddress()));
+        } catch (IOException e) {
+            LOG.debug("The ARP cache has no entry for {} to remove", address, e);
         }
     }
 
@@ -251,23 +334,12 @@ public final class LinuxAddresses implements HostAddresses {
         return new Found(index, InetAddress.getByAddress(address), prefix, flags);
     }
 
-    private static boolean isSame(Found found, HostAddress address) {
-        return found.address().equals(address.address()) && found.prefix() == address.prefix();
-    }
-
-    private static boolean isInNetwork(Found found, HostAddress address) {
-        byte[] one = found.address().getAddress();
-        byte[] other = address.address().getAddress();
-        if (one.length != other.length || found.prefix() != address.prefix()) {
-            return false;
+    private static byte[] subnet(InetAddress address, int prefix) {
+        byte[] bytes = address.getAddress();
+        for (int bit = prefix; bit < bytes.length * Byte.SIZE; bit++) {
+            bytes[bit / Byte.SIZE] &= (byte) ~(0x80 >> bit % Byte.SIZE);
         }
-        for (int bit = 0; bit < address.prefix(); bit++) {
-            int mask = 0x80 >> bit % Byte.SIZE;
-            if (((one[bit / Byte.SIZE] ^ other[bit / Byte.SIZE]) & mask) != 0) {
-                return false;
-            }
-        }
-        return true;
+        return bytes;
     }
 
     private static int index(String networkInterface) throws IOException {

@@ -4,12 +4,16 @@ import io.regent.agent.clock.Alarm;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.cycle.LeaseHolder;
 import io.regent.agent.view.Lease;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
+import io.regent.restapi.client.MemberApi;
 import io.regent.settings.LeaseTiming;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -17,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The address by which readers find a standby. Which one it is depends on a lease of its own, so that two never have it: whoever is fit takes it when it
- * is free, and keeps it while fit.
+ * is free, and keeps it while fit. In failsafe mode the consent of the other members stands in for the DCS ({@link ReaderConsent}).
  *
  * <p>Has a thread and a store of its own. Nothing here keeps the loop waiting.
  */
@@ -25,10 +29,18 @@ public final class ReaderAddress implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReaderAddress.class);
 
+    /**
+     * What it takes to keep the address without the DCS.
+     *
+     * @param cluster as last read; empty unless failsafe mode is on
+     */
+    public record Failsafe(ReaderConsent consent, Supplier<Optional<Cluster>> cluster, Supplier<MemberApi> members) {}
+
     private final DcsStore store;
     private final MemberName me;
     private final LeaseHolder lease;
     private final SharedAddress address;
+    private final Failsafe failsafe;
     private final BooleanSupplier fit;
     private final MachineClock clock;
     private final Supplier<LeaseTiming> timing;
@@ -47,6 +59,7 @@ public final class ReaderAddress implements AutoCloseable {
             DcsStore store,
             MemberName me,
             SharedAddress address,
+            Failsafe failsafe,
             BooleanSupplier fit,
             MachineClock clock,
             Supplier<LeaseTiming> timing) {
@@ -54,6 +67,7 @@ public final class ReaderAddress implements AutoCloseable {
         this.me = me;
         this.lease = new LeaseHolder(store, clock, me);
         this.address = address;
+        this.failsafe = failsafe;
         this.fit = fit;
         this.clock = clock;
         this.timing = timing;
@@ -76,6 +90,9 @@ public final class ReaderAddress implements AutoCloseable {
 
     private void work() {
         while (!closed) {
+            // from the beginning: a DCS that times out and a whole loop_wait after it would leave too little of the
+            // lease
+            Deadline next = Deadline.after(clock.nanos(), timing.get().loopWait());
             try {
                 store.deadline(timing.get().retryTimeout());
                 turn();
@@ -83,7 +100,7 @@ public final class ReaderAddress implements AutoCloseable {
                 LOG.error("The address for readers stays where it is", e);
             }
             if (!closed) {
-                alarm.sleepUntil(Deadline.after(clock.nanos(), timing.get().loopWait()));
+                alarm.sleepUntil(next);
             }
         }
         giveUp();
@@ -93,34 +110,56 @@ public final class ReaderAddress implements AutoCloseable {
 
     private void turn() {
         wasFit = fit.getAsBoolean();
+        Duration ttl = timing.get().ttl();
         if (!wasFit) {
             giveUp();
-        } else if (store.read() instanceof ReadAnswer.Seen(var seen)) {
-            if (seen.isLedBy(me)) {
-                learn(lease.renew(timing.get().ttl()));
-            } else if (seen.leader().isEmpty()) {
-                learn(lease.acquire(timing.get().ttl()));
-            } else {
-                lease.forget();
-                address.drop();
-            }
+        } else if (!(store.read() instanceof ReadAnswer.Seen(var seen))) {
+            keepByConsent(ttl);
+        } else if (seen.leader().isPresent() && !seen.isLedBy(me)) {
+            lease.forget();
+            lose();
+        } else if (failsafe.consent().claim(ttl)) {
+            learn(seen.isLedBy(me) ? lease.renew(ttl) : lease.acquire(ttl), ttl);
         }
     }
 
-    private void learn(Lease answer) {
+    private void learn(Lease answer, Duration ttl) {
         switch (answer) {
             case Lease.Mine(var until) -> {
                 address.heldUntil(until);
                 address.serves();
             }
-            case Lease.Lost _ -> address.drop();
-            case Lease.Unanswered _, Lease.Vacant _, Lease.Claimed _, Lease.Theirs _ -> {}
+            case Lease.Lost _ -> lose();
+            case Lease.Unanswered _ -> keepByConsent(ttl);
+            case Lease.Vacant _, Lease.Claimed _, Lease.Theirs _ -> {}
+        }
+    }
+
+    private void keepByConsent(Duration ttl) {
+        Optional<Cluster> cluster = failsafe.cluster().get();
+        if (cluster.isPresent()) {
+            lease.until()
+                    .flatMap(held ->
+                            failsafe.consent().ask(failsafe.members().get(), me, cluster.orElseThrow(), ttl, held))
+                    .ifPresent(until -> {
+                        lease.consented(until);
+                        address.heldUntil(until);
+                    });
+        }
+    }
+
+    private void lose() {
+        if (address.lower()) {
+            failsafe.consent().disclaim();
         }
     }
 
     private void giveUp() {
-        if (address.lower() && lease.until().isPresent()) {
-            lease.release();
+        if (address.lower()) {
+            if (lease.until().isPresent()) {
+                lease.release();
+            }
+            failsafe.consent().disclaim();
         }
     }
 

@@ -13,6 +13,7 @@ final class RouteMessage {
     static final short LIST_ADDRESSES = 22;
     static final short NEW_ROUTE = 24;
     static final short REMOVE_ROUTE = 25;
+    static final short REMOVE_NEIGHBOUR = 29;
 
     private static final short REQUEST = 0x1;
     private static final short WITH_ANSWER = 0x4;

@@ -8,11 +8,12 @@ import io.regent.settings.values.HostAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,13 +31,18 @@ public final class SharedAddress implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedAddress.class);
     private static final Deadline NEVER = new Deadline(Long.MAX_VALUE);
     /** The kernel looks for addresses that have ended, but never twice within a second (check_lifetime in devinet.c). */
-    private static final Duration KERNEL_IS_LATE = Duration.ofSeconds(1);
+    static final Duration KERNEL_IS_LATE = Duration.ofSeconds(1);
 
     /**
      * The kernel counts whole seconds from the moment at which it is told. So it is told once more when the rest of the lease has no fraction left
      * but this: the address is to outlive the server, whose end clients hear of only as long as it is there.
      */
     private static final Duration FRACTION = Duration.ofMillis(100);
+
+    /** With less of the lease left the kernel gets a second or two, and a single extension that comes too late would let the address lapse. */
+    private static final Duration SHORT = Duration.ofSeconds(4);
+
+    private static final Duration SHORT_STEP = Duration.ofMillis(250);
     /** A pause has no end that an agent could know. Still an end, by which the next agent knows the address for one of ours. */
     private static final Duration FOR_LONG = Duration.ofDays(3_650);
 
@@ -54,9 +60,9 @@ public final class SharedAddress implements AutoCloseable {
     private final HostAddresses host;
     private final Supplier<Optional<VipSettings.AddressSet>> wanted;
     private final MachineClock clock;
+    private final Consumer<Optional<String>> report;
     private final List<CompletableFuture<Boolean>> askers = new ArrayList<>();
     private Claim claim = Claim.NONE;
-    private Optional<Claim> carriedOut = Optional.empty();
     private boolean due;
     private boolean closed;
     private @Nullable Alarm alarm;
@@ -65,18 +71,26 @@ public final class SharedAddress implements AutoCloseable {
 
     private Deadline again = NEVER;
     private Deadline lastMoment = NEVER;
-    private final Set<HostAddress> immovable = new HashSet<>();
-    private String complaint = "";
+    /** Until when each address lasts at least, as the kernel was told. */
+    private final Map<HostAddress, Deadline> ends = new HashMap<>();
+
+    private Optional<String> problem = Optional.empty();
 
     /**
      * Addresses that are not touched yet.
      *
      * @param wanted with the settings of the moment; where there are none nothing is done
+     * @param report told why the addresses of the host differ from what the lease asks for, and when they no longer do
      */
-    public SharedAddress(HostAddresses host, Supplier<Optional<VipSettings.AddressSet>> wanted, MachineClock clock) {
+    public SharedAddress(
+            HostAddresses host,
+            Supplier<Optional<VipSettings.AddressSet>> wanted,
+            MachineClock clock,
+            Consumer<Optional<String>> report) {
         this.host = host;
         this.wanted = wanted;
         this.clock = clock;
+        this.report = report;
     }
 
     /** The lease lasts until then, and what is up stays so long. */
@@ -96,11 +110,9 @@ public final class SharedAddress implements AutoCloseable {
         }
     }
 
-    /** The lease is gone, or was never ours. */
+    /** The lease is gone, or was never ours. Each call checks again that the host does not have the addresses. */
     public synchronized void drop() {
-        if (!Optional.of(Claim.NONE).equals(carriedOut)) {
-            claim(Claim.NONE);
-        }
+        claim(Claim.NONE);
     }
 
     /**
@@ -135,7 +147,6 @@ public final class SharedAddress implements AutoCloseable {
             return false;
         }
         claim = next;
-        carriedOut = Optional.empty();
         due = true;
         if (alarm == null) {
             Alarm fresh = clock.alarm();
@@ -165,7 +176,7 @@ public final class SharedAddress implements AutoCloseable {
                 if (lastMoment.passedAt(clock.nanos())) {
                     end();
                 } else if (again.passedAt(clock.nanos())) {
-                    extend();
+                    carryOut(present());
                 }
             } else {
                 lastMoment = next.until().map(end -> end.minus(FRACTION)).orElse(NEVER);
@@ -177,52 +188,41 @@ public final class SharedAddress implements AutoCloseable {
 
     /** Nothing that fails may end the thread; the next renewal tries again. */
     private boolean carryOut(Claim next) {
+        again = NEVER;
         try {
             Optional<VipSettings.AddressSet> now = wanted.get();
             if (!now.equals(known)) {
                 settle(known, Claim.NONE);
                 known = now;
             }
-            settle(now, next);
-            complaint = "";
-            isCarriedOut(next);
+            report(settle(now, next).stream()
+                    .findFirst()
+                    .map(address ->
+                            "Virtual IP %s is a permanent address of this host and cannot move. Remove it from the host's network configuration"
+                                    .formatted(address)));
+            again = next.until().map(this::nextExtension).orElse(NEVER);
             return true;
         } catch (IOException | RuntimeException e) {
-            complain("The address of the section vip cannot be moved: " + e.getMessage());
+            report(Optional.of(String.valueOf(e.getMessage())));
             return false;
         }
     }
 
-    private synchronized void isCarriedOut(Claim done) {
-        if (!due) {
-            carriedOut = Optional.of(done);
+    private Deadline nextExtension(Deadline until) {
+        long now = clock.nanos();
+        Duration left = until.leftAt(now);
+        Duration fraction = Duration.ofNanos(left.toNanosPart());
+        if (fraction.compareTo(FRACTION) < 0 || !lifetime(until, now).isPositive()) {
+            return NEVER;
         }
-        again = done.until()
-                .map(end -> end.minus(FRACTION.dividedBy(2)))
-                .map(end -> Deadline.after(
-                        clock.nanos(),
-                        Duration.ofNanos(end.leftAt(clock.nanos()).toNanosPart())))
-                .orElse(NEVER);
+        Duration wait = fraction.minus(FRACTION.dividedBy(2));
+        return Deadline.after(now, left.compareTo(SHORT) < 0 && wait.compareTo(SHORT_STEP) > 0 ? SHORT_STEP : wait);
     }
 
-    /** Whoever wakes up too late would shorten what there is. */
-    private void extend() {
-        again = NEVER;
-        Claim now = present();
-        boolean inTime = now.until()
-                .filter(end -> end.leftAt(clock.nanos()).toNanosPart() < FRACTION.toNanos())
-                .isPresent();
-        if (inTime) {
-            carryOut(now);
-            again = NEVER;
-        }
-    }
-
-    /** The kernel does not count the time in which the machine was suspended, and the supervisor acts only where it has a primary to end. */
+    /** The kernel does not count the time in which the machine was suspended. */
     private void end() {
         lastMoment = NEVER;
         carryOut(present());
-        again = NEVER;
     }
 
     private synchronized Claim present() {
@@ -230,55 +230,84 @@ public final class SharedAddress implements AutoCloseable {
     }
 
     /** Once, and not with each renewal. */
-    private void complain(String text) {
-        if (!complaint.equals(text)) {
-            LOG.error("{}", text);
+    private void report(Optional<String> now) {
+        if (!now.equals(problem)) {
+            now.ifPresent(text -> LOG.error("{}", text));
+            problem = now;
+            report.accept(now);
         }
-        complaint = text;
     }
 
-    private void settle(Optional<VipSettings.AddressSet> shared, Claim now) throws IOException {
+    /** Returns those that belong to the host for good. */
+    private List<HostAddress> settle(Optional<VipSettings.AddressSet> shared, Claim now) throws IOException {
         if (shared.isEmpty()) {
-            return;
+            return List.of();
         }
+        String networkInterface = shared.orElseThrow().networkInterface();
+        var permanent = new ArrayList<HostAddress>();
         var failures = new ArrayList<IOException>();
         for (HostAddress address : shared.orElseThrow().addresses()) {
             try {
-                settle(shared.orElseThrow().networkInterface(), address, now);
+                switch (host.look(address)) {
+                    case ABSENT -> add(networkInterface, address, now);
+                    case FOR_A_WHILE -> extendOrRemove(networkInterface, address, now);
+                    case FOR_GOOD -> permanent.add(address);
+                }
             } catch (IOException e) {
-                failures.add(new IOException(address + ": " + e.getMessage(), e));
+                String change = now.until().isPresent() ? "set on" : "removed from";
+                failures.add(new IOException(
+                        "Virtual IP %s cannot be %s %s: %s"
+                                .formatted(address, change, networkInterface, e.getMessage()),
+                        e));
             }
         }
         if (!failures.isEmpty()) {
             throw failures.getFirst();
         }
+        return permanent;
     }
 
-    private void settle(String networkInterface, HostAddress address, Claim now) throws IOException {
-        Duration lifetime = now.until()
-                .map(end -> Duration.ofSeconds(
-                        end.leftAt(clock.nanos()).minus(KERNEL_IS_LATE).toSeconds()))
-                .orElse(Duration.ZERO);
-        switch (host.look(address)) {
-            case ABSENT -> {
-                if (now.serves() && lifetime.isPositive()) {
-                    host.put(networkInterface, address, lifetime);
-                    LOG.info("Clients find this server at {} on {}", address, networkInterface);
-                }
-            }
-            case FOR_A_WHILE -> {
-                if (lifetime.isPositive()) {
-                    host.put(networkInterface, address, lifetime);
-                } else {
-                    host.remove(networkInterface, address);
-                    LOG.info("{} is no longer on {}", address, networkInterface);
-                }
-            }
-            case FOR_GOOD -> {
-                if (immovable.add(address)) {
-                    LOG.error("{} of the section vip belongs to this host for good, and cannot move", address);
-                }
-            }
+    private void add(String networkInterface, HostAddress address, Claim now) throws IOException {
+        ends.remove(address);
+        if (now.serves() && put(networkInterface, address, now)) {
+            LOG.info("Clients find this server at {} on {}", address, networkInterface);
         }
+    }
+
+    private void extendOrRemove(String networkInterface, HostAddress address, Claim now) throws IOException {
+        if (!hasBetterEnd(address, now) && !put(networkInterface, address, now)) {
+            host.remove(networkInterface, address);
+            ends.remove(address);
+            LOG.info("{} is no longer on {}", address, networkInterface);
+        }
+    }
+
+    /** Whether the end that the kernel has is within the lease, and later than the one that whole seconds from now would give. */
+    private boolean hasBetterEnd(HostAddress address, Claim now) {
+        Deadline end = ends.get(address);
+        if (end == null || now.until().isEmpty()) {
+            return false;
+        }
+        Deadline until = now.until().orElseThrow();
+        long nanos = clock.nanos();
+        return end.compareTo(until.minus(KERNEL_IS_LATE)) <= 0
+                && end.compareTo(Deadline.after(nanos, lifetime(until, nanos))) > 0;
+    }
+
+    /** False when there is no lease, or too little of it left. */
+    private boolean put(String networkInterface, HostAddress address, Claim now) throws IOException {
+        long nanos = clock.nanos();
+        Duration lifetime = now.until().map(until -> lifetime(until, nanos)).orElse(Duration.ZERO);
+        if (!lifetime.isPositive()) {
+            return false;
+        }
+        host.put(networkInterface, address, lifetime);
+        ends.put(address, Deadline.after(nanos, lifetime));
+        return true;
+    }
+
+    private static Duration lifetime(Deadline until, long nowNanos) {
+        return Duration.ofSeconds(
+                Math.max(0, until.leftAt(nowNanos).minus(KERNEL_IS_LATE).toSeconds()));
     }
 }

@@ -288,6 +288,7 @@ public final class ActionExecutor implements Performer {
                         replacesData,
                         agentComponents.postgres().listen(),
                         agentComponents.addresses().now())));
+        agentComponents.addresses().problem().ifPresent(problem -> record.put("vip_problem", problem));
         record.putAll(beside.get());
         agentComponents.poolers().problem().ifPresent(problem -> record.put("pgbouncer_problem", problem));
         return record;

@@ -2,6 +2,8 @@ package io.regent.agent.fence;
 
 import io.regent.agent.cycle.Fence;
 import io.regent.dcs.Deadline;
+import io.regent.settings.values.HostAddress;
+import java.util.Optional;
 
 /** The line of fencing outside the agent's process, as the agent sees it. Any thread may call it; calls do not block. */
 public interface Supervision extends Fence {
@@ -17,6 +19,13 @@ public interface Supervision extends Fence {
      * is still to come.
      */
     void standbySeen();
+
+    /**
+     * A virtual IP must be gone by then, whether or not there is a server to end. The kernel sees to that, unless the machine is suspended.
+     *
+     * @param end empty when the address has been removed
+     */
+    default void addressEnds(String networkInterface, HostAddress address, Optional<Deadline> end) {}
 
     /** The agent ends as it should, and its server is stopped or an operator's. */
     void dismiss();

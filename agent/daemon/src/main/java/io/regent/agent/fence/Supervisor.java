@@ -4,6 +4,7 @@ import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.Deadline;
 import io.regent.postgres.ServerProcess;
 import io.regent.settings.VipSettings;
+import io.regent.settings.values.HostAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -130,6 +131,21 @@ public final class Supervisor implements Supervision {
         }
     }
 
+    /** The supervisor of an earlier version passes the line over. One that is lost is made up for by the next renewal. */
+    @Override
+    public synchronized void addressEnds(String networkInterface, HostAddress virtualIp, Optional<Deadline> end) {
+        String line = "address %d %s %s"
+                .formatted(
+                        end.map(this::uptime).orElse(0L),
+                        networkInterface,
+                        virtualIp.address().getHostAddress());
+        if (pipe != null && pipe.send(line) == SupervisorProcess.Sent.NO_READER) {
+            pipe.close();
+            pipe = null;
+            connect();
+        }
+    }
+
     @Override
     public synchronized void dismiss() {
         dismissed = true;
@@ -147,14 +163,17 @@ public final class Supervisor implements Supervision {
     }
 
     private String line(Deadline until, ServerProcess.Identity postmaster) {
-        long uptime = Math.floorDiv(until.nanos() + uptimeAhead, NANOS_PER_TICK);
         String goesToo = address.get()
                 .map(shared -> " " + shared.networkInterface() + " "
                         + shared.addresses().stream()
                                 .map(each -> each.address().getHostAddress())
                                 .collect(Collectors.joining(" ")))
                 .orElse("");
-        return "arm %d %d %d%s".formatted(uptime, postmaster.pid(), postmaster.startTicks(), goesToo);
+        return "arm %d %d %d%s".formatted(uptime(until), postmaster.pid(), postmaster.startTicks(), goesToo);
+    }
+
+    private long uptime(Deadline point) {
+        return Math.floorDiv(point.nanos() + uptimeAhead, NANOS_PER_TICK);
     }
 
     private void say(String line) {

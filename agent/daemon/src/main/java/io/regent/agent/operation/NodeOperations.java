@@ -1,6 +1,8 @@
 package io.regent.agent.operation;
 
+import io.regent.agent.address.ReaderConsent;
 import io.regent.agent.citus.Citus;
+import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.FailsafeVoter;
 import io.regent.agent.cycle.FailsafeVoter.Vote;
 import io.regent.agent.execution.AgentComponents;
@@ -75,6 +77,8 @@ public final class NodeOperations implements Operations {
     private final Errands errands;
     private final RestoreOrders restore;
     private final Runnable reload;
+    private final ReaderConsent readerConsent;
+    private final LiveSettings settings;
 
     /**
      * @param status what the node last published
@@ -111,6 +115,8 @@ public final class NodeOperations implements Operations {
                 this::rollouts);
         this.restore = restore;
         this.reload = reload;
+        this.readerConsent = agentComponents.addresses().readerConsent();
+        this.settings = agentComponents.settings();
     }
 
     @Override
@@ -242,6 +248,11 @@ public final class NodeOperations implements Operations {
     @Override
     public void take(CitusEvent event) {
         citus.take(event);
+    }
+
+    @Override
+    public Optional<String> leaveReaderAddress(Duration time) {
+        return readerConsent.promise(time, settings.cluster().timing().ttl());
     }
 
     @Override

@@ -4,10 +4,11 @@
 #   supervisor.sh 1 DATA_DIRECTORY PROGRAM FIFO
 #
 # The agent writes lines into the fifo:
-#   agent PID START            who speaks; when it is gone and nothing is armed, the supervisor goes, too
+#   agent PID START            who speaks; when it is gone and no deadline is left, the supervisor goes, too
 #   arm DEADLINE PID START     end this postmaster when /proc/uptime, in hundredths, reaches the deadline; 0 0 for whatever runs
 #                              on the data directory, while a server is being started. What follows is the network interface
 #                              and the addresses by which clients know the leader: they are taken away then, too
+#   address DEADLINE IF IP     remove this virtual IP at the deadline, also where there is no server to end; 0 when it is gone
 #   grace HUNDREDTHS           how long the processes have to obey SIGQUIT
 #   disarm                     there is nothing to end
 #   exit                       not needed any more
@@ -22,7 +23,7 @@ fi
 
 data=$2 program=$3 fifo=$4
 deadline=0 postmaster=0 started=0 agent=0 agent_started=0 heard='' grace=30
-declare -A family=()
+declare -A family=() address_ends=()
 addresses=()
 
 # Sets now: hundredths of seconds since the machine started, suspended time included.
@@ -123,10 +124,27 @@ end_server() {
 
 # The kernel ends these addresses by itself, but does not count the time in which the machine was suspended. Agents put them up so that the
 # host does not use them itself, "deprecated"; others are its own.
+remove_address() {
+    PATH=$PATH:/usr/sbin:/sbin ip address flush dev "$1" to "$2" dynamic deprecated 2>/dev/null
+    unset 'address_ends[$2]'
+}
+
 take_addresses_away() {
     local address
     for address in "${addresses[@]:1}"; do
-        PATH=$PATH:/usr/sbin:/sbin ip address flush dev "${addresses[0]}" to "$address" dynamic deprecated 2>/dev/null
+        remove_address "${addresses[0]}" "$address"
+    done
+    for address in "${!address_ends[@]}"; do
+        remove_address "${address_ends[$address]#* }" "$address"
+    done
+}
+
+# Starts a process, so it is not for a time in which a server may have to be ended.
+remove_ended_addresses() {
+    local address
+    look_at_clock
+    for address in "${!address_ends[@]}"; do
+        ((now >= ${address_ends[$address]% *})) && remove_address "${address_ends[$address]#* }" "$address"
     done
 }
 
@@ -153,6 +171,7 @@ obey() {
     case $1 in
         agent) agent=$2 agent_started=$3 ;;
         arm) deadline=$2 postmaster=$3 started=$4 addresses=("${@:5}") ;;
+        address) if (($2 > 0)); then address_ends[$4]="$2 $3"; else unset 'address_ends[$4]'; fi ;;
         grace) grace=$2 ;;
         disarm) deadline=0 ;;
         exit) exit 0 ;;
@@ -166,6 +185,7 @@ exec 3<>"$fifo" || exit 1
 while :; do
     # A timed wait does not count the time in which the machine was suspended, so it is short. An agent that lives needs no wait for that.
     pause=5
+    ((${#address_ends[@]} > 0)) && pause=1
     if ((deadline > 0)); then
         look_at_clock
         pause=1
@@ -183,6 +203,8 @@ while :; do
             take_addresses_away
             exit 0
         fi
+    elif ((${#address_ends[@]} > 0)); then
+        remove_ended_addresses
     elif ((agent > 0)) && ! is_alive "$agent" "$agent_started"; then
         exit 0
     fi

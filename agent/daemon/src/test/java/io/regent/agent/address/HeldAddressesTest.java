@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.regent.agent.fake.FakeAddresses;
+import io.regent.agent.fake.FakeSupervision;
 import io.regent.agent.fake.ManualClock;
+import io.regent.dcs.Deadline;
 import io.regent.settings.VipSettings;
 import io.regent.settings.values.HostAddress;
 import java.io.IOException;
@@ -36,6 +38,18 @@ class HeldAddressesTest {
 
         clock.advance(LIFETIME);
         assertThat(held.now()).isEmpty();
+    }
+
+    @Test
+    void the_supervisor_learns_when_each_address_must_be_gone() throws IOException {
+        var supervisor = new FakeSupervision();
+        held.supervisedBy(supervisor);
+
+        held.put("eth0", READERS, LIFETIME);
+        assertThat(supervisor.addressEnd(READERS)).contains(Deadline.after(clock.nanos(), LIFETIME.plusSeconds(1)));
+
+        held.remove("eth0", READERS);
+        assertThat(supervisor.addressEnd(READERS)).isEmpty();
     }
 
     @Test

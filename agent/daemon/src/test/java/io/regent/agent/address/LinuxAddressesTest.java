@@ -44,7 +44,12 @@ class LinuxAddressesTest {
                         "there 10.0.0.9: here",
                         "there fd00::9: here",
                         "this process has no CAP_NET_ADMIN; the unit of the service needs AmbientCapabilities=CAP_NET_ADMIN",
-                        "supervisor: 10.0.0.1/24 10.0.0.7/24 fd00::1/64 ");
+                        "supervisor: 10.0.0.1/24 10.0.0.7/24 fd00::1/64 ",
+                        "no own address: 10.0.0.9/32 | 10.0.0.0/24 ",
+                        "source: src 10.0.0.1",
+                        "own address added later: 10.0.0.1/24 | 10.0.0.0/24 ",
+                        "taken over: 10.0.0.1/24 10.0.0.9/32 | 10.0.0.0/24 ",
+                        "suspended: 10.0.0.1/24 | 10.0.0.0/24 ");
         assertThat(result.code()).isZero();
     }
 

@@ -26,7 +26,9 @@ class SharedAddressTest {
     private final ManualClock clock = new ManualClock();
     private final FakeAddresses host = new FakeAddresses();
     private volatile Optional<VipSettings.AddressSet> wanted = shared(ADDRESS);
-    private final SharedAddress address = new SharedAddress(host, () -> wanted, clock);
+    private Deadline held = new Deadline(0);
+    private volatile Optional<String> problem = Optional.empty();
+    private final SharedAddress address = new SharedAddress(host, () -> wanted, clock, now -> problem = now);
 
     private static HostAddress address(String text) {
         return HostAddress.parse(text).orElseThrow();
@@ -131,6 +133,7 @@ class SharedAddressTest {
 
         assertThat(address.lower()).isTrue();
         assertThat(host.lifetime(ADDRESS)).isEqualTo(before);
+        assertThat(problem.orElseThrow()).contains("is a permanent address of this host");
     }
 
     @Test
@@ -149,8 +152,70 @@ class SharedAddressTest {
         awaitGone(ANOTHER);
     }
 
+    /** With ttl 3, a renewal that is answered after more than a second leaves less than a whole second to tell the kernel. */
+    @Test
+    void a_slow_renewal_of_a_short_lease_does_not_remove_it() throws Exception {
+        hold(Duration.ofMillis(2_050));
+        address.serves();
+        awaitLifetime(ADDRESS, Duration.ofSeconds(1));
+        clock.advance(Duration.ofMillis(500));
+
+        hold(Duration.ofMillis(1_900));
+        awaitChecked();
+
+        assertThat(host.lifetime(ADDRESS)).contains(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void under_a_short_lease_it_is_extended_several_times_a_second() throws Exception {
+        hold(Duration.ofMillis(2_950));
+        address.serves();
+        awaitLifetime(ADDRESS, Duration.ofSeconds(1));
+        awaitChecked();
+        host.put("eth0", ADDRESS, Duration.ZERO);
+
+        clock.advance(Duration.ofMillis(300));
+
+        awaitLifetime(ADDRESS, Duration.ofSeconds(1));
+    }
+
+    @Test
+    void one_that_appears_on_a_host_without_the_lease_is_removed_in_the_next_cycle() throws Exception {
+        assertThat(address.lower()).isTrue();
+        host.put("eth0", ADDRESS, TTL);
+
+        address.drop();
+
+        awaitGone(ADDRESS);
+    }
+
+    @Test
+    void it_is_reported_for_as_long_as_it_cannot_be_set() {
+        host.stuck(true);
+        hold(TTL);
+        address.serves();
+        Await.until(() -> problem.isPresent());
+        assertThat(problem).contains("Virtual IP 10.0.0.100/24 cannot be set on eth0: stuck");
+
+        host.stuck(false);
+        hold(TTL);
+
+        Await.until(() -> problem.isEmpty());
+        awaitLifetime(ADDRESS, WHOLE_LEASE);
+    }
+
+    /** A check may be under way, the next is of the present lease, and the third begins when that has been acted on. */
+    private void awaitChecked() {
+        for (int i = 0; i < 3; i++) {
+            long before = host.looks();
+            address.heldUntil(held);
+            Await.until(() -> host.looks() > before);
+        }
+    }
+
     private void hold(Duration time) {
-        address.heldUntil(Deadline.after(clock.nanos(), time));
+        held = Deadline.after(clock.nanos(), time);
+        address.heldUntil(held);
     }
 
     private void awaitLifetime(HostAddress which, Duration time) {

@@ -96,6 +96,19 @@ class AddressDutyTest {
         assertThat(node.key("members/node-1").orElseThrow()).doesNotContain("vip");
     }
 
+    @Test
+    void the_record_says_why_the_leader_does_not_have_it() {
+        node.addresses.stuck(true);
+        View view = given.leading();
+        given.finish(view);
+        Await.until(() -> node.agentComponents.addresses().problem().isPresent());
+
+        given.finish(view);
+
+        assertThat(node.key("members/node-1").orElseThrow())
+                .contains("\"vip_problem\":\"Virtual IP 10.0.0.100/24 cannot be set on eth0");
+    }
+
     private View leadingWithAddress() {
         View view = given.leading();
         given.finish(view);

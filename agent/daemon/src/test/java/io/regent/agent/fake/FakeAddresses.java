@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The addresses of a host, each with the lifetime that it was last given. */
 public final class FakeAddresses implements HostAddresses {
@@ -14,10 +15,12 @@ public final class FakeAddresses implements HostAddresses {
     private static final Duration FOR_EVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     private final Map<HostAddress, Duration> lifetimes = new ConcurrentHashMap<>();
+    private final AtomicLong looks = new AtomicLong();
     private volatile boolean stuck;
 
     @Override
     public Presence look(HostAddress address) {
+        looks.incrementAndGet();
         return Optional.ofNullable(lifetimes.get(address))
                 .map(lifetime -> lifetime.equals(FOR_EVER) ? Presence.FOR_GOOD : Presence.FOR_A_WHILE)
                 .orElse(Presence.ABSENT);
@@ -44,6 +47,11 @@ public final class FakeAddresses implements HostAddresses {
     /** How long an address stays; empty when it is not there. */
     public Optional<Duration> lifetime(HostAddress address) {
         return Optional.ofNullable(lifetimes.get(address));
+    }
+
+    /** How often the addresses were checked. */
+    public long looks() {
+        return looks.get();
     }
 
     /** An operator gives the host an address for good. */

@@ -89,7 +89,10 @@ public final class FakeNode implements AutoCloseable {
                 supervisor,
                 guard,
                 new SharedAddress(
-                        agentComponents.addresses(), () -> settings.file().vip().leader(), clock),
+                        agentComponents.addresses(),
+                        () -> settings.file().vip().leader(),
+                        clock,
+                        agentComponents.addresses().problemsOf("leader")),
                 board,
                 agentComponents.keeper(),
                 clock,

@@ -1,14 +1,15 @@
 # Two hosts on one cable, in network namespaces that end with this script. "there" takes somebody else for 10.0.0.9 and fd00::9, and gets to know
 # what "here" does to its addresses.
 #   neighbours.sh SUPERVISOR JAVA ARGUMENT...    the program reads what to do
-# Prints what the program says, and lines "there ADDRESS: what it takes for it", "supervisor: the addresses that are left".
+# Prints what the program says, and lines "there ADDRESS: what it takes for it", "supervisor: the addresses that are left", and the IPv4 addresses and routes after each further step.
 set -e
 supervisor=$1
 shift
+java=("$@")
 here_net=$(readlink /proc/self/ns/net)
 ip link set lo up
 ip link add name here type veth peer name there
-unshare --net sleep 120 &
+unshare --net sleep 300 &
 other=$!
 trap 'kill $other' EXIT
 while [ "$(readlink /proc/$other/ns/net)" = "$here_net" ]; do sleep 0.01; done
@@ -25,6 +26,8 @@ there ip link set there up
 until ip link show here | grep -q LOWER_UP; do sleep 0.01; done
 for address in 10.0.0.9 fd00::9; do
     there ip neighbour replace $address lladdr 02:00:00:00:00:99 dev there nud stale
+    # "here" remembers the previous holder, too
+    ip neighbour replace $address lladdr 02:00:00:00:00:99 dev here nud stale
 done
 
 # an agent has this one right and no other
@@ -47,3 +50,32 @@ echo 'arm 1 0 0 here 10.0.0.9 fd00::9 10.0.0.1 10.0.0.7' >"$folder/fifo"
 wait $!
 rm -r "$folder"
 echo "supervisor: $(ip -o address show dev here scope global | awk '{ printf "%s ", $4 }')"
+
+tell() { printf '%s\n' "$@" | $may "${java[@]}" >/dev/null; }
+state() { echo "$1: $(ip -4 -o address show dev here | sort -k4 | awk '{ printf "%s ", $4 }')| $(ip -4 route show dev here | awk '{ printf "%s ", $1 }')"; }
+ip -4 address flush dev here
+
+# A network manager adds the host's own address again, after the virtual IP.
+tell 'put 10.0.0.9/24 600'
+state 'no own address'
+ip address add 10.0.0.1/24 dev here
+echo "source: $(ip route get 10.0.0.2 | grep -o 'src [^ ]*')"
+tell 'remove 10.0.0.9/24'
+state 'own address added later'
+
+# An earlier version has left it as the primary address.
+ip -4 address flush dev here
+echo 0 | tee /proc/sys/net/ipv4/conf/{all,here}/promote_secondaries >/dev/null
+ip address add 10.0.0.9/24 dev here valid_lft 600 preferred_lft 0
+ip address add 10.0.0.1/24 dev here
+tell 'put 10.0.0.9/24 600'
+state 'taken over'
+
+# The machine was suspended, the agent is dead, and no server is to be ended.
+folder=$(mktemp -d)
+mkfifo "$folder/fifo"
+$may bash "$supervisor" 1 "$folder" postgres "$folder/fifo" &
+printf '%s\n' 'address 1 here 10.0.0.9' "agent $$ 0" >"$folder/fifo"
+wait $!
+rm -r "$folder"
+state 'suspended'

@@ -84,7 +84,7 @@ final class MachineSupervisor implements SupervisorProcess {
             }
             case "disarm" -> disarm();
             case "exit" -> ends();
-            case "agent", "grace" -> {}
+            case "agent", "grace", "address" -> {}
             default -> throw new IllegalArgumentException(line);
         }
     }

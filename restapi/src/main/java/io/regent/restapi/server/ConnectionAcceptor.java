@@ -7,6 +7,7 @@ import io.undertow.protocols.ssl.UndertowXnioSsl;
 import io.undertow.server.DefaultByteBufferPool;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.xnio.ChannelListener;
 import org.xnio.ChannelListeners;
@@ -34,6 +35,7 @@ final class ConnectionAcceptor implements ChannelListener<StreamConnection> {
 
     private final HttpOpenListener http;
     private final OpenConnections connections;
+    private final Executor handshakes;
     private final AtomicLong freeForHeads = new AtomicLong(LONG_HEADS);
     private final DefaultByteBufferPool buffers =
             new DefaultByteBufferPool(false, BUFFER_SIZE, BUFFERS_KEPT, BUFFERS_KEPT_BY_A_THREAD);
@@ -41,7 +43,9 @@ final class ConnectionAcceptor implements ChannelListener<StreamConnection> {
 
     private record Layer(UndertowXnioSsl tls, OptionMap options) {}
 
-    ConnectionAcceptor(HttpOpenListener http, OpenConnections connections) {
+    /** @param handshakes without it Undertow computes them on the I/O threads, and every client waits */
+    ConnectionAcceptor(HttpOpenListener http, OpenConnections connections, Executor handshakes) {
+        this.handshakes = handshakes;
         this.http = http;
         this.connections = connections;
     }
@@ -49,7 +53,8 @@ final class ConnectionAcceptor implements ChannelListener<StreamConnection> {
     /** Puts this into force for the connections that come from now on; empty for plain HTTP. */
     void secure(Optional<Encryption> encryption) {
         layer = encryption.map(how -> new Layer(
-                new UndertowXnioSsl(Xnio.getInstance(), OptionMap.EMPTY, buffers, how.context()), options(how)));
+                new UndertowXnioSsl(Xnio.getInstance(), OptionMap.EMPTY, buffers, how.context(), handshakes),
+                options(how)));
     }
 
     /**

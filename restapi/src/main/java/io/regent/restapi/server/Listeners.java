@@ -102,7 +102,6 @@ final class Listeners implements AutoCloseable {
             handler.handleRequest(exchange);
         });
         var connections = new OpenConnections(mostConnections);
-        this.connectionAcceptor = new ConnectionAcceptor(http, connections);
         this.mostSockets = mostConnections + ARRIVING;
         this.handshakes = new ThreadPoolExecutor(
                 1,
@@ -111,6 +110,7 @@ final class Listeners implements AutoCloseable {
                 TimeUnit.SECONDS,
                 new NewestFirst(mostConnections),
                 Thread.ofPlatform().name("restapi task").daemon().factory());
+        this.connectionAcceptor = new ConnectionAcceptor(http, connections, handshakes);
         this.ioThreads = UnmanagedXnio.provider()
                 .createWorkerBuilder()
                 .setWorkerName("restapi")

@@ -101,6 +101,16 @@ class TlsTest {
         }
     }
 
+    /** The thread is started by its first task. */
+    @Test
+    void handshakes_are_computed_apart_from_the_io_threads() {
+        assertThat(ask(Method.GET, "health", Optional.empty())).isInstanceOf(Replied.class);
+
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .contains("restapi task");
+    }
+
     @Test
     @Spec({"API-037", "API-135"})
     void an_answer_of_a_status_line_alone_is_whole() throws IOException, GeneralSecurityException {

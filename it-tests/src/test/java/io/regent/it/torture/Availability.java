@@ -18,6 +18,8 @@ record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, bo
     private static final int CLIENT_TIME = RouteClient.STATEMENT_TIMEOUT + RouteClient.CONNECT_TIMEOUT;
 
     private static final int DISK_PROBE_TIMEOUT = 60;
+    /** In seconds: a disk must be full for this long, and then it takes up to three HA cycles until the switchover begins. */
+    private static final int FULL_DISK_DELAY = 10;
 
     /** The routes on which writes stopped for longer than the faults allow, each as a sentence. */
     List<String> exceeded(Map<Route, Double> outages) {
@@ -75,7 +77,7 @@ record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, bo
         return switch (hit.fault()) {
             case KILL_POSTMASTER -> circumstances.primaryStartTimeout() + ttl + 2 * Setup.LOOP_WAIT;
             case DISK_HANGS -> DISK_PROBE_TIMEOUT + ttl + 2 * Setup.LOOP_WAIT;
-            case DISK_FULL -> ttl + 3 * Setup.LOOP_WAIT;
+            case DISK_FULL -> FULL_DISK_DELAY + ttl + 4 * Setup.LOOP_WAIT;
             case CUT_SERVERS -> synchronousStandby;
             case SWITCHOVER, RESTART, REINIT, CHANGE_PARAMETER -> ttl + Setup.LOOP_WAIT;
             case KILL_AGENT, KILL_AGENT_AND_POSTMASTER, FREEZE_AGENT, FREEZE_POSTMASTER -> lease;

@@ -24,6 +24,7 @@ final class Disk {
     private final Path image;
     private final Path folder;
     private final AtomicBoolean full = new AtomicBoolean();
+    private volatile boolean wasFilled;
 
     /** @param size in MB */
     Disk(Path folder, int size) {
@@ -31,7 +32,7 @@ final class Disk {
         image = folder.resolveSibling(folder.getFileName() + ".image");
         Shell.run("truncate", "--size=%dM".formatted(size), image.toString()).orFail();
         // no share is kept back for root, or the disk would not be full for everybody
-        Shell.run("mkfs.ext4", "-q", "-m", "0", "-J", "size=8", image.toString())
+        Shell.run("mkfs.ext4", "-q", "-m", "0", "-N", "32768", "-J", "size=8", image.toString())
                 .orFail();
         Shell.run("mkdir", "-p", folder.toString()).orFail();
         mount();
@@ -64,8 +65,11 @@ final class Disk {
 
     /** Keeps the disk full, whatever is freed on it, until {@link #empty}. */
     void fill() {
+        wasFilled = true;
         if (!full.getAndSet(true)) {
             Thread.startVirtualThread(() -> {
+                // the image is in memory: most of the space is taken without being written
+                Shell.run("fallocate", "--length=" + folder.toFile().getUsableSpace(), filler().toString());
                 while (full.get()) {
                     writeUntilFull();
                     LockSupport.parkNanos(BETWEEN_FILLS.toNanos());
@@ -73,6 +77,10 @@ final class Disk {
                 Shell.run("rm", "-f", filler().toString());
             });
         }
+    }
+
+    boolean wasFilled() {
+        return wasFilled;
     }
 
     void empty() {

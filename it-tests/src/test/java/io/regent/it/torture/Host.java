@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Host {
 
     private static final Duration START = Duration.ofSeconds(30);
-    private static final int DATA_SIZE = 512;
+    /** In MB. A primary whose disk is full switches over only to a standby with 1 GB free. */
+    private static final int DATA_SIZE = 2048;
+
     private static final int STORE_SIZE = 192;
 
     /** Process 1: a shell that waits, and so reaps whatever has lost its parent. */

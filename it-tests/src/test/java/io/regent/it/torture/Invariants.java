@@ -19,7 +19,7 @@ final class Invariants {
     private final Routes routes;
     private final RunLog log;
     private final boolean hadCandidate;
-    private final Optional<String> postmaster;
+    private final Optional<String> primary;
     private final ReportWatch reports;
 
     Invariants(Setup setup, Circumstances circumstances, Scene scene, Routes routes, Host gateway, RunLog log) {
@@ -29,7 +29,7 @@ final class Invariants {
         this.routes = routes;
         this.log = log;
         hadCandidate = setup.mode() == Mode.ASYNC || awaitSynchronousCandidate();
-        postmaster = postmasterOf(scene.leader());
+        primary = incarnationOf(scene.leader());
         reports = new ReportWatch(
                 setup, scene, gateway, () -> Math.max(scene.ledger().lastTold(), routes.lastCommit()), log);
     }
@@ -37,21 +37,30 @@ final class Invariants {
     /** Ends the observation, and returns the violations. */
     List<String> violations(List<Hit> hits) {
         var said = reports.end();
-        var availability = new Availability(setup, circumstances, hits, hadCandidate);
+        var availability = new Availability(setup, circumstances, hits, hadCandidate && !wouldSwitchToFullDisk(hits));
         log.detail(
                 "bound: %s, the primary may stop: %s".formatted(availability.bound(), availability.primaryMayStop()));
         var violations = new ArrayList<>(availability.exceeded(routes.outages()));
-        var now = postmasterOf(scene.leader());
-        if (postmaster.isPresent() && now.isPresent() && !now.equals(postmaster) && !availability.primaryMayStop()) {
+        var now = incarnationOf(scene.leader());
+        if (primary.isPresent() && now.isPresent() && !now.equals(primary) && !availability.primaryMayStop()) {
             violations.add("needless outage: the primary was %s and is %s, although no fault required that"
-                    .formatted(postmaster.get(), now.get()));
+                    .formatted(primary.get(), now.get()));
         }
-        violations.addAll(new Truthfulness(setup, hits, now.isPresent() && now.equals(postmaster)).untrue(said));
+        violations.addAll(new Truthfulness(setup, hits, now.isPresent() && now.equals(primary)).untrue(said));
         var unseen = scene.operator().takeUnseenResults();
         if (availability.isUndisturbed()) {
             violations.addAll(unseen);
         }
         return violations;
+    }
+
+    /** So as not to go in circles, a primary whose disk is full does not switch over to a member whose own disk was full lately. */
+    private boolean wouldSwitchToFullDisk(List<Hit> hits) {
+        return hits.stream().anyMatch(hit -> hit.fault() == TortureFault.DISK_FULL && hit.role() == Hit.Role.PRIMARY)
+                && scene.members().stream()
+                                .filter(member -> member.walDisk().wasFilled())
+                                .count()
+                        > 1;
     }
 
     private boolean awaitSynchronousCandidate() {
@@ -70,7 +79,7 @@ final class Invariants {
     }
 
     /** Differs after every restart, crash and promotion: the checkpointer is started again even where the postmaster survives. */
-    private static Optional<String> postmasterOf(Host host) {
+    private static Optional<String> incarnationOf(Host host) {
         try {
             return ServerConnections.query(host, """
                     SELECT 'on timeline ' || ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int

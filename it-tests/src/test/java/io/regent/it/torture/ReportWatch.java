@@ -52,7 +52,11 @@ final class ReportWatch {
                 Optional.empty(),
                 () -> Optional.of(causesIn(scene.operator().table())));
         watch(Source.ALERT, Optional.empty(), () -> alerted(gateway));
-        scene.members().forEach(member -> watch(Source.CONSOLE, Optional.of(member.toString()), () -> shownBy(member)));
+        scene.members()
+                .forEach(member -> watch(
+                        Source.CONSOLE,
+                        Optional.of(member.toString()),
+                        () -> get(member, "8008/console/now").map(ReportWatch::causesIn)));
     }
 
     /** Stops reading, and returns the reports. */
@@ -69,6 +73,16 @@ final class ReportWatch {
                         .results()
                         .map(found -> found.group(1))
                         .collect(Collectors.toSet());
+    }
+
+    /** The causes that a console names. A reading of the DCS that is out of date has a critical banner of its own, except in failsafe mode. */
+    static Set<String> causesIn(JsonNode console) {
+        if (console.has("writes_blocked")) {
+            return Set.of(console.at("/writes_blocked/cause").asText());
+        }
+        return console.path("current").asBoolean(true) || console.has("failsafe")
+                ? Set.of()
+                : Set.of("dcs_unreachable");
     }
 
     /** A JSON document; empty when the host is unreachable or answers with an error. */
@@ -115,11 +129,5 @@ final class ReportWatch {
                         .filter(alert -> alert.at("/labels/alertname").asText().equals("RegentWritesBlocked"))
                         .map(alert -> alert.at("/labels/cause").asText())
                         .collect(Collectors.toSet()));
-    }
-
-    private static Optional<Set<String>> shownBy(Host member) {
-        return get(member, "8008/console/now")
-                .map(document -> document.at("/writes_blocked/cause"))
-                .map(cause -> cause.isMissingNode() ? Set.of() : Set.of(cause.asText()));
     }
 }

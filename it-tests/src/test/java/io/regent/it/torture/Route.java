@@ -4,6 +4,7 @@ import io.regent.it.harness.Product;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** How an application finds the primary. */
 enum Route {
@@ -31,15 +32,26 @@ enum Route {
         return product == Product.REGENT || this == LIBPQ || this == HAPROXY;
     }
 
-    /** The hosts and the port, as libpq reads them. */
-    String target(List<Host> members, Host gateway) {
-        String all = members.stream().map(Host::address).collect(Collectors.joining(","));
+    /**
+     * The hosts and the port, as libpq reads them, for one attempt after the other. A pooler accepts a connection even when its agent is dead
+     * and has left it at the former primary, so each attempt begins with the next one.
+     */
+    List<String> targets(List<Host> members, Host gateway) {
         return switch (this) {
-            case LIBPQ -> "host=%s port=5432".formatted(all);
-            case HAPROXY -> "host=%s port=5000".formatted(gateway.address());
-            case PGBOUNCER -> "host=%s port=6432".formatted(all);
-            case VIP -> "host=%s port=5432".formatted(Network.LEADER);
+            case LIBPQ -> List.of(target(members, 0, 5432));
+            case HAPROXY -> List.of(target(List.of(gateway), 0, 5000));
+            case PGBOUNCER ->
+                IntStream.range(0, members.size())
+                        .mapToObj(first -> target(members, first, 6432))
+                        .toList();
+            case VIP -> List.of("host=%s port=5432".formatted(Network.LEADER));
         };
+    }
+
+    private static String target(List<Host> hosts, int first, int port) {
+        return IntStream.range(first, first + hosts.size())
+                .mapToObj(place -> hosts.get(place % hosts.size()).address())
+                .collect(Collectors.joining(",", "host=", " port=" + port));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.regent.it.torture;
 import io.regent.it.harness.PostgresBinaries;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -22,7 +23,7 @@ final class RouteClient {
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(250);
 
     private final Route route;
-    private final String conninfo;
+    private final List<String> targets;
     private final RunLog log;
     private double lastCommit = Double.NEGATIVE_INFINITY;
     private double measuredFrom;
@@ -30,12 +31,10 @@ final class RouteClient {
     private String lastError = "";
     private volatile boolean ended;
 
-    RouteClient(Route route, String target, RunLog log) {
+    RouteClient(Route route, List<String> targets, RunLog log) {
         this.route = route;
         this.log = log;
-        conninfo =
-                "%s user=postgres dbname=postgres application_name=%s target_session_attrs=read-write connect_timeout=%d"
-                        .formatted(target, route, CONNECT_TIMEOUT);
+        this.targets = targets;
     }
 
     Route route() {
@@ -44,9 +43,9 @@ final class RouteClient {
 
     void start() {
         Thread.ofPlatform().name("client-" + route).daemon().start(() -> {
-            while (!ended) {
+            for (int attempt = 0; !ended; attempt++) {
                 try {
-                    session();
+                    session(targets.get(attempt % targets.size()));
                 } catch (IOException e) {
                     failed(String.valueOf(e.getMessage()));
                 }
@@ -55,7 +54,10 @@ final class RouteClient {
         });
     }
 
-    private void session() throws IOException {
+    private void session(String target) throws IOException {
+        String conninfo =
+                "%s user=postgres dbname=postgres application_name=%s target_session_attrs=read-write connect_timeout=%d"
+                        .formatted(target, route, CONNECT_TIMEOUT);
         var psql = new ProcessBuilder(
                         PostgresBinaries.folder().resolve("psql").toString(), "-Xw", "-vON_ERROR_STOP=1", conninfo)
                 .redirectErrorStream(true)

@@ -16,7 +16,7 @@ final class Routes {
     Routes(Set<Route> routes, List<Host> members, Host gateway, RunLog log) {
         clients = routes.stream()
                 .sorted()
-                .map(route -> new RouteClient(route, route.target(members, gateway), log))
+                .map(route -> new RouteClient(route, route.targets(members, gateway), log))
                 .toList();
     }
 

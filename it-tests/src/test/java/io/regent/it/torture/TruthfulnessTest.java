@@ -2,10 +2,12 @@ package io.regent.it.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
 import io.regent.it.torture.Truthfulness.Report;
 import io.regent.it.torture.Truthfulness.Source;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +76,18 @@ class TruthfulnessTest {
                 .containsExactly("dcs_unreachable");
         assertThat(ReportWatch.causesIn(new Shell.Result(0, "| h1 | Leader | running |")))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"current": true, "writes_blocked": {"cause": "disk_hung"}} | disk_hung
+            {"current": false}                                          | dcs_unreachable
+            {"current": false, "failsafe": true}                        | ''
+            {"current": true}                                           | ''
+            """)
+    void the_cause_is_read_from_the_console(String document, String cause) throws IOException {
+        assertThat(String.join(",", ReportWatch.causesIn(new ObjectMapper().readTree(document))))
+                .isEqualTo(cause);
     }
 
     private static Truthfulness truthfulness(String fault, Mode mode, boolean primaryKept) {

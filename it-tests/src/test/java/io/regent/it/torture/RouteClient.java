@@ -18,6 +18,9 @@ final class RouteClient {
     /** In seconds, for each host of the connection string. */
     static final int CONNECT_TIMEOUT = 2;
 
+    /** Sessions come and go, or a primary that accepts no new connection would seem available. */
+    private static final int COMMITS_PER_SESSION = 30;
+
     private static final int ALL_HOSTS_TIMEOUT = 15;
     private static final Duration BETWEEN_COMMITS = Duration.ofMillis(100);
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(250);
@@ -43,13 +46,15 @@ final class RouteClient {
 
     void start() {
         Thread.ofPlatform().name("client-" + route).daemon().start(() -> {
-            for (int attempt = 0; !ended; attempt++) {
+            int failures = 0;
+            while (!ended) {
                 try {
-                    session(targets.get(attempt % targets.size()));
+                    session(targets.get(failures % targets.size()));
                 } catch (IOException e) {
                     failed(String.valueOf(e.getMessage()));
+                    failures++;
+                    LockSupport.parkNanos(BETWEEN_ATTEMPTS.toNanos());
                 }
-                LockSupport.parkNanos(BETWEEN_ATTEMPTS.toNanos());
             }
         });
     }
@@ -64,7 +69,7 @@ final class RouteClient {
                 .start();
         try {
             exchange(psql, "\\echo connected", "connected", ALL_HOSTS_TIMEOUT);
-            while (!ended) {
+            for (int commits = 0; commits < COMMITS_PER_SESSION && !ended; commits++) {
                 exchange(psql, "INSERT INTO by_route VALUES ('%s');".formatted(route), "INSERT 0 1", STATEMENT_TIMEOUT);
                 committed();
                 LockSupport.parkNanos(BETWEEN_COMMITS.toNanos());

@@ -37,6 +37,7 @@ public final class EventsDocument {
             Map.entry("Rewind", "takes back what only it has (pg_rewind)"),
             Map.entry("RecoverCrash", "repairs its data after a crash"),
             Map.entry("Restart", "restarts PostgreSQL on request"),
+            Map.entry("RestartStandby", "restarts PostgreSQL so that it streams again"),
             Map.entry("RefuseRequest", "refuses what it was asked for"),
             Map.entry("Exit", "ends its agent"));
 

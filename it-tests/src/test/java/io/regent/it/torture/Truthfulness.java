@@ -60,6 +60,7 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
         return reports.stream()
                 .filter(this::isDue)
                 .filter(report -> report.causes().isEmpty() || !possible.containsAll(report.causes()))
+                .filter(report -> !precedesWaitAtNewPrimary(report, reports))
                 .filter(report -> seen.add(report.source()))
                 .map(report -> "not truthful: after %.0f s without a commit, %s%s %s"
                         .formatted(
@@ -80,6 +81,18 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
                 && hits.stream()
                         .filter(Hit::disrupts)
                         .noneMatch(hit -> report.member().equals(Optional.of(hit.host())));
+    }
+
+    /** A promotion ends one cause. If commits then wait for a standby, the new primary needs a moment to detect that. */
+    private boolean precedesWaitAtNewPrimary(Report report, List<Report> reports) {
+        return !primaryKept
+                && report.causes().isEmpty()
+                && reports.stream()
+                        .skip(reports.indexOf(report) + 1L)
+                        .filter(later -> later.source() == report.source()
+                                && later.member().equals(report.member()))
+                        .limit(1)
+                        .anyMatch(next -> next.causes().contains("sync_standby"));
     }
 
     private Set<String> possibleCauses() {

@@ -12,13 +12,13 @@ import java.util.OptionalDouble;
  */
 record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, boolean hadCandidate) {
 
-    /** In seconds: PostgreSQL's own time for the shutdown checkpoint, WAL replay and promotion. */
-    private static final int SERVER_TIME = 5;
+    /** In seconds: PostgreSQL's own time for the shutdown checkpoint, WAL replay and promotion, and 5 s for requests that time out. */
+    private static final int SERVER_TIME = 10;
     /** In seconds: a client gives up its statement, and then tries the lost host again before it finds the new primary. */
     private static final int CLIENT_TIME = RouteClient.STATEMENT_TIMEOUT + RouteClient.CONNECT_TIMEOUT;
 
     private static final int DISK_PROBE_TIMEOUT = 60;
-    /** In seconds: a disk must be full for this long, and then it takes up to three HA cycles until the switchover begins. */
+    /** In seconds: a disk must be full for this long before the switchover. */
     private static final int FULL_DISK_DELAY = 10;
 
     /** The routes on which writes stopped for longer than the faults allow, each as a sentence. */
@@ -62,7 +62,7 @@ record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, bo
 
     private double bound(Hit hit) {
         double lease = setup.ttl() + setup.cycle();
-        // with a short lease, the times that are not about the lease count as with the shortest ordinary one
+        // with a short lease, a full disk and a synchronous standby count as with the shortest ordinary one
         double ttl = Math.max(setup.ttl(), Setup.ORDINARY_TTL);
         double synchronousStandby = setup.mode() == Mode.ASYNC ? 0 : 2 * ttl + 2 * Setup.LOOP_WAIT;
         if (!hit.disrupts() || hit.role() == Role.WITNESS) {
@@ -75,11 +75,11 @@ record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, bo
             return 0;
         }
         return switch (hit.fault()) {
-            case KILL_POSTMASTER -> circumstances.primaryStartTimeout() + ttl + 2 * Setup.LOOP_WAIT;
-            case DISK_HANGS -> DISK_PROBE_TIMEOUT + ttl + 2 * Setup.LOOP_WAIT;
-            case DISK_FULL -> FULL_DISK_DELAY + ttl + 4 * Setup.LOOP_WAIT;
+            case KILL_POSTMASTER -> circumstances.primaryStartTimeout() + lease + setup.cycle();
+            case DISK_HANGS -> DISK_PROBE_TIMEOUT + lease + setup.cycle();
+            case DISK_FULL -> FULL_DISK_DELAY + ttl + 2 * Setup.LOOP_WAIT;
             case CUT_SERVERS -> synchronousStandby;
-            case SWITCHOVER, RESTART, REINIT, CHANGE_PARAMETER -> ttl + Setup.LOOP_WAIT;
+            case SWITCHOVER, RESTART, REINIT, CHANGE_PARAMETER -> lease;
             case KILL_AGENT, KILL_AGENT_AND_POSTMASTER, FREEZE_AGENT, FREEZE_POSTMASTER -> lease;
             default -> lease + etcdElection();
         };

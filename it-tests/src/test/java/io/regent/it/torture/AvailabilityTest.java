@@ -26,6 +26,7 @@ class AvailabilityTest {
             freeze-agent:leader:0:6                  | ASYNC | 20  | raft           | 25    | true
             kill-postmaster                          | ASYNC | 20  | raft           | 45    | true
             disk-hangs                               | ASYNC | 20  | raft           | 90    | true
+            disk-full                                | ASYNC | 5   | raft           | 40    | true
             cut-servers                              | ASYNC | 20  | raft           | 0     | false
             cut-servers                              | SYNC  | 20  | raft           | 50    | true
             cut-store                                | SYNC  | 20  | raft           | 25    | true
@@ -60,10 +61,10 @@ class AvailabilityTest {
 
     @Test
     void each_route_is_judged_with_its_own_delay() {
-        var outages = Map.of(Route.LIBPQ, 38.0, Route.VIP, 38.1, Route.HAPROXY, 45.0);
+        var outages = Map.of(Route.LIBPQ, 43.0, Route.VIP, 43.1, Route.HAPROXY, 50.0);
 
         assertThat(availability("power-cut", Mode.ASYNC, 20, "raft").exceeded(outages))
-                .containsExactly("not available: no commit through vip for 38.1 s, the bound is 38.0 s");
+                .containsExactly("not available: no commit through vip for 43.1 s, the bound is 43.0 s");
         assertThat(availability("lose-majority", Mode.ASYNC, 20, "raft").exceeded(outages))
                 .isEmpty();
     }

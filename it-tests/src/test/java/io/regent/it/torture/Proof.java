@@ -13,7 +13,7 @@ final class Proof {
 
     private static final Duration TO_BE_SEEN = Duration.ofSeconds(60);
     /** In seconds: longer than the bound of any route without a fault, and than any report may take. */
-    private static final int BLOCKED_FOR = 30;
+    private static final int BLOCKED_FOR = 36;
 
     private static final int TO_BE_REPAIRED = 180;
 

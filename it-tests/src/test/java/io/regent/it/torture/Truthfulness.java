@@ -13,10 +13,8 @@ import java.util.TreeSet;
  */
 record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
 
-    /** In seconds: two requests to an unreachable primary time out before it is reported. */
-    private static final int TO_DETECT = 4;
-
-    private static final int TO_DETECT_HUNG_DISK = 10;
+    /** In seconds, beyond two HA cycles: docs/availability.md. */
+    private static final int TO_DETECT = 10;
     /** In seconds: Prometheus scrapes, and then evaluates its rules. */
     private static final int TO_SCRAPE = 3;
 
@@ -76,11 +74,21 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
 
     /** A member that a fault has hit may know nothing of the others. */
     private boolean isDue(Report report) {
-        boolean diskHangs = hits.stream().anyMatch(hit -> hit.fault() == TortureFault.DISK_HANGS);
-        return report.blockedFor() > report.source().deadline(setup) + (diskHangs ? TO_DETECT_HUNG_DISK - TO_DETECT : 0)
+        return report.blockedFor() > report.source().deadline(setup)
+                && !isExcepted(report.source())
                 && hits.stream()
                         .filter(Hit::disrupts)
                         .noneMatch(hit -> report.member().equals(Optional.of(hit.host())));
+    }
+
+    /** The exceptions of docs/availability.md: a pause, a second fault while an agent hangs, and a member key that the primary cannot update. */
+    private boolean isExcepted(Source source) {
+        return hits.stream().anyMatch(hit -> switch (hit.fault()) {
+            case PAUSE -> true;
+            case FREEZE_AGENT -> hit.role() == Hit.Role.PRIMARY && hits.size() > 1;
+            case CUT_STORE -> hit.role() == Hit.Role.PRIMARY && source != Source.ALERT;
+            default -> false;
+        });
     }
 
     /** A promotion ends one cause. If commits then wait for a standby, the new primary needs a moment to detect that. */

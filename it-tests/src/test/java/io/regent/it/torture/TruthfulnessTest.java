@@ -22,21 +22,21 @@ class TruthfulnessTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # fault     | mode  | primary kept | source  | member | seconds | cause               | true
-            disk-full   | ASYNC | true         | LIST    |        | 15      | disk_full           | true
-            disk-full   | ASYNC | true         | LIST    |        | 15      |                     | false
-            disk-full   | ASYNC | true         | LIST    |        | 14      |                     | true
-            disk-full   | ASYNC | true         | ALERT   |        | 17      |                     | true
-            disk-full   | ASYNC | true         | ALERT   |        | 18      |                     | false
-            disk-full   | ASYNC | true         | LIST    |        | 15      | primary_stopped     | false
-            disk-full   | ASYNC | false        | LIST    |        | 15      | primary_stopped     | true
-            disk-full   | ASYNC | false        | LIST    |        | 15      | disk_hung           | false
-            disk-hangs  | ASYNC | true         | LIST    |        | 20      |                     | true
-            disk-hangs  | ASYNC | true         | LIST    |        | 21      |                     | false
-            cut-servers | SYNC  | true         | LIST    |        | 15      | sync_standby        | true
-            cut-servers | ASYNC | true         | LIST    |        | 15      | sync_standby        | false
-            power-cut   | ASYNC | false        | CONSOLE | h2     | 20      | primary_unreachable | true
-            power-cut   | ASYNC | false        | CONSOLE | h2     | 20      |                     | false
-            cut-others  | ASYNC | false        | CONSOLE | h1     | 20      |                     | true
+            disk-full   | ASYNC | true         | LIST    |        | 21      | disk_full           | true
+            disk-full   | ASYNC | true         | LIST    |        | 21      |                     | false
+            disk-full   | ASYNC | true         | LIST    |        | 20      |                     | true
+            disk-full   | ASYNC | true         | ALERT   |        | 23      |                     | true
+            disk-full   | ASYNC | true         | ALERT   |        | 24      |                     | false
+            disk-full   | ASYNC | true         | LIST    |        | 21      | primary_stopped     | false
+            disk-full   | ASYNC | false        | LIST    |        | 21      | primary_stopped     | true
+            disk-full   | ASYNC | false        | LIST    |        | 21      | disk_hung           | false
+            cut-servers | SYNC  | true         | LIST    |        | 21      | sync_standby        | true
+            cut-servers | ASYNC | true         | LIST    |        | 21      | sync_standby        | false
+            power-cut   | ASYNC | false        | CONSOLE | h2     | 26      | primary_unreachable | true
+            power-cut   | ASYNC | false        | CONSOLE | h2     | 26      |                     | false
+            cut-store   | ASYNC | false        | LIST    |        | 26      |                     | true
+            cut-store   | ASYNC | false        | ALERT   |        | 26      |                     | false
+            cut-others  | ASYNC | false        | CONSOLE | h1     | 26      |                     | true
             """)
     void a_report_has_to_name_a_cause_that_the_faults_explain_in_time(
             String fault,
@@ -55,9 +55,9 @@ class TruthfulnessTest {
 
     @Test
     void one_report_may_be_missing_between_a_promotion_and_the_wait_for_a_standby() {
-        var first = new Report(Source.LIST, Optional.empty(), 15, Set.of());
-        var second = new Report(Source.LIST, Optional.empty(), 19, Set.of());
-        var waiting = new Report(Source.LIST, Optional.empty(), 23, Set.of("sync_standby"));
+        var first = new Report(Source.LIST, Optional.empty(), 21, Set.of());
+        var second = new Report(Source.LIST, Optional.empty(), 25, Set.of());
+        var waiting = new Report(Source.LIST, Optional.empty(), 29, Set.of("sync_standby"));
 
         assertThat(truthfulness("power-cut", Mode.SYNC, false).untrue(List.of(second, waiting)))
                 .isEmpty();
@@ -70,14 +70,14 @@ class TruthfulnessTest {
     @Test
     void each_source_is_named_once() {
         var reports = List.of(
-                new Report(Source.LIST, Optional.empty(), 15, Set.of()),
-                new Report(Source.LIST, Optional.empty(), 19, Set.of()),
-                new Report(Source.CONSOLE, Optional.of("h2"), 20, Set.of("no_leader")));
+                new Report(Source.LIST, Optional.empty(), 21, Set.of()),
+                new Report(Source.LIST, Optional.empty(), 25, Set.of()),
+                new Report(Source.CONSOLE, Optional.of("h2"), 26, Set.of("no_leader")));
 
         assertThat(truthfulness("freeze-postmaster", Mode.ASYNC, true).untrue(reports))
                 .containsExactly(
-                        "not truthful: after 15 s without a commit, regentctl list reported nothing",
-                        "not truthful: after 20 s without a commit, the console of h2 named [no_leader],"
+                        "not truthful: after 21 s without a commit, regentctl list reported nothing",
+                        "not truthful: after 26 s without a commit, the console of h2 named [no_leader],"
                                 + " but the faults explain only [postmaster_hung]");
     }
 

@@ -54,13 +54,18 @@ public record WritesBlocked(Cause cause, String detail) {
         return unreachableForAll(cluster, name).or(() -> cluster.leaderMember().flatMap(WritesBlocked::ofLeader));
     }
 
-    /** In maintenance mode a primary keeps accepting writes without the lease, even without its agent. */
+    /**
+     * In maintenance mode a primary keeps accepting writes without the lease, even without its agent; then its standbys stream. One that
+     * streams proves nothing while another does not, because that one may be its upstream.
+     */
     private static boolean hasUnmanagedPrimary(Cluster cluster) {
+        List<Member> running =
+                cluster.members().stream().filter(Member::isRunning).toList();
+        boolean allStream = !running.isEmpty()
+                && running.stream().allMatch(member -> member.replicationState().equals(Optional.of("streaming")));
         return cluster.config().filter(config -> config.value().isPaused()).isPresent()
-                && cluster.members().stream()
-                        .filter(Member::isRunning)
-                        .anyMatch(member -> member.role().equals(Optional.of(MemberRole.PRIMARY))
-                                || member.replicationState().equals(Optional.of("streaming")));
+                && (allStream
+                        || running.stream().anyMatch(member -> member.role().equals(Optional.of(MemberRole.PRIMARY))));
     }
 
     /** While one standby still reaches the leader, the fault is in the network of the others. Patroni does not report this. */

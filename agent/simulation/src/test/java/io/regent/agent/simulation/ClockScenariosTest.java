@@ -15,6 +15,7 @@ import io.regent.agent.decision.turn.EndOfTurnTasks;
 import io.regent.agent.simulation.engine.SimulatedProcess;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.fault.SimulatedPlan;
+import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.agent.view.View;
@@ -96,7 +97,8 @@ class ClockScenariosTest {
                 }
             };
 
-            SimulationVerdict simulationVerdict = new Simulation(step, 3, noFaults, wiring).run();
+            // The oracles of outages know nothing of this standstill, and would call its demotion needless.
+            SimulationVerdict simulationVerdict = new Simulation(step, 3, noFaults, wiring, Oracle.safety()).run();
 
             assertThat(simulationVerdict.complaint())
                     .describedAs("at step " + step)

@@ -3,6 +3,7 @@ package io.regent.agent.simulation;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.fault.SimulatedFault;
 import io.regent.agent.simulation.fault.SimulatedPlan;
+import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.MemberName;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -22,9 +24,13 @@ import java.util.stream.IntStream;
  * @param length how long faults happen
  * @param kinds what may happen
  */
-record Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring) {
-
+record Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring, Supplier<List<Oracle>> oracles) {
     private static final int ATTEMPTS = 5;
+
+    /** Under all oracles. */
+    Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring) {
+        this(members, length, kinds, wiring, Oracle::always);
+    }
 
     /** A seed and how its history ended. */
     record Ended(long seed, SimulationVerdict verdict) {}
@@ -100,6 +106,9 @@ record Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring) {
                 .mapToObj(number -> new MemberName("pg-" + number))
                 .toList();
         SimulatedPlan plan = SimulatedPlan.byChance(seed, length, names, kinds);
+        if (wiring.faultsLast()) {
+            return plan.withLastingFaults();
+        }
         return wiring.ttl() < 20 ? plan.withBriefFaults() : plan;
     }
 
@@ -110,6 +119,6 @@ record Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring) {
     }
 
     private Simulation simulation(long seed, SimulatedPlan simulatedPlan) {
-        return new Simulation(seed, members, simulatedPlan, wiring);
+        return new Simulation(seed, members, simulatedPlan, wiring, oracles.get());
     }
 }

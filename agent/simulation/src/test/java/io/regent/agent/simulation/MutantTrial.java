@@ -33,18 +33,18 @@ public final class MutantTrial implements AutoCloseable {
     /** What goes wrong in the history of a seed. */
     Optional<Complaint> broken(long seed) {
         return code.map(changed -> told(changed, seed))
-                .orElseGet(() -> complaint(experiment, experiment.broken(), seed));
+                .orElseGet(() -> complaint(name, experiment, experiment.broken(), seed));
     }
 
     /** Whether it takes the fault to break a promise in the history of this seed. */
     boolean isSound(long seed) {
-        return complaint(experiment, experiment.sound(), seed).isEmpty();
+        return complaint(name, experiment, experiment.sound(), seed).isEmpty();
     }
 
     /** Called in the changed code: the complaint, and the seconds until then, or nothing. */
     public static String[] tell(String name, long seed) {
         Experiment experiment = Mutant.experiment(name);
-        return complaint(experiment, experiment.broken(), seed)
+        return complaint(name, experiment, experiment.broken(), seed)
                 .map(found -> new String[] {found.what(), found.at().toString()})
                 .orElseGet(() -> new String[0]);
     }
@@ -61,8 +61,10 @@ public final class MutantTrial implements AutoCloseable {
         }
     }
 
-    private static Optional<Complaint> complaint(Experiment experiment, Wiring wiring, long seed) {
-        SimulationVerdict verdict = new Histories(experiment.members(), LENGTH, experiment.faults(), wiring).of(seed);
+    private static Optional<Complaint> complaint(String name, Experiment experiment, Wiring wiring, long seed) {
+        SimulationVerdict verdict = new Histories(
+                        experiment.members(), LENGTH, experiment.faults(), wiring, () -> Mutant.oracles(name))
+                .of(seed);
         return verdict.complaint().map(what -> new Complaint(what, verdict.length()));
     }
 

@@ -3,8 +3,10 @@ package io.regent.agent.simulation;
 import io.regent.agent.simulation.fault.SimulatedPlan;
 import io.regent.agent.simulation.oracle.Healthy;
 import io.regent.agent.simulation.oracle.Idle;
+import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.Wiring;
 import java.time.Duration;
+import java.util.List;
 
 /** One cluster from its birth through its faults to its recovery. */
 final class Simulation {
@@ -18,8 +20,8 @@ final class Simulation {
     private final Stage stage;
     private final SimulatedPlan simulatedPlan;
 
-    Simulation(long seed, int members, SimulatedPlan simulatedPlan, Wiring wiring) {
-        this.stage = new Stage(seed, members, wiring);
+    Simulation(long seed, int members, SimulatedPlan simulatedPlan, Wiring wiring, List<Oracle> oracles) {
+        this.stage = new Stage(seed, members, wiring, oracles);
         this.simulatedPlan = simulatedPlan;
     }
 

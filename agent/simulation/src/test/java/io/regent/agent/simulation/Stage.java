@@ -23,12 +23,17 @@ final class Stage implements AutoCloseable {
 
     private final World world;
     private final Mischief mischief;
-    private final List<Oracle> oracles = Oracle.always();
+    private final List<Oracle> oracles;
     private final List<SimulatedClient> clients;
     private Optional<String> complaint = Optional.empty();
 
     /** A cluster at its birth: its agents are about to start. */
     Stage(long seed, int members, Wiring wiring) {
+        this(seed, members, wiring, Oracle.always());
+    }
+
+    Stage(long seed, int members, Wiring wiring, List<Oracle> oracles) {
+        this.oracles = oracles;
         this.world = new World(seed, members, wiring);
         this.mischief = new Mischief(world);
         this.clients = List.of(new SimulatedClient(world, "client 1"), new SimulatedClient(world, "client 2"));

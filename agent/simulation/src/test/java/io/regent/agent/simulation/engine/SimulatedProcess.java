@@ -123,6 +123,11 @@ public final class SimulatedProcess {
         hangsUntil = Math.max(hangsUntil, scheduler.now() + time.toNanos());
     }
 
+    /** Whether one of its threads hangs. */
+    public boolean hasHungThread() {
+        return hangsUntil > scheduler.now();
+    }
+
     /** Ends every thread at the point where it is. */
     public void end() {
         over = true;

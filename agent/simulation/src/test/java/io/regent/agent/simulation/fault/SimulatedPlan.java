@@ -4,6 +4,7 @@ import io.regent.agent.simulation.engine.Chance;
 import io.regent.dcs.MemberName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,18 @@ public record SimulatedPlan(Duration length, List<SimulatedFault> faults) {
             brief.add(new SimulatedFault(fault.at(), lasting, fault.kind(), fault.target(), fault.other()));
         }
         return with(brief);
+    }
+
+    /** Those of its faults that are a minute apart, each three minutes longer, so that it outlasts the bound on its outage. */
+    public SimulatedPlan withLastingFaults() {
+        var lasting = new ArrayList<SimulatedFault>();
+        for (SimulatedFault fault : faults) {
+            if (lasting.isEmpty() || fault.at().minus(lasting.getLast().at()).toMinutes() >= 1) {
+                Duration time = Collections.min(List.of(fault.lasting().plusMinutes(3), length.minus(fault.at())));
+                lasting.add(new SimulatedFault(fault.at(), time, fault.kind(), fault.target(), fault.other()));
+            }
+        }
+        return with(lasting);
     }
 
     @Override

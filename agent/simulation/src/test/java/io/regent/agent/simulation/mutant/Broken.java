@@ -48,6 +48,11 @@ record Broken(Wiring layers, List<Wiring> parts) implements Wiring {
     }
 
     @Override
+    public boolean faultsLast() {
+        return layers.faultsLast();
+    }
+
+    @Override
     public boolean archive() {
         return layers.archive();
     }

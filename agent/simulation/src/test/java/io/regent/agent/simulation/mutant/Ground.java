@@ -45,6 +45,12 @@ enum Ground {
     CONSENT_OF_ONE(2, withFailsafe()),
     /** With {@code synchronous_mode}. */
     SYNCHRONOUS(3, Wiring.synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1))),
+    /** Where faults go on for minutes. */
+    LASTING(3, lasting(SynchronousSettings.NONE)),
+
+    /** The same with {@code synchronous_mode}. */
+    LASTING_SYNCHRONOUS(3, lasting(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1))),
+
     /** With {@code synchronous_mode: quorum}. */
     QUORUM(3, Wiring.synchronous(new SynchronousSettings(SynchronousSettings.Mode.QUORUM, false, 1, -1)));
 
@@ -75,6 +81,20 @@ enum Ground {
 
     Trouble under(Kind first, Kind... others) {
         return new Trouble(this, EnumSet.of(first, others));
+    }
+
+    private static Wiring lasting(SynchronousSettings wanted) {
+        return new Wiring() {
+            @Override
+            public boolean faultsLast() {
+                return true;
+            }
+
+            @Override
+            public SynchronousSettings synchronous() {
+                return wanted;
+            }
+        };
     }
 
     private static Wiring withFailsafe() {

@@ -1,5 +1,6 @@
 package io.regent.agent.simulation.mutant;
 
+import io.regent.agent.simulation.oracle.Oracle;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -20,6 +21,7 @@ public record Mutant(String name, String broken, String oracle, Experiment exper
                         SyncMutants.ALL,
                         DataMutants.ALL,
                         AgentMutants.ALL,
+                        AvailabilityMutants.ALL,
                         PerformingMutants.ALL)
                 .flatMap(List::stream)
                 .toList();
@@ -36,6 +38,13 @@ public record Mutant(String name, String broken, String oracle, Experiment exper
                                 .map(Covered::experiment))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no " + name));
+    }
+
+    /** The oracles of its trial. An outage would often be noticed before the breach of safety that a mutant is meant to show. */
+    public static List<Oracle> oracles(String name) {
+        boolean ofSafety = all().stream()
+                .anyMatch(mutant -> mutant.name().equals(name) && !AvailabilityMutants.ALL.contains(mutant));
+        return ofSafety ? Oracle.safety() : Oracle.always();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.regent.agent.simulation.oracle;
 import io.regent.agent.simulation.world.World;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Something that must hold after every event. */
 public interface Oracle {
@@ -12,6 +13,15 @@ public interface Oracle {
 
     /** Those that look after every event. */
     static List<Oracle> always() {
+        var faults = new FaultLog();
+        return Stream.concat(
+                        safety().stream(),
+                        Stream.of(new Available(faults), new NoNeedlessOutage(faults), new Truthful(faults)))
+                .toList();
+    }
+
+    /** The same without those that judge outages. */
+    static List<Oracle> safety() {
         return List.of(
                 new OneWriter(),
                 new AcknowledgedIsDurable(),

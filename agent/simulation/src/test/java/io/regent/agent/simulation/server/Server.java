@@ -68,6 +68,8 @@ public final class Server {
     private final Acknowledgements commits = new Acknowledgements();
     private long incarnation;
     private long startedAt;
+    private boolean crashed;
+    private long primaryStops;
 
     public Server(
             Scheduler scheduler,
@@ -123,6 +125,10 @@ public final class Server {
     /** Whether a new session gets in, however long it must wait for an answer then. */
     public boolean letsIn() {
         return phase == Phase.UP && postmasterFrozenUntil <= scheduler.now();
+    }
+
+    public boolean isPostmasterFrozen() {
+        return postmasterFrozenUntil > scheduler.now();
     }
 
     /** Whether a backend has outlived its postmaster. */
@@ -194,6 +200,16 @@ public final class Server {
     /** Changes with every start and every sudden end, so that who waits for a process sees that it is another one. */
     public long incarnation() {
         return incarnation;
+    }
+
+    /** Whether it has crashed, and has not accepted connections since. */
+    public boolean hasCrashed() {
+        return crashed;
+    }
+
+    /** How often it was told to stop while it was a primary that accepted writes. */
+    public long primaryStops() {
+        return primaryStops;
     }
 
     public OldLog oldLog() {
@@ -268,11 +284,17 @@ public final class Server {
     public void kill() {
         backendFrozenUntil = -1;
         survivorUntil = -1;
-        die();
+        end();
+    }
+
+    /** The postmaster crashes. */
+    public void die() {
+        crashed = crashed || phase != Phase.DOWN;
+        end();
     }
 
     /** The postmaster ends, and every process that notices: a crash, or an immediate stop. */
-    public void die() {
+    private void end() {
         if (phase != Phase.DOWN) {
             State left = runsAs(Role.PRIMARY) || wasPrimary() ? whole().state() : State.IN_ARCHIVE_RECOVERY;
             directory = new Directory.Whole(whole().in(left));
@@ -286,12 +308,20 @@ public final class Server {
 
     /** Asks for an immediate stop, which is over a moment later. */
     public void dieSoon() {
-        later(postmaster, tempo.dying(), this::die);
+        countStop();
+        later(postmaster, tempo.dying(), this::end);
     }
 
     /** Has every single process killed, which is over a moment later. */
     public void killSoon() {
+        countStop();
         later(processes, tempo.dying(), this::kill);
+    }
+
+    private void countStop() {
+        if (runsAs(Role.PRIMARY) && !shuttingDown) {
+            primaryStops++;
+        }
     }
 
     /** Puts something else into the data directory of a server that does not run. */
@@ -327,6 +357,7 @@ public final class Server {
         if (phase == Phase.DOWN || shuttingDown) {
             return;
         }
+        countStop();
         shuttingDown = true;
         listener.wrote("PostgreSQL is stopped");
         if (phase == Phase.STARTING) {
@@ -383,6 +414,7 @@ public final class Server {
             return;
         }
         phase = Phase.UP;
+        crashed = false;
         if (role == Role.PRIMARY) {
             beginWriting(whole().wal().timeline().number());
         } else {

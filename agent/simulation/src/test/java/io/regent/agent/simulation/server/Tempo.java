@@ -51,6 +51,12 @@ public final class Tempo {
         return slow.containsKey(what);
     }
 
+    /** Whether a start, a stop or a promotion would be slow. */
+    public boolean slowsServer() {
+        return !slow.isEmpty()
+                && slow.keySet().stream().anyMatch(what -> what != Slowness.REPLICATION && what != Slowness.REPLAY);
+    }
+
     Duration recovery() {
         if (isSlow(Slowness.RECOVERY)) {
             return HALF_AN_HOUR;

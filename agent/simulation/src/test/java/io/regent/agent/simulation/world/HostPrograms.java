@@ -35,7 +35,7 @@ final class HostPrograms implements OperatorPrograms {
         Duration wanted =
                 node.server().tempo().isSlow(Slowness.HOOK) ? chance.millis(5_000, 60_000) : chance.millis(1, 300);
         boolean inTime = wanted.compareTo(limit) <= 0;
-        if (!process.sleep(inTime ? wanted : limit)) {
+        if (!process.sleep(node.busyFor(inTime ? wanted : limit))) {
             Thread.interrupted();
             throw new InterruptedException();
         }

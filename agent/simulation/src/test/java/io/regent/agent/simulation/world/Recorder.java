@@ -74,6 +74,7 @@ final class Recorder {
         switch (answered.lease()) {
             case Lease.Mine(Deadline until) -> {
                 leadsUntil = Optional.of(until);
+                node.leasedWith(answered.settings().timing());
                 leaseAsked = Optional.of(until.minus(answered.settings().ttl()));
             }
             case Lease.Lost _, Lease.Theirs _, Lease.Vacant _ -> leadsUntil = Optional.empty();

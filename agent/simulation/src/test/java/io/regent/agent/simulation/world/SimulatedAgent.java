@@ -51,6 +51,7 @@ public final class SimulatedAgent {
     private final Thread loop;
     private Optional<Agent> agent = Optional.empty();
     private Optional<Api> api = Optional.empty();
+    private boolean toldToStop;
 
     SimulatedAgent(World world, SimulatedNode node, String name) {
         this.world = world;
@@ -182,12 +183,16 @@ public final class SimulatedAgent {
     /** Tells the agent to stop, as the service manager does; one that has only just begun dies of it. */
     public void tellToStop() {
         world.chronicle().note(node.name(), "the agent is told to stop");
+        toldToStop = true;
         agent.ifPresentOrElse(running -> process.thread("signal", running::stop).start(), () -> node.ended(this, true));
     }
 
     /** Asks this member for something, as an operator does through the API. */
     public void ask(OperatorRequest wanted) {
         world.chronicle().note(node.name(), "asked for " + wanted);
+        if (wanted instanceof OperatorRequest.Restart) {
+            node.askedToRestart();
+        }
         agent.ifPresent(running -> {
             running.requests().submit(wanted);
             running.wake();
@@ -202,6 +207,20 @@ public final class SimulatedAgent {
     /** Lets the next turn of the loop come soon. */
     public void wake() {
         agent.ifPresent(Agent::wake);
+    }
+
+    /** Whether its HA cycle runs: it has begun, does not hang, and was not told to stop. */
+    boolean isCycling() {
+        return api.isPresent() && !process.hasHungThread() && !toldToStop;
+    }
+
+    boolean isToldToStop() {
+        return toldToStop;
+    }
+
+    /** What it publishes through its REST API; empty while that is closed. */
+    public Optional<StatusSnapshot> status() {
+        return api.map(open -> open.status().snapshot());
     }
 
     void hangLoop(Duration time) {

@@ -53,6 +53,11 @@ public final class SimulatedNetwork {
         return !isFree(one.value(), other.value(), Trouble.SLOW);
     }
 
+    /** Whether nothing is wrong with the link between the two, in either direction. */
+    public boolean isHealthy(String one, String other) {
+        return isFree(one, other, Trouble.CUT) && isFree(one, other, Trouble.HUNG) && isFree(one, other, Trouble.SLOW);
+    }
+
     public boolean reachesStore(MemberName node) {
         return isOpen(node.value(), STORE);
     }

@@ -15,6 +15,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.Tags;
 import io.regent.settings.AgentSettings;
+import io.regent.settings.LeaseTiming;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,12 +43,16 @@ public final class SimulatedNode {
     private Optional<String> dynamicFile = Optional.empty();
     private boolean powered = true;
     private long storeRequests;
+    private long renewals;
     private Optional<SimulatedAgent> agent = Optional.empty();
     private Optional<String> silentDivergence = Optional.empty();
     private Mandate mandate = Mandate.NONE;
     private boolean hasAddress;
     private int agents;
     private int resets;
+    private long restartAskedAt = Long.MIN_VALUE / 2;
+    private long busyUntil;
+    private LeaseTiming timing = LeaseTiming.DEFAULT;
     private OptionalLong wordOf = OptionalLong.empty();
 
     SimulatedNode(World world, MemberName name) {
@@ -78,7 +83,7 @@ public final class SimulatedNode {
     }
 
     /** The tags in its file. */
-    Tags tags() {
+    public Tags tags() {
         return world.wiring().tags(name);
     }
 
@@ -139,6 +144,15 @@ public final class SimulatedNode {
     /** How many requests its agents sent to the store so far. */
     public long storeRequests() {
         return storeRequests;
+    }
+
+    /** How many renewals of its leader lease have reached the DCS. */
+    public long renewals() {
+        return renewals;
+    }
+
+    void renewalArrives() {
+        renewals++;
     }
 
     void requestsStore() {
@@ -229,6 +243,38 @@ public final class SimulatedNode {
 
     void dynamicFile(Optional<String> text) {
         dynamicFile = text;
+    }
+
+    void askedToRestart() {
+        restartAskedAt = world.now();
+    }
+
+    /** When an operator last asked for a restart of its server, in virtual nanoseconds. */
+    long restartAskedAt() {
+        return restartAskedAt;
+    }
+
+    /** Crash recovery in single-user mode, or an operator's hook, begins and takes so long. */
+    Duration busyFor(Duration time) {
+        busyUntil = world.now() + time.toNanos();
+        return time;
+    }
+
+    /** Whether its agent waits for PostgreSQL to start, recover, stop or promote, or for an operator's hook. */
+    public boolean isBusy() {
+        return server.phase() == Phase.STARTING
+                || server.isShuttingDown()
+                || server.isBecomingPrimary()
+                || busyUntil > world.now();
+    }
+
+    void leasedWith(LeaseTiming granted) {
+        timing = granted;
+    }
+
+    /** The timing of the last leader lease that it was granted. */
+    public LeaseTiming timing() {
+        return timing;
     }
 
     // Faults

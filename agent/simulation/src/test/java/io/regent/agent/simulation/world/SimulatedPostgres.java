@@ -493,7 +493,7 @@ final class SimulatedPostgres implements Postgres {
         if (mine.orElseThrow().backupLabel()) {
             return new Outcome.Impossible("the data is a copy that was not started yet");
         }
-        pause(server.tempo().singleUser());
+        pause(node.busyFor(server.tempo().singleUser()));
         if (node.disk().breaksTools() || server.hasSurvivor()) {
             return new Outcome.Failed("the recovery ended part way");
         }

@@ -70,7 +70,11 @@ final class StoreLink implements DcsStore {
 
     @Override
     public LeaseAnswer renew(MemberName holder, Duration ttl) {
-        return call(() -> connection.renew(holder, ttl)).orElseGet(() -> new LeaseAnswer.Unanswered(SILENCE));
+        return call(() -> {
+                    node.renewalArrives();
+                    return connection.renew(holder, ttl);
+                })
+                .orElseGet(() -> new LeaseAnswer.Unanswered(SILENCE));
     }
 
     @Override
@@ -135,13 +139,20 @@ final class StoreLink implements DcsStore {
         return send(request, end()).orElseGet(() -> new WriteAnswer.Unreachable(SILENCE));
     }
 
-    /** Sent up to three times within the deadline. */
+    /** Sent up to three times, spread over the deadline: the real adapters do not give up at once after errors either. */
     private <T> Optional<T> call(Supplier<T> request) {
         Deadline end = end();
         Duration share = end.leftAt(world.now()).dividedBy(ATTEMPTS);
         Optional<T> answer = Optional.empty();
         for (int attempt = 1; attempt <= ATTEMPTS && answer.isEmpty(); attempt++) {
-            answer = send(request, attempt == ATTEMPTS ? end : Deadline.after(world.now(), share));
+            Deadline next = attempt == ATTEMPTS ? end : Deadline.after(world.now(), share);
+            answer = send(request, next);
+            while (answer.isEmpty()
+                    && attempt < ATTEMPTS
+                    && !next.passedAt(world.now())
+                    && !Thread.currentThread().isInterrupted()) {
+                process.park(next.leftAt(world.now()));
+            }
         }
         return answer;
     }

@@ -77,6 +77,11 @@ public interface Wiring {
         return Duration.ofMillis(ttl() < 20 ? 100 : 1_500);
     }
 
+    /** Whether faults are few and go on for minutes, so that writes must resume while they last. */
+    default boolean faultsLast() {
+        return false;
+    }
+
     /** What operators want of synchronous replication at first. */
     default SynchronousSettings synchronous() {
         return SynchronousSettings.NONE;

@@ -17,6 +17,8 @@ import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.memory.MemoryDcs;
+import io.regent.settings.ClusterSettings;
+import io.regent.settings.EffectiveSettings;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -55,6 +57,9 @@ public final class World {
     private String lastStoreChange = "";
     private final Deque<Snapshot> snapshots = new ArrayDeque<>();
     private boolean synchronous;
+    private Optional<ClusterSettings> settings = Optional.empty();
+    private boolean switchoverRequested;
+    private long requestEndedAt = Long.MIN_VALUE / 2;
     private int storeStops;
     private int storeFills;
     private long storeRewinds;
@@ -74,6 +79,15 @@ public final class World {
             lastStoreChange = key.path();
             if (key.equals(ClusterKey.CONFIG) || key.equals(ClusterKey.SYNC)) {
                 lookForPromise();
+            }
+            if (key.equals(ClusterKey.CONFIG)) {
+                cluster().config().ifPresent(config -> adopt(config.value()));
+            }
+            if (key.equals(ClusterKey.FAILOVER)
+                    && switchoverRequested
+                    && stored(key).isEmpty()) {
+                switchoverRequested = false;
+                requestEndedAt = now();
             }
             if (key.equals(ClusterKey.LEADER)) {
                 leader = stored(ClusterKey.LEADER).map(MemberName::new);
@@ -147,6 +161,23 @@ public final class World {
         return new DynamicConfig(document);
     }
 
+    private void adopt(DynamicConfig config) {
+        if (ClusterSettings.effective(config, all.getFirst().file().postgresql())
+                instanceof EffectiveSettings.InForce inForce) {
+            settings = Optional.of(inForce.settings());
+        }
+    }
+
+    /** The last valid dynamic configuration in the DCS; empty until the cluster is bootstrapped. */
+    public Optional<ClusterSettings> settings() {
+        return settings;
+    }
+
+    /** Whether the DCS has held an operator's request for a switchover or a failover at any time since the given one. */
+    boolean hadRequestSince(long time) {
+        return switchoverRequested || requestEndedAt >= time;
+    }
+
     /** The cluster as the store has it now. */
     public Cluster cluster() {
         return audit.read() instanceof ReadAnswer.Seen(Cluster seen) ? seen : Cluster.EMPTY;
@@ -164,6 +195,7 @@ public final class World {
 
     /** Writes a key as an operator's tool does, past all members. */
     public void store(ClusterKey key, String value) {
+        switchoverRequested = switchoverRequested || key.equals(ClusterKey.FAILOVER);
         dcs.put(CLUSTER.of(key), value);
     }
 

@@ -1,0 +1,87 @@
+package io.regent.agent.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.agent.simulation.fault.Kind;
+import io.regent.agent.simulation.world.SimulatedNode;
+import io.regent.agent.simulation.world.Wiring;
+import io.regent.settings.SynchronousSettings;
+import io.regent.settings.SynchronousSettings.Mode;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Goal: the bounds of docs/availability.md hold while a fault goes on (O12), no primary is stopped needlessly (O13), and the agents
+ * report each outage (O14). Method: faults that last longer than their bounds, which those of other histories seldom do.
+ */
+class AvailabilitySimulationTest {
+    private static final Duration LASTING = Duration.ofSeconds(150);
+
+    private record Setup(int ttl, Mode mode, boolean failsafeMode) implements Wiring {
+        @Override
+        public SynchronousSettings synchronous() {
+            return new SynchronousSettings(mode, false, 1, -1);
+        }
+
+        @Override
+        public boolean faultsLast() {
+            return true;
+        }
+    }
+
+    static List<Wiring> setups() {
+        return List.of(
+                new Setup(30, Mode.OFF, false),
+                new Setup(30, Mode.ON, false),
+                new Setup(30, Mode.QUORUM, true),
+                new Setup(5, Mode.OFF, false));
+    }
+
+    static List<Wiring> synchronousSetups() {
+        return setups().stream()
+                .filter(setup -> setup.synchronous().mode() != Mode.OFF)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void each_fault_of_the_primary_keeps_its_bound(Wiring setup) {
+        assertEachFaultKeepsItsBound(setup, Play::leader);
+    }
+
+    @ParameterizedTest
+    @MethodSource("synchronousSetups")
+    void each_fault_of_a_synchronous_standby_keeps_its_bound(Wiring setup) {
+        assertEachFaultKeepsItsBound(
+                setup,
+                stage -> stage.world()
+                        .node(stage.world()
+                                .cluster()
+                                .sync()
+                                .orElseThrow()
+                                .value()
+                                .standbys()
+                                .first()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void lasting_faults_that_overlap_keep_their_bounds(Wiring setup) {
+        SimulationTest.assertSound(
+                new Histories(3, Duration.ofMinutes(12), Kind.random(), setup),
+                LongStream.rangeClosed(1, 10).boxed().toList());
+    }
+
+    private static void assertEachFaultKeepsItsBound(Wiring setup, Function<Stage, SimulatedNode> target) {
+        assertThat(Kind.random())
+                .allSatisfy(kind -> Play.play(setup, stage -> {
+                    stage.runFor(Play.TTL);
+                    stage.happen(kind, target.apply(stage).name(), LASTING);
+                    stage.runFor(LASTING);
+                }));
+    }
+}

@@ -1,0 +1,210 @@
+package io.regent.agent.simulation.oracle;
+
+import io.regent.agent.simulation.world.Impairment;
+import io.regent.agent.simulation.world.SimulatedNode;
+import io.regent.agent.simulation.world.World;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.SyncState;
+import io.regent.dcs.Versioned;
+import io.regent.postgres.Role;
+import io.regent.settings.ClusterSettings;
+import io.regent.settings.LeaseTiming;
+import io.regent.settings.SynchronousSettings;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * O12: while the DCS and an eligible standby are healthy, writes resume within the bound that docs/availability.md gives for the
+ * fault, even if the fault goes on. A fault that begins or ends during the outage has its own bound, counted from then.
+ */
+final class Available implements Oracle {
+    /** For requests to members that time out, and for the latency of healthy links. */
+    private static final Duration REQUESTS = Duration.ofSeconds(5);
+
+    /** A disk that is full for less causes no switchover. */
+    private static final Duration FULL_DISK_GRACE = Duration.ofSeconds(10);
+
+    /** For so long after its own disk was full, a standby does not take over from a primary whose disk is full. */
+    private static final Duration FULL_DISK_HOLD = Duration.ofHours(1);
+
+    /** A standby can take over although it cannot reach every member, or an operator has a request pending. */
+    private static final Set<Impairment> HARMLESS_FOR_A_STANDBY =
+            EnumSet.of(Impairment.PEER_UNREACHABLE, Impairment.OPERATOR_REQUEST);
+
+    private final FaultLog faults;
+
+    /** The impairments whose bounds this outage was already given. */
+    private final Map<SimulatedNode, Set<Impairment>> counted = new HashMap<>();
+
+    private Optional<SimulatedNode> leader = Optional.empty();
+    private Duration left = Duration.ZERO;
+    private long renewals;
+    private long checkedAt;
+
+    Available(FaultLog faults) {
+        this.faults = faults;
+    }
+
+    @Override
+    public Optional<String> complaint(World world) {
+        if (!faults.sample(world) || checkedAt == world.now()) {
+            return Optional.empty();
+        }
+        Duration passed = Duration.ofNanos(world.now() - checkedAt);
+        checkedAt = world.now();
+        Optional<SimulatedNode> standby = faults.outage().isZero() ? Optional.empty() : eligibleStandby(world);
+        if (standby.isEmpty()) {
+            counted.clear();
+            left = Duration.ZERO;
+            return Optional.empty();
+        }
+        SimulatedNode holder = faults.lastLeader().orElseThrow();
+        if (!waitsForPostgres(holder)) {
+            left = left.minus(passed);
+        }
+        extend(world, holder);
+        return left.isNegative()
+                ? Optional.of("O12: no writes for %d s although %s could take over; the last leader %s has %s"
+                        .formatted(
+                                faults.outage().toSeconds(),
+                                standby.orElseThrow().name(),
+                                holder.name(),
+                                faults.of(holder)))
+                : Optional.empty();
+    }
+
+    /** The time that a healthy PostgreSQL needs to stop, recover and promote is added to every bound. */
+    private boolean waitsForPostgres(SimulatedNode holder) {
+        return holder.isBusy() && HARMLESS_FOR_A_STANDBY.containsAll(faults.of(holder));
+    }
+
+    private void extend(World world, SimulatedNode holder) {
+        ClusterSettings settings = world.settings().orElseThrow();
+        LeaseTiming timing = holder.timing();
+        boolean newLeader = leader.filter(holder::equals).isEmpty();
+        leader = Optional.of(holder);
+        if (holder.renewals() != renewals && faults.of(holder).contains(Impairment.DCS_UNREACHABLE)) {
+            // A link that works now and then fails again after each renewal that gets through.
+            allow(failover(timing));
+        }
+        renewals = holder.renewals();
+        for (SimulatedNode node : world.nodes()) {
+            Set<Impairment> present = faults.of(node);
+            boolean changed = !present.equals(counted.get(node));
+            if (changed) {
+                counted.put(node, Set.copyOf(present));
+                allow(failover(timing));
+            }
+            if (node.equals(holder) && (changed || newLeader)) {
+                present.forEach(impairment -> allow(bound(impairment, settings, timing)));
+            }
+            if (changed && settings.synchronous().mode() != SynchronousSettings.Mode.OFF && !present.isEmpty()) {
+                allow(synchronousStandbyLost(timing));
+            }
+        }
+    }
+
+    private void allow(Duration bound) {
+        Duration allowed = bound.plus(REQUESTS);
+        left = allowed.compareTo(left) > 0 ? allowed : left;
+    }
+
+    /** The table of docs/availability.md, for a fault of the leader. */
+    private static Duration bound(Impairment impairment, ClusterSettings settings, LeaseTiming timing) {
+        return switch (impairment) {
+            case HOST_DOWN,
+                    AGENT_DOWN,
+                    DCS_UNREACHABLE,
+                    DCS_FULL,
+                    PEER_UNREACHABLE,
+                    POSTMASTER_HUNG,
+                    REPLICATION_SLOW,
+                    OPERATOR_REQUEST -> failover(timing);
+            case DISK_HUNG -> after(settings.regent().fencing().diskProbeTimeout(), timing);
+            case DISK_UNUSABLE -> after(FULL_DISK_GRACE, timing.unhurried());
+            case SERVER_FAILING, QUERIES_HANG -> after(settings.primaryStartTimeout(), timing);
+        };
+    }
+
+    private static Duration failover(LeaseTiming timing) {
+        return timing.ttl().plus(timing.loopWait());
+    }
+
+    private static Duration after(Duration timeout, LeaseTiming timing) {
+        return timeout.plus(timing.loopWait()).plus(failover(timing));
+    }
+
+    private static Duration synchronousStandbyLost(LeaseTiming timing) {
+        return failover(timing.unhurried()).multipliedBy(2);
+    }
+
+    /** A healthy standby that the DCS and the cluster's settings allow to take over. */
+    private Optional<SimulatedNode> eligibleStandby(World world) {
+        Optional<ClusterSettings> automatic = world.settings()
+                .filter(settings ->
+                        !settings.paused() && settings.standbyCluster().isEmpty());
+        if (automatic.isEmpty() || faults.lastLeader().isEmpty()) {
+            return Optional.empty();
+        }
+        ClusterSettings settings = automatic.orElseThrow();
+        List<SimulatedNode> healthy = world.nodes().stream()
+                .filter(node -> HARMLESS_FOR_A_STANDBY.containsAll(faults.of(node))
+                        && node.server().runsAs(Role.STANDBY))
+                .toList();
+        if (healthy.isEmpty()) {
+            return Optional.empty();
+        }
+        Cluster cluster = faults.cluster(world);
+        return healthy.stream()
+                .filter(node -> mayLead(node, cluster, settings) && !wouldFillUpAgain(node))
+                .filter(node -> keepsEveryCommit(node, reachedBy(node, healthy, world), cluster, settings))
+                .findFirst();
+    }
+
+    private boolean wouldFillUpAgain(SimulatedNode node) {
+        return faults.of(faults.lastLeader().orElseThrow()).contains(Impairment.DISK_UNUSABLE)
+                && faults.total(FULL_DISK_HOLD, node, Impairment.DISK_UNUSABLE).isPositive();
+    }
+
+    private static boolean mayLead(SimulatedNode node, Cluster cluster, ClusterSettings settings) {
+        var position = node.server().data().orElseThrow().wal().position();
+        return node.tags().mayLead()
+                && cluster.history()
+                        .current()
+                        .filter(position.timeline()::isBefore)
+                        .isEmpty()
+                && position.lsn().bytesBehind(cluster.status().optime()) <= settings.maximumLagOnFailover()
+                && (!settings.failsafe()
+                        || cluster.failsafe().containsKey(node.name().value()));
+    }
+
+    private static List<SimulatedNode> reachedBy(SimulatedNode node, List<SimulatedNode> healthy, World world) {
+        return healthy.stream()
+                .filter(other -> !other.equals(node)
+                        && world.network()
+                                .isHealthy(node.name().value(), other.name().value()))
+                .toList();
+    }
+
+    /** In synchronous mode it must be a synchronous standby, reach its quorum, and in strict mode have a standby of its own. */
+    private static boolean keepsEveryCommit(
+            SimulatedNode node, List<SimulatedNode> reached, Cluster cluster, ClusterSettings settings) {
+        SynchronousSettings wanted = settings.synchronous();
+        Optional<SyncState> state = cluster.sync().map(Versioned::value);
+        if (wanted.mode() == SynchronousSettings.Mode.OFF) {
+            return true;
+        }
+        return state.filter(sync -> sync.names(node.name())
+                                && reached.stream()
+                                                .filter(other -> sync.isStandby(other.name()))
+                                                .count()
+                                        >= sync.quorum())
+                        .isPresent()
+                && (!wanted.strict() || !reached.isEmpty());
+    }
+}

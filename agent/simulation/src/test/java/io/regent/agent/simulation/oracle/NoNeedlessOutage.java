@@ -1,0 +1,108 @@
+package io.regent.agent.simulation.oracle;
+
+import static io.regent.agent.simulation.world.Impairment.AGENT_DOWN;
+import static io.regent.agent.simulation.world.Impairment.DCS_FULL;
+import static io.regent.agent.simulation.world.Impairment.DCS_UNREACHABLE;
+import static io.regent.agent.simulation.world.Impairment.DISK_HUNG;
+import static io.regent.agent.simulation.world.Impairment.DISK_UNUSABLE;
+import static io.regent.agent.simulation.world.Impairment.HOST_DOWN;
+import static io.regent.agent.simulation.world.Impairment.OPERATOR_REQUEST;
+import static io.regent.agent.simulation.world.Impairment.PEER_UNREACHABLE;
+import static io.regent.agent.simulation.world.Impairment.POSTMASTER_HUNG;
+import static io.regent.agent.simulation.world.Impairment.QUERIES_HANG;
+
+import io.regent.agent.simulation.world.Impairment;
+import io.regent.agent.simulation.world.SimulatedNode;
+import io.regent.agent.simulation.world.World;
+import io.regent.settings.ClusterSettings;
+import io.regent.settings.LeaseTiming;
+import io.regent.settings.SynchronousSettings;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * O13: agent, supervisor and watchdog stop the leader's primary only after an operator's request, or after a fault that requires it. A fault
+ * that is shorter than the timeout which is meant to ride it out requires nothing.
+ */
+final class NoNeedlessOutage implements Oracle {
+    private final FaultLog faults;
+    private long[] stops = new long[0];
+
+    NoNeedlessOutage(FaultLog faults) {
+        this.faults = faults;
+    }
+
+    @Override
+    public Optional<String> complaint(World world) {
+        if (!faults.sample(world)) {
+            return Optional.empty();
+        }
+        if (stops.length == 0) {
+            stops = new long[world.nodes().size()];
+        }
+        for (int i = 0; i < stops.length; i++) {
+            SimulatedNode node = world.nodes().get(i);
+            long before = stops[i];
+            stops[i] = node.server().primaryStops() + node.resets();
+            if (stops[i] > before
+                    && world.settings()
+                            .filter(settings -> !new Stop(world, node, settings, faults).isRequired())
+                            .isPresent()) {
+                return Optional.of(
+                        "O13: the primary %s is stopped, and no fault or request requires that".formatted(node.name()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A stop of the primary on a node that begins now. */
+    private record Stop(World world, SimulatedNode node, ClusterSettings settings, FaultLog faults) {
+        boolean isRequired() {
+            return faults.lastLeader().filter(node::equals).isEmpty()
+                    || had(node, OPERATOR_REQUEST)
+                    || settings.standbyCluster().isPresent()
+                    || leaseWasAtRisk()
+                    || serverWasUnusable()
+                    || wasCutOff();
+        }
+
+        /**
+         * The last attempt of a request to the DCS is sent after two thirds of {@code retry_timeout}. Failsafe mode covers a DCS outage
+         * only if all members can consent, and the primary can acquire its expired lease afterwards.
+         */
+        private boolean leaseWasAtRisk() {
+            Duration tolerated = node.timing().retryTimeout().dividedBy(2);
+            boolean failsafeCovers = settings.failsafe()
+                    && !had(node, DCS_FULL, QUERIES_HANG, POSTMASTER_HUNG, DISK_HUNG)
+                    && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
+            return !failsafeCovers && lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE);
+        }
+
+        private boolean serverWasUnusable() {
+            LeaseTiming timing = node.timing();
+            return had(node, DISK_UNUSABLE)
+                    || lasted(settings.regent().fencing().diskProbeTimeout().minusSeconds(5), DISK_HUNG)
+                    || lasted(timing.loopWait().dividedBy(2), POSTMASTER_HUNG);
+        }
+
+        private boolean wasCutOff() {
+            boolean needsPeers = settings.synchronous().mode() != SynchronousSettings.Mode.OFF
+                    || settings.regent().yieldWhenIsolatedAfter().isPresent();
+            return needsPeers && had(node, PEER_UNREACHABLE);
+        }
+
+        private boolean had(SimulatedNode member, Impairment... kinds) {
+            return faults.total(lookBack(), member, kinds).isPositive();
+        }
+
+        private boolean lasted(Duration atLeast, Impairment... kinds) {
+            return faults.total(lookBack(), node, kinds).compareTo(atLeast) >= 0;
+        }
+
+        /** What ended before the lease was last renewed for certain is no reason any more. */
+        private Duration lookBack() {
+            LeaseTiming timing = node.timing().unhurried();
+            return timing.ttl().plus(timing.loopWait());
+        }
+    }
+}

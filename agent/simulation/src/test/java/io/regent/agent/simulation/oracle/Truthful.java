@@ -1,0 +1,195 @@
+package io.regent.agent.simulation.oracle;
+
+import static io.regent.agent.simulation.world.Impairment.AGENT_DOWN;
+import static io.regent.agent.simulation.world.Impairment.DCS_UNREACHABLE;
+import static io.regent.agent.simulation.world.Impairment.DISK_HUNG;
+import static io.regent.agent.simulation.world.Impairment.DISK_UNUSABLE;
+import static io.regent.agent.simulation.world.Impairment.HOST_DOWN;
+import static io.regent.agent.simulation.world.Impairment.PEER_UNREACHABLE;
+import static io.regent.agent.simulation.world.Impairment.POSTMASTER_HUNG;
+import static io.regent.agent.simulation.world.Impairment.QUERIES_HANG;
+
+import io.regent.agent.simulation.server.Server;
+import io.regent.agent.simulation.world.Impairment;
+import io.regent.agent.simulation.world.SimulatedAgent;
+import io.regent.agent.simulation.world.SimulatedNode;
+import io.regent.agent.simulation.world.World;
+import io.regent.dcs.WritesBlocked;
+import io.regent.dcs.WritesBlocked.Cause;
+import io.regent.postgres.Role;
+import io.regent.restapi.StatusSnapshot;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * O14: when no client can commit for two HA cycles, {@code regentctl list} and the status of an agent, which feeds metrics, alert and
+ * console, say so with a cause that is true. While clients commit in a healthy cluster, no agent says otherwise.
+ */
+final class Truthful implements Oracle {
+    private static final long EVERY = Duration.ofSeconds(1).toNanos();
+
+    /** The longest of the times that an agent waits before it calls a disk hung, a commit stuck or a host unreachable. */
+    private static final Duration DETECTION = Duration.ofSeconds(10);
+
+    /** With these a member can neither observe the cluster nor publish what it sees. */
+    private static final Set<Impairment> BLIND = EnumSet.of(HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE);
+
+    private final FaultLog faults;
+    private final Map<Cause, Long> lastTrue = new EnumMap<>(Cause.class);
+    private long checkedAt;
+
+    // When each of the three was last as it should be, or could not be asked for.
+    private long listAt;
+    private long statusAt;
+    private long noFalseAlarmAt;
+
+    Truthful(FaultLog faults) {
+        this.faults = faults;
+    }
+
+    @Override
+    public Optional<String> complaint(World world) {
+        if (!faults.sample(world)) {
+            return Optional.empty();
+        }
+        long now = world.now();
+        if (faults.lastLeader().isEmpty()) {
+            listAt = now;
+            statusAt = now;
+            noFalseAlarmAt = now;
+            return Optional.empty();
+        }
+        SimulatedNode leader = faults.lastLeader().orElseThrow();
+        if (faults.outage().isZero()) {
+            listAt = now;
+            statusAt = now;
+        } else {
+            noFalseAlarmAt = now;
+            noteCauses(world, leader);
+        }
+        if (now - checkedAt < EVERY) {
+            return Optional.empty();
+        }
+        checkedAt = now;
+        long since = now - cycle(world, leader).multipliedBy(2).plus(DETECTION).toNanos();
+        return faults.outage().isZero() ? falseAlarm(world, since) : unreported(world, leader, since);
+    }
+
+    /** After a change of the settings, members may go by either. */
+    private static Duration cycle(World world, SimulatedNode leader) {
+        Duration ofLease = leader.timing().loopWait();
+        return world.settings()
+                .map(settings -> settings.timing().loopWait())
+                .filter(wanted -> wanted.compareTo(ofLease) > 0)
+                .orElse(ofLease);
+    }
+
+    private Optional<String> unreported(World world, SimulatedNode leader, long since) {
+        boolean excused = !isObservable(world, leader);
+        if (excused || !isPublishable(world, leader) || isTrue(WritesBlocked.in(faults.cluster(world)), since)) {
+            listAt = world.now();
+        }
+        if (excused || world.nodes().stream().anyMatch(node -> isTrue(report(node), since))) {
+            statusAt = world.now();
+        }
+        if (listAt >= since && statusAt >= since) {
+            return Optional.empty();
+        }
+        return Optional.of("O14: no writes for %d s because of %s; list says %s, the agents say %s"
+                .formatted(
+                        faults.outage().toSeconds(),
+                        Stream.of(Cause.values())
+                                .filter(cause -> holds(cause, world, leader))
+                                .toList(),
+                        WritesBlocked.in(faults.cluster(world)).map(WritesBlocked::cause),
+                        world.nodes().stream()
+                                .flatMap(node -> report(node).stream())
+                                .map(WritesBlocked::cause)
+                                .toList()));
+    }
+
+    /** A standby cluster accepts no writes by design, and some agent must be able to see the outage. */
+    private boolean isObservable(World world, SimulatedNode leader) {
+        Set<Impairment> impairments = faults.of(leader);
+        boolean onlyItsAgentCouldTell =
+                world.leader().isPresent() && impairments.contains(AGENT_DOWN) && !impairments.contains(HOST_DOWN);
+        // In maintenance mode a member that nobody hears from may be running a primary without the lease.
+        boolean allSee = world.nodes().stream().allMatch(this::sees);
+        return world.settings()
+                        .filter(settings -> settings.standbyCluster().isEmpty() && (allSee || !settings.paused()))
+                        .isPresent()
+                && !onlyItsAgentCouldTell
+                && world.nodes().stream().anyMatch(this::sees);
+    }
+
+    /** {@code list} reads the DCS. Of a leader that cannot update its member key, it learns only that all standbys have lost its host. */
+    private boolean isPublishable(World world, SimulatedNode leader) {
+        boolean hostIsMissed = faults.of(leader).contains(HOST_DOWN)
+                && world.nodes().stream()
+                        .filter(node -> !node.equals(leader))
+                        .allMatch(node -> sees(node) && node.server().runsAs(Role.STANDBY));
+        return !world.isStoreFull() && (world.leader().isEmpty() || sees(leader) || hostIsMissed);
+    }
+
+    private boolean sees(SimulatedNode node) {
+        return Collections.disjoint(faults.of(node), BLIND);
+    }
+
+    private Optional<String> falseAlarm(World world, long since) {
+        boolean healthy =
+                world.nodes().stream().allMatch(node -> faults.of(node).isEmpty());
+        Optional<String> alarm = world.nodes().stream()
+                .filter(_ -> healthy)
+                .flatMap(node -> report(node).map(blocked -> node.name() + " says: " + blocked.sentence()).stream())
+                .findFirst();
+        if (alarm.isEmpty()) {
+            noFalseAlarmAt = world.now();
+        }
+        return alarm.filter(_ -> noFalseAlarmAt < since).map(words -> "O14: clients commit, and " + words);
+    }
+
+    private static Optional<WritesBlocked> report(SimulatedNode node) {
+        return node.agent()
+                .filter(_ -> node.agentAnswers())
+                .flatMap(SimulatedAgent::status)
+                .flatMap(StatusSnapshot::writesBlocked);
+    }
+
+    /** A report may be two cycles old. */
+    private boolean isTrue(Optional<WritesBlocked> report, long since) {
+        return report.map(blocked -> lastTrue.get(blocked.cause()))
+                .filter(at -> at >= since)
+                .isPresent();
+    }
+
+    private void noteCauses(World world, SimulatedNode leader) {
+        for (Cause cause : Cause.values()) {
+            if (holds(cause, world, leader)) {
+                lastTrue.put(cause, world.now());
+            }
+        }
+    }
+
+    private boolean holds(Cause cause, World world, SimulatedNode leader) {
+        Set<Impairment> impairments = faults.of(leader);
+        Server server = leader.server();
+        return switch (cause) {
+            case NO_LEADER -> world.leader().isEmpty();
+            case DCS_UNREACHABLE -> impairments.contains(DCS_UNREACHABLE);
+            case PRIMARY_UNREACHABLE -> !sees(leader) || impairments.contains(PEER_UNREACHABLE);
+            case PRIMARY_STOPPED -> !server.accepts();
+            case NOT_PROMOTED -> server.runsAs(Role.STANDBY);
+            case DISK_FULL -> impairments.contains(DISK_UNUSABLE);
+            case DISK_HUNG -> impairments.contains(DISK_HUNG);
+            case POSTMASTER_HUNG -> !Collections.disjoint(impairments, List.of(POSTMASTER_HUNG, QUERIES_HANG));
+            case SYNC_STANDBY -> server.commits().waitingSince().isPresent();
+        };
+    }
+}

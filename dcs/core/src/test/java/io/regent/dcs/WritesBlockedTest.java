@@ -1,0 +1,36 @@
+package io.regent.dcs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class WritesBlockedTest {
+
+    private static final Cluster PAUSED_WITHOUT_LEADER =
+            Cluster.EMPTY.withConfig(Optional.of(new Versioned<>(new DynamicConfig(Map.of("pause", true)), 1)));
+
+    @Test
+    void a_paused_cluster_has_a_primary_without_an_agent_while_all_standbys_stream() {
+        Cluster cluster =
+                PAUSED_WITHOUT_LEADER.with(standby("pg-1", "streaming")).with(standby("pg-2", "streaming"));
+
+        assertThat(WritesBlocked.in(cluster)).isEmpty();
+    }
+
+    @Test
+    void a_standby_that_streams_from_a_demoted_primary_hides_no_outage() {
+        Cluster cluster = PAUSED_WITHOUT_LEADER
+                .with(standby("pg-1", "in archive recovery"))
+                .with(standby("pg-2", "streaming"));
+
+        assertThat(WritesBlocked.in(cluster).map(WritesBlocked::cause)).contains(WritesBlocked.Cause.NO_LEADER);
+    }
+
+    private static Member standby(String name, String replicationState) {
+        return new Member(
+                new MemberName(name),
+                Map.of("state", "running", "role", "replica", "replication_state", replicationState));
+    }
+}

@@ -15,8 +15,10 @@ import org.xnio.IoUtils;
  */
 final class RequestPool implements AutoCloseable {
 
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("restapi-request-", 1).factory());
+    /** Not virtual threads: the DCS client runs on those, and a lease renewal would queue behind requests for their few carriers. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("restapi-request-", 1).daemon().factory());
+
     private final RequestMemory memory;
     private final LinkedHashMap<ClientConnection, Runnable> waiting = new LinkedHashMap<>();
     private int places;

@@ -13,7 +13,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The REST API of this node. Reads are answered on two I/O threads from the published snapshot and wait for nothing; whatever has to wait does so on virtual threads.
+ * The REST API of this node. Reads are answered on two I/O threads from the published snapshot and wait for nothing; whatever has to wait does so in a {@link RequestPool}.
  */
 public final class RestApiServer implements AutoCloseable {
 

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +106,16 @@ class CrowdTest {
 
         assertThat(new String(first.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains(" 200 OK\r\n");
+    }
+
+    @Test
+    void requests_do_not_run_on_the_carriers_of_the_dcs_client() {
+        var virtual = new ConcurrentLinkedQueue<Boolean>();
+        agent.beforeReading = () -> virtual.add(Thread.currentThread().isVirtual());
+
+        client.get("/cluster");
+
+        assertThat(virtual).containsExactly(false);
     }
 
     /** A leader without the DCS must not wait behind requests that wait for the DCS. */

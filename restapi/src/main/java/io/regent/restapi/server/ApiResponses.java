@@ -67,6 +67,7 @@ final class ApiResponses {
     private final Operations operations;
     private final MonotonicClock clock;
     private final InstantSource time;
+    private final SharedReading reading;
     private final Switchover switchover;
     private final Restart restart;
     private final Reinitialize reinitialize;
@@ -99,6 +100,7 @@ final class ApiResponses {
         this.operations = operations;
         this.clock = clock;
         this.time = time;
+        this.reading = new SharedReading(operations::readCluster);
         this.switchover = new Switchover(operations, status, clock, time);
         this.restart = new Restart(operations, status, time);
         this.reinitialize = new Reinitialize(operations);
@@ -267,7 +269,7 @@ final class ApiResponses {
     }
 
     private ApiReply fromFreshReading(Function<Cluster, ApiReply> reply) {
-        return switch (operations.readCluster()) {
+        return switch (reading.get()) {
             case Seen(Cluster cluster) -> reply.apply(cluster);
             case Unreachable _ -> new ErrorPage(UNAVAILABLE);
         };

@@ -78,10 +78,10 @@ class CrowdTest {
             await();
         };
         for (int i = 0; i < 50; i++) {
-            join("GET /cluster HTTP/1.0\r\n\r\n");
+            join("DELETE /switchover HTTP/1.0\r\n\r\n");
         }
-        Socket last = join("GET /cluster HTTP/1.0\r\n\r\n");
         Await.until(() -> begun.get() >= 5);
+        Socket last = join("GET /cluster HTTP/1.0\r\n\r\n");
         for (int i = 0; i < 50; i++) {
             client.get("/health");
         }
@@ -116,6 +116,29 @@ class CrowdTest {
         client.get("/cluster");
 
         assertThat(virtual).containsExactly(false);
+    }
+
+    @Test
+    void requests_for_the_cluster_read_the_dcs_one_at_a_time() throws IOException {
+        var begun = new AtomicInteger();
+        agent.beforeReading = () -> {
+            begun.incrementAndGet();
+            await();
+        };
+        for (int i = 0; i < 5; i++) {
+            join("GET /cluster HTTP/1.0\r\n\r\n");
+        }
+        Await.until(() -> begun.get() >= 1);
+        for (int i = 0; i < 50; i++) {
+            client.get("/health");
+        }
+        assertThat(begun).hasValue(1);
+        released.countDown();
+
+        for (Socket socket : crowd) {
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains(" 200 OK\r\n");
+        }
     }
 
     /** A leader without the DCS must not wait behind requests that wait for the DCS. */

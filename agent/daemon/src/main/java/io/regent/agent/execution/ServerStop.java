@@ -133,11 +133,12 @@ final class ServerStop {
     private Outcome despiteArchiver(
             Supplier<Optional<String>> objection, Function<Consumer<ShutdownCheckpoint>, StopListener> listener) {
         var shutDown = new AtomicBoolean();
+        Deadline end = Deadline.after(clock.nanos(), UNLIMITED);
         Deadline nextReport =
                 Deadline.after(clock.nanos(), settings.cluster().server().pgCtlTimeout());
         while (true) {
             Outcome stopped = postgres.stop(StopMode.FAST, BETWEEN_CHECKS, listener.apply(_ -> shutDown.set(true)));
-            if (!(stopped instanceof Outcome.StillUnderWay)) {
+            if (!(stopped instanceof Outcome.StillUnderWay) || end.passedAt(clock.nanos())) {
                 return stopped;
             }
             Optional<String> reason =
@@ -159,15 +160,24 @@ final class ServerStop {
     /** Where every commit that counts is on another member as well, a stop need not wait for ever. */
     private Outcome stopFast(Progress progress) {
         Optional<Duration> limit = stopTimeout();
+        Duration patience = settings.cluster().server().pgCtlTimeout();
         SlowStopReport watch = SlowStopReport.over(clock, postgres.process());
         Outcome stopped;
         try {
-            stopped = postgres.stop(StopMode.FAST, limit.orElse(UNLIMITED), resting(progress::shutDownAt));
+            stopped = postgres.stop(StopMode.FAST, limit.orElse(patience), resting(progress::shutDownAt));
         } finally {
             watch.close();
         }
-        if (limit.isEmpty() || !(stopped instanceof Outcome.StillUnderWay)) {
+        if (!(stopped instanceof Outcome.StillUnderWay)) {
             return stopped;
+        }
+        if (limit.isEmpty()) {
+            // Once a successor has the lease, no client waits for this server, and its archiver may take its time.
+            return despiteArchiver(
+                    () -> Optional.of("pg_ctl_timeout of %d s is over, and no member has taken the leader lease"
+                                    .formatted(patience.toSeconds()))
+                            .filter(_ -> leadership.isHeld()),
+                    told -> resting(told.andThen(progress::shutDownAt)));
         }
         LOG.warn(
                 "primary_stop_timeout of {} s is over, PostgreSQL is stopped at once; it waited for: {}",

@@ -160,6 +160,15 @@ class StandbyClusterCommandsTest extends PerformerUnderTest {
         assertThat(node.postgres.calls()).endsWith("stop IMMEDIATE");
     }
 
+    @Test
+    void an_archiver_that_hangs_holds_a_switchover_without_a_successor_up_for_a_limited_time() {
+        beginWithBacklog(new Action.Demote(Demotion.GRACEFUL));
+
+        Await.until(() -> node.slot.running().isEmpty());
+
+        assertThat(node.postgres.calls()).endsWith("stop IMMEDIATE");
+    }
+
     private void beginWithBacklog(Action.Command command) {
         node.postgres.is(Samples.primary(1));
         node.postgres.archives();

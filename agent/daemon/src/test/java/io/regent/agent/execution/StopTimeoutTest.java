@@ -2,12 +2,14 @@ package io.regent.agent.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.agent.decision.Action;
 import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.Samples;
 import io.regent.agent.view.Demotion;
 import io.regent.postgres.Outcome;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,9 @@ class StopTimeoutTest extends PerformerUnderTest {
     private void demoted(String config) {
         node.dcs.put(FakeNode.PREFIX + "config", config);
         given.performer.carryOut(new Action.Demote(Demotion.GRACEFUL), given.leading());
-        node.idle();
+        Await.until(() -> {
+            node.clock.advance(Duration.ofHours(6));
+            return node.slot.running().isEmpty();
+        });
     }
 }

@@ -189,7 +189,7 @@ public final class ActionExecutor implements Performer {
             case Action.Follow(var upstream) -> server.follow(view, upstream);
             case Action.Promote _ -> server.promote(view);
             case Action.Demote(Demotion kind) -> {
-                leadership.stepDown();
+                leadership.demotionBegins();
                 server.demote(view, kind);
             }
             case Action.CancelWork _ -> agentComponents.slot().cancel();

@@ -229,6 +229,14 @@ public final class Leadership {
         board.notLeading();
     }
 
+    /** Without the lease the VIP goes at once: the end of this HA cycle may wait for a slow DCS, while another member is promoted. */
+    void demotionBegins() {
+        stepDown();
+        if (!isHeld()) {
+            address.drop();
+        }
+    }
+
     /** Gives the lease up. The server cannot commit any more. While the clients' address is here nobody else may lead. */
     public void release() {
         keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);

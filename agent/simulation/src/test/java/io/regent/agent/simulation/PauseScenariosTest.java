@@ -213,6 +213,28 @@ class PauseScenariosTest {
         });
     }
 
+    /** The primary keeps its VIP in pause, and hears of the resume only when the next leader has come and gone. */
+    @Test
+    void a_primary_that_is_demoted_after_a_pause_drops_the_vip_without_waiting_for_a_slow_dcs() {
+        play(stage -> {
+            SimulatedNode old = leader(stage);
+            stage.happen(Kind.PAUSE, old.name(), Duration.ofSeconds(20));
+            stage.runFor(Duration.ofSeconds(15));
+            stage.happen(Kind.ISOLATE, old.name(), Duration.ofMinutes(2));
+            stage.happen(Kind.SLOW_STORE, old.name(), FOR_LONG);
+            stage.runFor(Duration.ofSeconds(70));
+            stage.world().nodes().stream().filter(node -> node != old).forEach(SimulatedNode::cutPower);
+            stage.runFor(Duration.ofSeconds(45));
+            assertThat(old.hasSharedAddress()).isTrue();
+
+            assertThat(stage.runUntil(() -> !old.canCommit(), MINUTES)).isTrue();
+
+            assertThat(stage.runUntil(() -> !old.hasSharedAddress(), Duration.ofMillis(500)))
+                    .describedAs(stage::story)
+                    .isTrue();
+        });
+    }
+
     @Test
     @Spec("LES-115")
     void data_of_another_cluster_that_came_in_pause_is_stopped_and_never_leads() {

@@ -63,6 +63,7 @@ final class NoNeedlessOutage implements Oracle {
                     || settings.standbyCluster().isPresent()
                     || leaseWasAtRisk()
                     || serverWasUnusable()
+                    || cameUpTooLate()
                     || wasCutOff();
         }
 
@@ -83,6 +84,12 @@ final class NoNeedlessOutage implements Oracle {
             return had(node, DISK_UNUSABLE)
                     || lasted(settings.regent().fencing().diskProbeTimeout().minusSeconds(5), DISK_HUNG)
                     || lasted(timing.loopWait().dividedBy(2), POSTMASTER_HUNG);
+        }
+
+        /** A start or promotion may finish during the very cycle that gives it up. */
+        private boolean cameUpTooLate() {
+            long cycle = node.timing().unhurried().loopWait().toNanos();
+            return world.now() - node.server().writingSince() < cycle && had(node, Impairment.SERVER_FAILING);
         }
 
         private boolean wasCutOff() {

@@ -43,6 +43,7 @@ final class Truthful implements Oracle {
 
     private final FaultLog faults;
     private final Map<Cause, Long> lastTrue = new EnumMap<>(Cause.class);
+    private Set<Impairment> ofLeader = Set.of();
     private long checkedAt;
 
     // When each of the three was last as it should be, or could not be asked for.
@@ -74,6 +75,12 @@ final class Truthful implements Oracle {
             noFalseAlarmAt = now;
             noteCauses(world, leader);
         }
+        if (!faults.of(leader).equals(ofLeader)) {
+            // Another fault has another cause, and the time to detect it begins now.
+            ofLeader = Set.copyOf(faults.of(leader));
+            listAt = now;
+            statusAt = now;
+        }
         if (now - checkedAt < EVERY) {
             return Optional.empty();
         }
@@ -82,9 +89,14 @@ final class Truthful implements Oracle {
         return faults.outage().isZero() ? falseAlarm(world, since) : unreported(world, leader, since);
     }
 
-    /** After a change of the settings, members may go by either. */
-    private static Duration cycle(World world, SimulatedNode leader) {
-        Duration ofLease = leader.timing().loopWait();
+    /** A cycle waits for a DCS that is slow. After a change of the settings, members may go by either {@code loop_wait}. */
+    private Duration cycle(World world, SimulatedNode leader) {
+        Duration ofLease = leader.timing()
+                .loopWait()
+                .plus(
+                        faults.of(leader).contains(DCS_UNREACHABLE)
+                                ? leader.timing().retryTimeout()
+                                : Duration.ZERO);
         return world.settings()
                 .map(settings -> settings.timing().loopWait())
                 .filter(wanted -> wanted.compareTo(ofLease) > 0)

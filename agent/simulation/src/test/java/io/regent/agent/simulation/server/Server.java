@@ -70,6 +70,7 @@ public final class Server {
     private long startedAt;
     private boolean crashed;
     private long primaryStops;
+    private long writingSince;
 
     public Server(
             Scheduler scheduler,
@@ -210,6 +211,11 @@ public final class Server {
     /** How often it was told to stop while it was a primary that accepted writes. */
     public long primaryStops() {
         return primaryStops;
+    }
+
+    /** When it last began to accept writes, in virtual nanoseconds. */
+    public long writingSince() {
+        return writingSince;
     }
 
     public OldLog oldLog() {
@@ -426,6 +432,7 @@ public final class Server {
     }
 
     private void beginWriting(int timeline) {
+        writingSince = scheduler.now();
         role = Role.PRIMARY;
         follow(Optional.empty());
         Wal log = whole().wal().promotedBy(archive.nextIdentity(), timeline);

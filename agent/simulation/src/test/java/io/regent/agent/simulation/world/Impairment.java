@@ -60,6 +60,7 @@ public enum Impairment {
     private static boolean hasBadLinkToDcs(World world, SimulatedNode node) {
         StoreAccess access = node.storeAccess();
         return !world.network().isHealthy(node.name().value(), SimulatedNetwork.STORE)
+                || access.isDelayedAt(world.now())
                 || access.is(Limit.MINORITY)
                 || access.is(Limit.ERRORS)
                 || access.is(Limit.LOST_REPLIES);

@@ -20,6 +20,17 @@ public final class StoreAccess {
 
     private final Map<Limit, Integer> limits = new EnumMap<>(Limit.class);
 
+    private long delayedUntil;
+
+    /** A slow link holds a packet back until then, even if the link recovers earlier. */
+    void delayUntil(long time) {
+        delayedUntil = Math.max(delayedUntil, time);
+    }
+
+    boolean isDelayedAt(long time) {
+        return delayedUntil > time;
+    }
+
     public void limit(Limit limit) {
         limits.merge(limit, 1, Integer::sum);
     }

@@ -218,8 +218,11 @@ final class StoreLink implements DcsStore {
     }
 
     private Duration latency() {
-        return world.network().isStoreSlow(node.name())
-                ? chance.millis(100, 9_000)
-                : chance.millis(1, 20, 200, world.wiring().longestLatency().toMillis());
+        if (!world.network().isStoreSlow(node.name())) {
+            return chance.millis(1, 20, 200, world.wiring().longestLatency().toMillis());
+        }
+        Duration slow = chance.millis(100, 9_000);
+        node.storeAccess().delayUntil(world.now() + slow.toNanos());
+        return slow;
     }
 }

@@ -42,9 +42,9 @@ public record Mutant(String name, String broken, String oracle, Experiment exper
 
     /** The oracles of its trial. An outage would often be noticed before the breach of safety that a mutant is meant to show. */
     public static List<Oracle> oracles(String name) {
-        boolean ofSafety = all().stream()
-                .anyMatch(mutant -> mutant.name().equals(name) && !AvailabilityMutants.ALL.contains(mutant));
-        return ofSafety ? Oracle.safety() : Oracle.always();
+        boolean ofOutages = AvailabilityMutants.ALL.stream()
+                .anyMatch(mutant -> mutant.name().equals(name));
+        return ofOutages ? Oracle.always() : Oracle.safety();
     }
 
     @Override

@@ -59,7 +59,7 @@ final class NoNeedlessOutage implements Oracle {
     private record Stop(World world, SimulatedNode node, ClusterSettings settings, FaultLog faults) {
         boolean isRequired() {
             return faults.lastLeader().filter(node::equals).isEmpty()
-                    || had(node, OPERATOR_REQUEST)
+                    || wasRequested()
                     || settings.standbyCluster().isPresent()
                     || leaseWasAtRisk()
                     || serverWasUnusable()
@@ -74,9 +74,25 @@ final class NoNeedlessOutage implements Oracle {
         private boolean leaseWasAtRisk() {
             Duration tolerated = node.timing().retryTimeout().dividedBy(2);
             boolean failsafeCovers = settings.failsafe()
+                    && !aMemberMissedThePromotion()
                     && !had(node, DCS_FULL, QUERIES_HANG, POSTMASTER_HUNG, DISK_HUNG)
                     && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
             return !failsafeCovers && lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE);
+        }
+
+        /** A request waits while the agent is down or has no DCS. */
+        private boolean wasRequested() {
+            Duration waited = faults.total(lookBack(), node, AGENT_DOWN, DCS_UNREACHABLE);
+            return faults.total(lookBack().plus(waited), node, OPERATOR_REQUEST).isPositive();
+        }
+
+        /** A former leader that has not read the DCS since refuses its consent. */
+        private boolean aMemberMissedThePromotion() {
+            return world.nodes().stream()
+                    .filter(member -> !member.equals(node))
+                    .flatMap(member -> faults.within(lookBack(), member).stream())
+                    .anyMatch(episode -> episode.impairment() == DCS_UNREACHABLE
+                            && episode.from() < node.server().writingSince());
         }
 
         private boolean serverWasUnusable() {

@@ -153,7 +153,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Voter {{ $labels.voter }} of the embedded DCS of {{ $labels.scope }} is unreachable"
-          description: "The next loss may stop the DCS. Start the voter. If it is gone for good: `regentctl raft remove {{ $labels.voter }}`."
+          description: "The next loss may stop the DCS. Start the voter. If {{ $labels.voter }} is gone for good: `regentctl raft remove HOST:PORT`."
           manual: monitoring.md#regentvotermissing
 
       - alert: RegentFailsafe

@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 record CommandArchive(PostgresSettings settings) implements LogArchive {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandArchive.class);
-    private static final Duration LOOK_LIMIT = Duration.ofSeconds(10);
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(250);
 
     private static final Pattern PLACE = Pattern.compile("%[pf%]");
@@ -44,7 +43,8 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     @Override
     public boolean isOn() {
         try {
-            return Set.of("on", "always").contains(value("archive_mode").orElse("off"));
+            return Set.of("on", "always")
+                    .contains(new Tools(settings).configured("archive_mode").orElse("off"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -85,7 +85,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
                 return new Outcome.Failed("the shutdown checkpoint cannot be found in the log");
             }
             List<String> pending = pending();
-            String command = value("archive_command").orElse("");
+            String command = new Tools(settings).configured("archive_command").orElse("");
             if (command.isEmpty()) {
                 tellWhatIsMissing(pending);
                 return new Outcome.Done();
@@ -107,7 +107,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
      * {@code ShutdownXLOG}). What it did not take then, nobody can hand over.
      */
     private void tellWhatIsMissing(List<String> pending) throws InterruptedException {
-        if (value("archive_library").orElse("").isEmpty()) {
+        if (new Tools(settings).configured("archive_library").orElse("").isEmpty()) {
             LOG.warn("Neither archive_command nor archive_library is set, the log is in no archive");
         } else if (pending.isEmpty()) {
             LOG.info(
@@ -128,8 +128,9 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
      */
     void takePending(Duration limit) throws IOException, InterruptedException {
         List<String> segments = pending();
-        String command =
-                segments.isEmpty() || !isOn() ? "" : value("archive_command").orElse("");
+        String command = segments.isEmpty() || !isOn()
+                ? ""
+                : new Tools(settings).configured("archive_command").orElse("");
         if (command.isEmpty()) {
             return;
         }
@@ -218,26 +219,5 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
 
     private static String name(Timeline timeline, Lsn lsn, int segmentBytes) {
         return WalSegment.at(new WalPosition(timeline, lsn), segmentBytes).fileName(segmentBytes);
-    }
-
-    private Path mainFile() {
-        return settings.configDir().resolve(settings.configBaseName() + ".conf");
-    }
-
-    /** What the configuration files say of a parameter; empty when they cannot be read. */
-    private Optional<String> value(String parameter) throws InterruptedException {
-        Program.Result result = new Tools(settings)
-                .program(
-                        "postgres",
-                        List.of(
-                                "-D",
-                                settings.dataDir().toString(),
-                                "-c",
-                                "config_file=" + mainFile(),
-                                "-C",
-                                parameter))
-                .within(LOOK_LIMIT)
-                .run();
-        return result.succeeded() ? Optional.of(result.output().strip()) : Optional.empty();
     }
 }

@@ -142,7 +142,7 @@ public record Rewinder(
         var arguments = new ArrayList<>(
                 List.of("--target-pgdata=" + settings.dataDir(), "--source-server=" + source, "--progress"));
         arguments.addAll(more);
-        if (majorVersion >= RESTORES_TARGET_WAL && settings.parameters().containsKey("restore_command")) {
+        if (majorVersion >= RESTORES_TARGET_WAL && filesHaveRestoreCommand()) {
             if (majorVersion >= TAKES_CONFIG_FILE) {
                 arguments.add("--restore-target-wal");
                 arguments.add("--config-file=" + files.mainFile());
@@ -156,6 +156,12 @@ public record Rewinder(
         return new SourceWatch(leader)
                 .over(program, ProgramWords.REWIND.tell(run))
                 .run();
+    }
+
+    /** {@code pg_rewind} reads it from the files, and fails without it. Those of a stopped server may be older than the settings. */
+    private boolean filesHaveRestoreCommand() throws InterruptedException {
+        return settings.parameters().containsKey("restore_command")
+                && !new Tools(settings).configured("restore_command").orElse("").isEmpty();
     }
 
     /** The files in the data directory that are this node's own and that the leader's would replace. */

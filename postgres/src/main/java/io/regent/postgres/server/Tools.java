@@ -9,6 +9,7 @@ import io.regent.postgres.control.WalRecord;
 import io.regent.postgres.version.VersionNames;
 import io.regent.postgres.wal.WalPosition;
 import io.regent.postgres.wal.WalSegment;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,17 @@ public record Tools(PostgresSettings settings) {
         command.add(settings.programs().command(name));
         command.addAll(arguments);
         return Program.of(command);
+    }
+
+    /** What the configuration files say of a parameter; empty when they cannot be read. */
+    public Optional<String> configured(String parameter) throws InterruptedException {
+        Path mainFile = settings.configDir().resolve(settings.configBaseName() + ".conf");
+        Program.Result result = program(
+                        "postgres",
+                        List.of("-D", settings.dataDir().toString(), "-c", "config_file=" + mainFile, "-C", parameter))
+                .within(LOOK_LIMIT)
+                .run();
+        return result.succeeded() ? Optional.of(result.output().strip()) : Optional.empty();
     }
 
     /**

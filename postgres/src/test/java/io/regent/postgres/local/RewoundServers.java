@@ -187,9 +187,14 @@ final class RewoundServers {
     private void aRewindThatDiesHalfWayLeavesWhatIsNeverStarted() throws Exception {
         Files.createFile(folder.resolve("archive_is_open"));
         Files.createFile(folder.resolve("rewind_dies"));
+        // It gets that far although restore_command has reached the settings only after the crash, and is in no file.
+        Path configuration = settingsOfA.configDir().resolve("postgresql.conf");
+        String complete = Files.readString(configuration);
+        Files.writeString(configuration, complete.replaceAll("(?m)^restore_command.*$", ""));
 
         assertThat(a.rewind(to(settingsOfB), List.of())).isInstanceOf(Outcome.Impossible.class);
 
+        Files.writeString(configuration, complete);
         List<Path> log = segments(settingsOfA.dataDir().resolve("pg_wal"));
         assertThat(log.subList(0, log.size() - 1))
                 .hasSizeGreaterThan(3)

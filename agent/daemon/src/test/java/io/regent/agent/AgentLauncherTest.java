@@ -24,13 +24,12 @@ class AgentLauncherTest {
 
     private static final String LOSES_A_CHILD_AND_IS_TOLD_TO_STOP = """
             #!/bin/sh
-            exec timeout 60 sh -c '
-                trap "exit 7" TERM
-                orphan=$( (true & echo $!) )
-                while [ -e /proc/$orphan ]; do sleep 0.05; done
-                echo all is reaped
-                kill -TERM 1
-                while :; do sleep 0.1; done'
+            trap "exit 7" TERM
+            orphan=$( (true & echo $!) )
+            for _ in $(seq 600); do [ -e /proc/$orphan ] && sleep 0.1 || break; done
+            [ -e /proc/$orphan ] || echo all is reaped
+            kill -TERM 1
+            for _ in $(seq 600); do sleep 0.1; done
             """;
 
     /** A shell cannot hear a signal that was ignored when it was started, as SIGINT is in the background. PostgreSQL can. */

@@ -7,7 +7,6 @@ import static io.regent.ctl.doctor.finding.Check.NO_CANDIDATE;
 import static io.regent.ctl.doctor.finding.Check.NO_LEADER;
 import static io.regent.ctl.doctor.finding.Check.PAUSED;
 import static io.regent.ctl.doctor.finding.Check.RESTORE_OPEN;
-import static io.regent.ctl.doctor.finding.Check.SHORT_LEASE_NO_FAILSAFE;
 
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
@@ -133,19 +132,12 @@ final class FailoverRules {
         }
         RemedyStep remedy = new Remedies(seen).share(new SuggestedSetting("failsafe_mode", true));
         long ttl = seen.shared().seconds("ttl", LeaseTiming.DEFAULT.ttl().toSeconds());
-        return Optional.of(
-                ShortLease.isShort(Duration.ofSeconds(ttl))
-                        ? new Finding(
-                                SHORT_LEASE_NO_FAILSAFE,
-                                ("ttl is %d s and failsafe_mode is off: an election in the DCS, a slow disk there or a"
-                                                + " defragmentation of etcd can outlast the leader lease")
-                                        .formatted(ttl),
-                                remedy)
-                        : new Finding(
-                                FAILSAFE_OFF,
-                                "failsafe_mode is off: without the DCS the primary goes read-only, even if all members are"
-                                        + " well",
-                                remedy));
+        String found = ShortLease.isShort(Duration.ofSeconds(ttl))
+                ? ("ttl is %d s and failsafe_mode is off: an election in the DCS, a slow disk there or a"
+                                + " defragmentation of etcd can outlast the leader lease")
+                        .formatted(ttl)
+                : "failsafe_mode is off: without the DCS the primary goes read-only, even if all members are well";
+        return Optional.of(new Finding(FAILSAFE_OFF, found, remedy));
     }
 
     /** A synchronous standby is level whatever the limit says. */

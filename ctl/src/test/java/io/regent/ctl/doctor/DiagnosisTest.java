@@ -177,7 +177,7 @@ class DiagnosisTest {
                         "failsafe_mode is off",
                         "bootstrap:\n  dcs:\n    failsafe_mode: true"),
                 new Ill(
-                        Check.SHORT_LEASE_NO_FAILSAFE,
+                        Check.FAILSAFE_OFF,
                         ill -> ill.shared("failsafe_mode", false).shared("ttl", 5),
                         "ttl is 5 s and failsafe_mode is off",
                         "edit-config demo -s failsafe_mode=true"),

@@ -33,7 +33,6 @@ public enum Check {
     MEMBER_SILENT(WARNING, "The REST API of a member does not answer"),
     SERVER_SILENT(WARNING, "PostgreSQL could not be asked"),
     FAILSAFE_OFF(WARNING, "The primary stops when the DCS is away"),
-    SHORT_LEASE_NO_FAILSAFE(WARNING, "A pause of the DCS of a few seconds demotes the primary"),
     MEMORY_STOPS_SERVER(WARNING, "A shortage of memory on this host stops all of PostgreSQL"),
     LEASE_TIMING(WARNING, "The lease is too short for its renewals"),
     HOST_PAUSES(WARNING, "A host pauses for nearly as long as its short lease bears"),

@@ -36,6 +36,22 @@ class ListFooterTest {
     }
 
     @Test
+    void a_standby_reports_for_a_leader_that_has_lost_the_dcs() {
+        var cli = new Cli().put("leader", "a");
+        cli.put("members/a", "{\"state\":\"running\",\"role\":\"primary\"}");
+        cli.put("members/b", """
+            {"regent":"1","state":"running","role":"replica",
+            "leader_writes_blocked":{"a":{"cause":"dcs_unreachable","detail":"a has demoted itself"}}}
+            """);
+        assertThat(cli.run("list", "demo").output())
+                .endsWith(" Writes are blocked (dcs_unreachable): a has demoted itself\n");
+
+        cli.put("members/c", "{\"state\":\"running\",\"role\":\"primary\"}");
+        cli.put("leader", "c");
+        assertThat(cli.run("list", "demo").output()).doesNotContain("blocked");
+    }
+
+    @Test
     void slots_that_keep_much_of_the_log_are_told_below_the_extended_list() {
         var cli = new Cli().put("leader", "a");
         cli.put("members/a", "{\"role\":\"primary\"}");

@@ -158,6 +158,9 @@ public interface Postgres extends AutoCloseable {
      */
     Optional<String> refusal(Upstream upstream, WalPosition from);
 
+    /** Connects to another server with the replication role. Blocks for some ten seconds at most. May be called from any thread at any time. */
+    RemoteState stateOf(Upstream server);
+
     /**
      * {@code recovery_min_apply_delay} of a standby that waits for it at this moment. One that still has log of an older timeline to replay
      * streams again when it has done so, and no sooner. May be called from any thread at any time.

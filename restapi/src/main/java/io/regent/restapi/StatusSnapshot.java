@@ -1,5 +1,6 @@
 package io.regent.restapi;
 
+import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.Stuck;
 import io.regent.postgres.VolumeSpace;
@@ -71,6 +72,38 @@ public record StatusSnapshot(
                 log,
                 takeovers,
                 writesBlocked,
+                volumes);
+    }
+
+    /**
+     * The same node with a report of its primary's crash or hang, if it has no other. Threads of their own notice these two, so they are
+     * reported even while the HA loop hangs.
+     */
+    public StatusSnapshot withServerFault() {
+        boolean crashed = server.state().equals(Optional.of(MemberState.CRASHED));
+        if (writesBlocked.isPresent()
+                || heartbeat.leaderUntil().isEmpty()
+                || settings.standbyCluster()
+                || !(crashed || server.hangs())) {
+            return this;
+        }
+        return new StatusSnapshot(
+                node,
+                server,
+                dcs,
+                settings,
+                heartbeat,
+                safeguards,
+                scheduledRestart,
+                progress,
+                stuck,
+                problem,
+                log,
+                takeovers,
+                Optional.of(
+                        crashed
+                                ? WritesBlocked.stopped(node.name(), MemberState.CRASHED.words())
+                                : WritesBlocked.postmasterHung(node.name())),
                 volumes);
     }
 

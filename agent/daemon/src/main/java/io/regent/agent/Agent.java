@@ -29,8 +29,8 @@ import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.member.RequestInbox;
 import io.regent.agent.observation.ConnectionProbe;
 import io.regent.agent.observation.DiskProbe;
-import io.regent.agent.observation.LeaderHostProbe;
 import io.regent.agent.observation.PostmasterWatch;
+import io.regent.agent.observation.PrimaryProbe;
 import io.regent.agent.observation.ServerProbes;
 import io.regent.agent.observation.SpaceProbe;
 import io.regent.agent.observation.StreamProbe;
@@ -289,7 +289,7 @@ public class Agent implements AutoCloseable {
                 new StreamProbe(clock, postgres::refusal, postgres::replayDelay, postgres::receiverFault),
                 new SpaceProbe(
                         surroundings.disk(), clock, () -> settings.lease().loopWait(), turnTimer::wake),
-                new LeaderHostProbe(clock, board, surroundings.members()::get, turnTimer::wake));
+                new PrimaryProbe(clock, board, surroundings.members()::get, postgres::stateOf, turnTimer::wake));
     }
 
     private void watch(ChangeSignal leadChanges, WakeupFilter wakeupFilter) {

@@ -121,7 +121,14 @@ public record Member(MemberName name, Map<String, Object> data) {
         return WritesBlocked.read(data.get(WritesBlocked.FIELD));
     }
 
-    /** Whether it is a standby that gets neither WAL nor a connection from the host of that leader. */
+    /** The cause that it, as a standby, has learned from that leader's REST API or PostgreSQL. */
+    public Optional<WritesBlocked> writesBlockedOn(MemberName leader) {
+        return data.get(WritesBlocked.PROBED_FIELD) instanceof Map<?, ?> byLeader
+                ? WritesBlocked.read(byLeader.get(leader.value()))
+                : Optional.empty();
+    }
+
+    /** Whether it is a standby that gets no WAL, and reaches neither the REST API nor the PostgreSQL of that leader. */
     public boolean cannotReach(MemberName leader) {
         return text("unreachable_leader").filter(leader.value()::equals).isPresent();
     }

@@ -18,6 +18,9 @@ public record WritesBlocked(Cause cause, String detail) {
     /** Its name in a member key and in the REST API. */
     public static final String FIELD = "writes_blocked";
 
+    /** Where a standby's member key repeats, under the leader's name, a cause that the leader cannot publish. */
+    public static final String PROBED_FIELD = "leader_writes_blocked";
+
     /** The names are part of the REST API and of the metrics. */
     public enum Cause {
         NO_LEADER,
@@ -51,7 +54,11 @@ public record WritesBlocked(Cause cause, String detail) {
             return Optional.of(new WritesBlocked(
                     Cause.PRIMARY_UNREACHABLE, name + " holds the leader lease, but its member key has expired"));
         }
-        return unreachableForAll(cluster, name).or(() -> cluster.leaderMember().flatMap(WritesBlocked::ofLeader));
+        return unreachableForAll(cluster, name)
+                .or(() -> cluster.members().stream()
+                        .flatMap(member -> member.writesBlockedOn(name).stream())
+                        .findFirst())
+                .or(() -> cluster.leaderMember().flatMap(WritesBlocked::ofLeader));
     }
 
     /**
@@ -79,8 +86,8 @@ public record WritesBlocked(Cause cause, String detail) {
                 : Optional.empty();
     }
 
-    /** The leader's own report comes first: a full disk is the reason why its server has stopped. */
-    private static Optional<WritesBlocked> ofLeader(Member leader) {
+    /** What the leader's member key shows. Its own report comes first: a full disk is the reason why its server has stopped. */
+    public static Optional<WritesBlocked> ofLeader(Member leader) {
         if (leader.writesBlocked().isPresent()) {
             return leader.writesBlocked();
         }
@@ -93,7 +100,7 @@ public record WritesBlocked(Cause cause, String detail) {
         return leader.commitsWait() ? Optional.of(awaitingStandby(leader.name())) : Optional.empty();
     }
 
-    /** Standbys get neither WAL nor a connection from the leader's host. */
+    /** Standbys get no WAL, and reach neither the leader's REST API nor its PostgreSQL. */
     public static WritesBlocked unreachable(MemberName leader, List<MemberName> from) {
         return new WritesBlocked(
                 Cause.PRIMARY_UNREACHABLE,
@@ -115,6 +122,12 @@ public record WritesBlocked(Cause cause, String detail) {
     /** The leader's server is still in recovery. */
     public static WritesBlocked notPromoted(MemberName leader) {
         return new WritesBlocked(Cause.NOT_PROMOTED, leader + " holds the leader lease, but is not promoted yet");
+    }
+
+    /** The leader's postmaster hangs. */
+    public static WritesBlocked postmasterHung(MemberName leader) {
+        return new WritesBlocked(
+                Cause.POSTMASTER_HUNG, "PostgreSQL on %s accepts no new connections".formatted(leader));
     }
 
     /** The leader's commits are not confirmed. */

@@ -75,20 +75,29 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
     /** A member that a fault has hit may know nothing of the others. */
     private boolean isDue(Report report) {
         return report.blockedFor() > report.source().deadline(setup)
-                && !isExcepted(report.source())
+                && !isExcepted()
                 && hits.stream()
                         .filter(Hit::disrupts)
                         .noneMatch(hit -> report.member().equals(Optional.of(hit.host())));
     }
 
-    /** The exceptions of docs/availability.md: a pause, a second fault while an agent hangs, and a member key that the primary cannot update. */
-    private boolean isExcepted(Source source) {
+    /** The exceptions of docs/availability.md: a pause, and a fault that only the primary's agent could see while that hangs. */
+    private boolean isExcepted() {
         return hits.stream().anyMatch(hit -> switch (hit.fault()) {
             case PAUSE -> true;
-            case FREEZE_AGENT -> hit.role() == Hit.Role.PRIMARY && hits.size() > 1;
-            case CUT_STORE -> hit.role() == Hit.Role.PRIMARY && source != Source.ALERT;
+            case FREEZE_AGENT -> hit.role() == Hit.Role.PRIMARY && hits.stream().anyMatch(this::blocksOnlyCommits);
             default -> false;
         });
+    }
+
+    /** Whether the primary may go on accepting connections although it cannot commit, so that standbys see nothing wrong. */
+    private boolean blocksOnlyCommits(Hit hit) {
+        return switch (hit.fault()) {
+            case DISK_FULL, DISK_HANGS -> true;
+            case FREEZE_AGENT, KILL_POSTMASTER, FREEZE_POSTMASTER ->
+                hit.role() != Hit.Role.PRIMARY && setup.mode() != Mode.ASYNC;
+            default -> setup.mode() != Mode.ASYNC;
+        };
     }
 
     /** A promotion ends one cause. If commits then wait for a standby, the new primary needs a moment to detect that. */

@@ -34,7 +34,8 @@ class TruthfulnessTest {
             cut-servers | ASYNC | true         | LIST    |        | 21      | sync_standby        | false
             power-cut   | ASYNC | false        | CONSOLE | h2     | 26      | primary_unreachable | true
             power-cut   | ASYNC | false        | CONSOLE | h2     | 26      |                     | false
-            cut-store   | ASYNC | false        | LIST    |        | 26      |                     | true
+            cut-store   | ASYNC | false        | LIST    |        | 26      |                     | false
+            cut-store   | ASYNC | false        | LIST    |        | 26      | dcs_unreachable     | true
             cut-store   | ASYNC | false        | ALERT   |        | 26      |                     | false
             cut-others  | ASYNC | false        | CONSOLE | h1     | 26      |                     | true
             """)

@@ -11,6 +11,7 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.RemoteState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ServerPasswords;
@@ -335,6 +336,11 @@ public final class LocalPostgres implements Postgres {
     @Override
     public Optional<String> refusal(Upstream upstream, WalPosition from) {
         return new LeaderProbe(settings).refusal(upstream, from);
+    }
+
+    @Override
+    public RemoteState stateOf(Upstream server) {
+        return new LeaderProbe(settings).stateOf(server);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.regent.postgres.sql;
 
 import io.regent.postgres.Credentials;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.RemoteState;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.wal.Lsn;
@@ -10,6 +11,11 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -95,6 +101,28 @@ public record LeaderProbe(PostgresSettings settings) {
             return false;
         } catch (SQLException e) {
             return e.getSQLState() == null || Sessions.hasEnded(e) || e.getCause() instanceof IOException;
+        }
+    }
+
+    /** Whether the server runs, and in which role. */
+    public RemoteState stateOf(Upstream server) {
+        try (var sqlSession =
+                Sessions.replication(server, settings.authentication().replication(), LIMIT)) {
+            return new ReplicationProbe(sqlSession).acceptsWrites() ? RemoteState.UP : RemoteState.IN_RECOVERY;
+        } catch (SQLException e) {
+            LOG.debug("no session at {}", server.name(), e);
+            if (Sessions.isNotAccepting(e) || e.getCause() instanceof ConnectException) {
+                return RemoteState.DOWN;
+            }
+            return switch (e.getCause()) {
+                case SocketTimeoutException _, NoRouteToHostException _, UnknownHostException _ ->
+                    RemoteState.UNREACHABLE;
+                // "Network is unreachable" has no class of its own, and a reset may be the rejection of a client
+                // certificate.
+                case SocketException other
+                when String.valueOf(other.getMessage()).contains("unreachable") -> RemoteState.UNREACHABLE;
+                case null, default -> RemoteState.UP;
+            };
         }
     }
 

@@ -10,6 +10,7 @@ import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ProgramOption;
+import io.regent.postgres.RemoteState;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.SlotPlan;
@@ -84,10 +85,20 @@ final class FailedCopies {
                             Outcome.NotReady.class,
                             waits -> assertThat(waits.reason()).contains("password authentication failed for user"));
             assertThat(copy.observe()).isInstanceOf(PostgresState.Stopped.class);
+            assertThat(copy.stateOf(upstream())).as("a refused login").isEqualTo(RemoteState.UP);
             assertThat(copy.refusal(upstream(), FIRST_SEGMENT))
                     .hasValueSatisfying(
                             reason -> assertThat(reason).startsWith("a says: FATAL: password authentication failed"));
             run("ALTER ROLE replicator PASSWORD '%s'".formatted(LocalServerSettings.CANARY.replace("'", "''")));
+
+            assertThat(copy.stateOf(upstream())).isEqualTo(RemoteState.UP);
+            assertThat(primary.stateOf(to(settings))).isEqualTo(RemoteState.DOWN);
+            try {
+                done(copy.start(new StartAs.Standby(Optional.empty())));
+                until(() -> primary.stateOf(to(settings)) == RemoteState.IN_RECOVERY);
+            } finally {
+                copy.stop(StopMode.IMMEDIATE, LIMIT, checkpoint -> {});
+            }
         }
     }
 

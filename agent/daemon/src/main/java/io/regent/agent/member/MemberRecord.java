@@ -84,6 +84,10 @@ public final class MemberRecord {
         }
         BlockedWrites.faultOfLeader(view).ifPresent(blocked -> record.put(WritesBlocked.FIELD, blocked.fields()));
         BlockedWrites.unreachableLeader(view).ifPresent(leader -> record.put("unreachable_leader", leader.value()));
+        BlockedWrites.probedFault(view)
+                .ifPresent(fault -> record.put(
+                        WritesBlocked.PROBED_FIELD,
+                        Map.of(fault.name().value(), fault.blocked().fields())));
         FullDiskSwitchover.spareBytes(view).ifPresent(bytes -> record.put("spare_bytes", bytes));
         if (!ReachableStandbys.toTell(view).isEmpty()) {
             record.put(

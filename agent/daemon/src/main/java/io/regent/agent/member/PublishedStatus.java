@@ -87,7 +87,7 @@ public final class PublishedStatus implements StatusSource {
 
     @Override
     public StatusSnapshot snapshot() {
-        return published.get();
+        return published.get().withServerFault();
     }
 
     /** The lease was confirmed until then; the health answers know it before the cycle ends. */
@@ -208,7 +208,8 @@ public final class PublishedStatus implements StatusSource {
     /** Logs only what this member has observed itself. The steps of a switchover or failover are in the agent log as decisions. */
     private void logFault(View view, Optional<WritesBlocked> blocked) {
         boolean observed = BlockedWrites.faultOfLeader(view).isPresent()
-                || BlockedWrites.unreachableLeader(view).isPresent();
+                || BlockedWrites.unreachableLeader(view).isPresent()
+                || BlockedWrites.probedFault(view).isPresent();
         if (observed && blocked.isPresent() && !blocked.equals(loggedFault)) {
             LOG.warn("{}. See: regentctl list", blocked.orElseThrow().sentence());
             loggedFault = blocked;

@@ -10,7 +10,7 @@ public record ServerProbes(
         PostmasterWatch postmaster,
         StreamProbe stream,
         SpaceProbe space,
-        LeaderHostProbe leader)
+        PrimaryProbe leader)
         implements AutoCloseable {
 
     /** Begins to look. */
@@ -39,7 +39,7 @@ public record ServerProbes(
                 running && connections.isPostmasterStopped(),
                 stream.receiverFault(),
                 space.space(),
-                leader.unreachable());
+                leader.fault());
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.RemoteState;
 import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
 import io.regent.postgres.ServerFacts;
@@ -405,6 +406,11 @@ public final class FakePostgres implements Postgres {
     @Override
     public Optional<String> refusal(Upstream upstream, WalPosition from) {
         return Optional.empty();
+    }
+
+    @Override
+    public RemoteState stateOf(Upstream server) {
+        return RemoteState.UP;
     }
 
     @Override

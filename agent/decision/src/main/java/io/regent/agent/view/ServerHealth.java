@@ -1,6 +1,5 @@
 package io.regent.agent.view;
 
-import io.regent.dcs.MemberName;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -17,7 +16,7 @@ import java.util.Optional;
  * @param postmasterStopped whether a signal or a debugger has stopped the postmaster at this moment, for however short a time
  * @param receiverFault why a standby that does not stream cannot load the library of its WAL receiver; empty when it can
  * @param space on the volumes; empty before the first measurement
- * @param unreachableLeader the leader, while its host accepts no connection from this member
+ * @param leaderFault what a probe of the leader has found that its member key does not show
  */
 public record ServerHealth(
         Duration diskSilentFor,
@@ -29,7 +28,7 @@ public record ServerHealth(
         boolean postmasterStopped,
         Optional<String> receiverFault,
         Optional<DiskSpace> space,
-        Optional<MemberName> unreachableLeader) {
+        Optional<LeaderFault> leaderFault) {
 
     /** Without the probes of disk space and of the leader. */
     public ServerHealth(

@@ -4,6 +4,7 @@ import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.DiskSpace;
+import io.regent.agent.view.LeaderFault;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.Task;
@@ -46,6 +47,7 @@ public final class BlockedWrites {
         }
         return unreachableLeader(view)
                 .map(leader -> WritesBlocked.unreachable(leader, List.of(view.me())))
+                .or(() -> probedFault(view).map(LeaderFault::blocked))
                 .or(() -> view.dcs() instanceof DcsView.Seen ? WritesBlocked.in(view.cluster()) : Optional.empty());
     }
 
@@ -70,7 +72,19 @@ public final class BlockedWrites {
                         .lastPosition()
                         .filter(before -> before.compareTo(facts.position().lsn()) < 0)
                         .isPresent();
-        return view.vitals().unreachableLeader().filter(leader -> view.cluster().isLedBy(leader) && !receivesWal);
+        return view.vitals()
+                .leaderFault()
+                .filter(LeaderFault::isUnreachable)
+                .map(LeaderFault::name)
+                .filter(leader -> view.cluster().isLedBy(leader) && !receivesWal);
+    }
+
+    /** For a standby's member key: what the leader has answered but cannot publish. A leader that has updated its key since speaks for itself. */
+    public static Optional<LeaderFault> probedFault(View view) {
+        return view.vitals()
+                .leaderFault()
+                .filter(fault ->
+                        !fault.isUnreachable() && view.cluster().leaderMember().equals(Optional.of(fault.leader())));
     }
 
     private static boolean holdsLease(View view) {
@@ -123,7 +137,7 @@ public final class BlockedWrites {
         ServerHealth health = view.vitals();
         int enough = view.postgres() instanceof PostgresState.Unresponsive ? 1 : FAILED_CONNECTIONS;
         return health.postmasterHungFor().isPresent() || health.failedConnections() >= enough
-                ? blocked(Cause.POSTMASTER_HUNG, "PostgreSQL on %s accepts no new connections".formatted(view.me()))
+                ? Optional.of(WritesBlocked.postmasterHung(view.me()))
                 : Optional.empty();
     }
 

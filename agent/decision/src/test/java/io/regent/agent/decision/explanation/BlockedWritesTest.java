@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.agent.decision.Views;
 import io.regent.agent.view.DiskSpace;
+import io.regent.agent.view.LeaderFault;
 import io.regent.agent.view.ServerHealth;
-import io.regent.dcs.MemberName;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.WritesBlocked.Cause;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.Test;
 class BlockedWritesTest {
 
     private static final long ROOM = 1L << 34;
+    private static final Member PG_1 = standby().view().cluster().leaderMember().orElseThrow();
+    private static final WritesBlocked UNREACHABLE = WritesBlocked.unreachable(PG_1.name(), List.of());
 
     @Test
     void the_leader_names_the_fault_that_the_others_follow_from() {
@@ -65,10 +68,20 @@ class BlockedWritesTest {
 
     @Test
     void a_leader_is_not_unreachable_while_its_wal_arrives() {
-        Views cutOff = standby().with(health(0, 0, ROOM, Optional.of(new MemberName("pg-1"))));
+        Views cutOff = standby().with(health(0, 0, ROOM, Optional.of(new LeaderFault(PG_1, UNREACHABLE))));
 
         assertThat(cause(cutOff)).contains(Cause.PRIMARY_UNREACHABLE);
         assertThat(cause(cutOff.remembering(past -> past.lastPosition = Optional.of(new Lsn(1)))))
+                .isEmpty();
+    }
+
+    @Test
+    void a_standby_reports_what_the_leader_answered_until_the_leader_updates_its_member_key() {
+        var demoted = new LeaderFault(PG_1, new WritesBlocked(Cause.DCS_UNREACHABLE, "pg-1 has demoted itself"));
+        Views probed = standby().with(health(0, 0, ROOM, Optional.of(demoted)));
+
+        assertThat(cause(probed)).contains(Cause.DCS_UNREACHABLE);
+        assertThat(cause(probed.withMember("pg-1", Map.of("state", "running", "role", "primary", "timeline", 9))))
                 .isEmpty();
     }
 
@@ -88,7 +101,7 @@ class BlockedWritesTest {
     }
 
     private static ServerHealth health(
-            int secondsWithoutWrite, int failedConnections, long free, Optional<MemberName> unreachable) {
+            int secondsWithoutWrite, int failedConnections, long free, Optional<LeaderFault> fault) {
         var space = new DiskSpace(
                 List.of(new VolumeSpace(VolumeSpace.WAL, free, ROOM)), Optional.empty(), Optional.empty());
         return new ServerHealth(
@@ -101,7 +114,7 @@ class BlockedWritesTest {
                 false,
                 Optional.empty(),
                 Optional.of(space),
-                unreachable);
+                fault);
     }
 
     private static Optional<Cause> cause(Views views) {

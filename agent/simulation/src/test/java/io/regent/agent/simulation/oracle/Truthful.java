@@ -38,6 +38,9 @@ final class Truthful implements Oracle {
     /** The longest of the times that an agent waits before it calls a disk hung, a commit stuck or a host unreachable. */
     private static final Duration DETECTION = Duration.ofSeconds(10);
 
+    /** An HA cycle takes some time itself, and this oracle samples once a second. */
+    private static final Duration CYCLE_WORK = Duration.ofSeconds(2);
+
     /** With these a member can neither observe the cluster nor publish what it sees. */
     private static final Set<Impairment> BLIND = EnumSet.of(HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE);
 
@@ -85,8 +88,13 @@ final class Truthful implements Oracle {
             return Optional.empty();
         }
         checkedAt = now;
-        long since = now - cycle(world, leader).multipliedBy(2).plus(DETECTION).toNanos();
+        long since = now - deadline(cycle(world, leader)).toNanos();
         return faults.outage().isZero() ? falseAlarm(world, since) : unreported(world, leader, since);
+    }
+
+    /** Two HA cycles. Short ones end before the timeouts that tell a fault from high load. */
+    private static Duration deadline(Duration cycle) {
+        return cycle.multipliedBy(2).plus(cycle.compareTo(DETECTION) < 0 ? DETECTION : CYCLE_WORK);
     }
 
     /** A cycle waits for a DCS that is slow. After a change of the settings, members may go by either {@code loop_wait}. */
@@ -130,8 +138,13 @@ final class Truthful implements Oracle {
     /** A standby cluster accepts no writes by design, and some agent must be able to see the outage. */
     private boolean isObservable(World world, SimulatedNode leader) {
         Set<Impairment> impairments = faults.of(leader);
-        boolean onlyItsAgentCouldTell =
-                world.leader().isPresent() && impairments.contains(AGENT_DOWN) && !impairments.contains(HOST_DOWN);
+        // A primary that accepts connections looks healthy from outside, even if it cannot commit.
+        boolean onlyItsAgentCouldTell = world.leader().isPresent()
+                && impairments.contains(AGENT_DOWN)
+                && !impairments.contains(HOST_DOWN)
+                && leader.server().runsAs(Role.PRIMARY)
+                && leader.server().accepts()
+                && leader.server().letsIn();
         // In maintenance mode a member that nobody hears from may be running a primary without the lease.
         boolean allSee = world.nodes().stream().allMatch(this::sees);
         return world.settings()
@@ -141,13 +154,12 @@ final class Truthful implements Oracle {
                 && world.nodes().stream().anyMatch(this::sees);
     }
 
-    /** {@code list} reads the DCS. Of a leader that cannot update its member key, it learns only that all standbys have lost its host. */
+    /** {@code list} reads the DCS. For a leader that cannot update its member key the standbys report, and they may have to agree. */
     private boolean isPublishable(World world, SimulatedNode leader) {
-        boolean hostIsMissed = faults.of(leader).contains(HOST_DOWN)
-                && world.nodes().stream()
-                        .filter(node -> !node.equals(leader))
-                        .allMatch(node -> sees(node) && node.server().runsAs(Role.STANDBY));
-        return !world.isStoreFull() && (world.leader().isEmpty() || sees(leader) || hostIsMissed);
+        boolean standbysReport = world.nodes().stream()
+                .filter(node -> !node.equals(leader))
+                .allMatch(node -> sees(node) && node.server().runsAs(Role.STANDBY));
+        return !world.isStoreFull() && (world.leader().isEmpty() || sees(leader) || standbysReport);
     }
 
     private boolean sees(SimulatedNode node) {

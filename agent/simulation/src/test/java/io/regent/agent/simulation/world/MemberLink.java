@@ -4,6 +4,7 @@ import io.regent.agent.simulation.engine.Chance;
 import io.regent.agent.simulation.engine.Order;
 import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.engine.SimulatedProcess;
+import io.regent.agent.view.DataSource;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.Json;
 import io.regent.restapi.client.ConsentAnswer;
@@ -64,7 +65,25 @@ final class MemberLink implements MemberApi {
 
     @Override
     public RestAnswer send(MemberRequest request, Duration connecting, Duration timeout) {
-        return new RestAnswer.Unreachable("nobody passes on the requests of simulated operators");
+        return request.url().endsWith("/health")
+                ? health(world.node(new MemberName(URI.create(request.url()).getHost())), timeout)
+                : new RestAnswer.Unreachable("nobody passes on the requests of simulated operators");
+    }
+
+    /** Answered from the published status, so it needs no thread of the other agent. The kernel refuses the connection for a dead one. */
+    private RestAnswer health(SimulatedNode peer, Duration timeout) {
+        boolean reached = world.closesConnections(new DataSource.Peer(peer.name()), node.name())
+                && !world.network().isSlow(node.name(), peer.name())
+                && peer.processStoodStillUntil() <= world.now();
+        Optional<RestAnswer> answer = peer.agent()
+                .flatMap(SimulatedAgent::api)
+                .filter(_ -> reached)
+                .map(api -> new RestAnswer.Replied(
+                        200,
+                        Json.compact(NodeDocument.of(
+                                api.status().snapshot(), api.clock().nanos()))));
+        process.sleep(reached ? Duration.ofMillis(3) : timeout);
+        return answer.orElseGet(() -> new RestAnswer.Unreachable(reached ? "connection refused" : "timed out"));
     }
 
     @Override

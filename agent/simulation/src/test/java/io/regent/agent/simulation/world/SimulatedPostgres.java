@@ -23,6 +23,7 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.RemoteState;
 import io.regent.postgres.Role;
 import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
@@ -160,6 +161,21 @@ final class SimulatedPostgres implements Postgres {
     @Override
     public Optional<String> refusal(Upstream upstream, WalPosition from) {
         return Optional.empty();
+    }
+
+    @Override
+    public RemoteState stateOf(Upstream upstream) {
+        DataSource source = origin(upstream);
+        Server other = world.server(source);
+        boolean answers = world.closesConnections(source, node.name()) && !other.isPostmasterFrozen();
+        process.sleep(answers ? BETWEEN_LOOKS : SESSION_TIMEOUT);
+        if (!answers) {
+            return RemoteState.UNREACHABLE;
+        }
+        if (!other.accepts()) {
+            return RemoteState.DOWN;
+        }
+        return other.runsAs(Role.STANDBY) ? RemoteState.IN_RECOVERY : RemoteState.UP;
     }
 
     @Override

@@ -1,0 +1,173 @@
+package io.regent.agent.observation;
+
+import io.regent.agent.clock.MachineClock;
+import io.regent.agent.view.LeaderFault;
+import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberRole;
+import io.regent.dcs.MemberState;
+import io.regent.dcs.WritesBlocked;
+import io.regent.dcs.WritesBlocked.Cause;
+import io.regent.dcs.wire.Json;
+import io.regent.postgres.RemoteState;
+import io.regent.postgres.Upstream;
+import io.regent.restapi.StatusSnapshot;
+import io.regent.restapi.StatusSource;
+import io.regent.restapi.client.MemberApi;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.RestAnswer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Finds the outages of the primary that its member key does not show: its host is lost or frozen, its agent hangs, or it cannot write to the DCS.
+ * The result is only reported.
+ *
+ * <p>Once per HA cycle it reads {@code GET /health} of the leader, which is answered from memory. It connects to the leader's PostgreSQL only when
+ * that shows no running primary. A Patroni leader is not probed, because it queries PostgreSQL for each request.
+ */
+public final class PrimaryProbe implements AutoCloseable {
+
+    private static final Duration REST_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POSTGRES_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Keeps a short lease from multiplying the requests to a healthy leader. */
+    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(5);
+
+    /** So that a report ends soon after the outage. */
+    private static final Duration PAUSE_DURING_FAULT = Duration.ofSeconds(1);
+
+    /** The first HA cycle after a fault may still see WAL that arrived before it, and dismiss the result. */
+    private static final int WAKEUPS = 2;
+
+    private final MachineClock clock;
+    private final StatusSource status;
+    private final Supplier<MemberApi> members;
+    private final Function<Upstream, RemoteState> servers;
+    private final Runnable wakeLoop;
+    private final RepeatedProbe probe;
+    private volatile Optional<LeaderFault> fault = Optional.empty();
+    private int wakeups;
+
+    /**
+     * @param servers connects to another member's PostgreSQL; may block
+     * @param wakeLoop called when a fault begins or ends
+     */
+    public PrimaryProbe(
+            MachineClock clock,
+            StatusSource status,
+            Supplier<MemberApi> members,
+            Function<Upstream, RemoteState> servers,
+            Runnable wakeLoop) {
+        this.clock = clock;
+        this.status = status;
+        this.members = members;
+        this.servers = servers;
+        this.wakeLoop = wakeLoop;
+        this.probe = new RepeatedProbe(clock, "leader probe", this::pause, this::check);
+    }
+
+    /** Begins to check. */
+    public void start() {
+        probe.start();
+    }
+
+    /** The result of the latest check. */
+    Optional<LeaderFault> fault() {
+        return fault;
+    }
+
+    @Override
+    public void close() {
+        probe.close();
+    }
+
+    private Duration pause() {
+        return fault.isPresent()
+                ? PAUSE_DURING_FAULT
+                : Collections.max(List.of(status.snapshot().settings().loopWait(), SHORTEST_PAUSE));
+    }
+
+    private void check() {
+        Optional<LeaderFault> before = fault;
+        fault = leader().flatMap(leader -> blockedWrites(leader).map(blocked -> new LeaderFault(leader, blocked)))
+                .filter(LeaderFault::isMissingFromMemberKey);
+        if (!cause(fault).equals(cause(before))) {
+            wakeups = fault.isPresent() ? WAKEUPS : 1;
+        }
+        if (wakeups > 0) {
+            wakeups--;
+            // After a failover the loop has already dropped what was found about the former leader.
+            if (leader().map(Member::name).equals(fault.or(() -> before).map(LeaderFault::name))) {
+                wakeLoop.run();
+            }
+        }
+    }
+
+    private static Optional<Cause> cause(Optional<LeaderFault> fault) {
+        return fault.map(known -> known.blocked().cause());
+    }
+
+    private Optional<Member> leader() {
+        StatusSnapshot known = status.snapshot();
+        return known.dcs()
+                .lastRead()
+                .filter(_ -> !known.settings().standbyCluster())
+                .flatMap(Cluster::leaderMember)
+                .filter(leader ->
+                        leader.isRegent() && !leader.name().equals(known.node().name()));
+    }
+
+    private Optional<WritesBlocked> blockedWrites(Member leader) {
+        Optional<Member> answer = askAgent(leader);
+        // An agent that has lost the lease reports on the cluster, not on itself.
+        Optional<WritesBlocked> reported = answer.flatMap(Member::writesBlocked)
+                .filter(blocked -> blocked.cause() != Cause.NO_LEADER && blocked.cause() != Cause.PRIMARY_UNREACHABLE);
+        if (reported.isPresent() || answer.filter(PrimaryProbe::isPrimary).isPresent()) {
+            return reported;
+        }
+        return switch (askServer(leader)) {
+            case UP -> Optional.empty();
+            case IN_RECOVERY -> Optional.of(WritesBlocked.notPromoted(leader.name()));
+            // Without the agent's answer, a firewall that rejects connections looks the same as a stopped server.
+            case DOWN ->
+                Optional.of(
+                        answer.isPresent()
+                                ? WritesBlocked.stopped(leader.name(), MemberState.STOPPED.words())
+                                : unreachable(leader));
+            case UNREACHABLE -> answer.isPresent() ? Optional.empty() : Optional.of(unreachable(leader));
+        };
+    }
+
+    private WritesBlocked unreachable(Member leader) {
+        return WritesBlocked.unreachable(
+                leader.name(), List.of(status.snapshot().node().name()));
+    }
+
+    private static boolean isPrimary(Member member) {
+        return member.isRunning() && member.role().equals(Optional.of(MemberRole.PRIMARY));
+    }
+
+    /** The answer has state, role and cause under the same names as a member key. */
+    private Optional<Member> askAgent(Member leader) {
+        return leader.apiUrl()
+                .map(url -> MemberRequest.to(MemberRequest.Method.GET, url, "health"))
+                .map(request -> members.get().send(request, REST_TIMEOUT, REST_TIMEOUT))
+                .flatMap(answer ->
+                        answer instanceof RestAnswer.Replied reply ? Json.parseObject(reply.body()) : Optional.empty())
+                .map(document -> new Member(leader.name(), document));
+    }
+
+    private RemoteState askServer(Member leader) {
+        return leader.address()
+                .map(address -> new Upstream(leader.name().value(), address.host(), address.port(), Optional.empty()))
+                .map(server -> TimeLimitedCall.ask(clock, () -> servers.apply(server))
+                        .within(POSTGRES_TIMEOUT, RemoteState.UNREACHABLE))
+                .orElse(RemoteState.UNREACHABLE);
+    }
+}

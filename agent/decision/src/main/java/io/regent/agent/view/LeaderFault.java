@@ -1,0 +1,28 @@
+package io.regent.agent.view;
+
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.WritesBlocked;
+import java.util.Optional;
+
+/**
+ * An outage that a standby has found by probing the leader's REST API and PostgreSQL.
+ *
+ * @param leader its member key as it was before the probe
+ */
+public record LeaderFault(Member leader, WritesBlocked blocked) {
+
+    public MemberName name() {
+        return leader.name();
+    }
+
+    /** Whether the probe failed to reach the leader. That may be a fault of the standby's own network. */
+    public boolean isUnreachable() {
+        return blocked.cause() == WritesBlocked.Cause.PRIMARY_UNREACHABLE;
+    }
+
+    /** Whether the member key shows no outage, or one with another cause. */
+    public boolean isMissingFromMemberKey() {
+        return !WritesBlocked.ofLeader(leader).map(WritesBlocked::cause).equals(Optional.of(blocked.cause()));
+    }
+}

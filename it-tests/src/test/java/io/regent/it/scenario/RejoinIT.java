@@ -87,7 +87,7 @@ class RejoinIT {
                         .asText()
                         .contains("before it changed a file, and is retried"));
         assertThat(former.dataDirectory().resolve("postmaster.pid")).doesNotExist();
-        assertThat(former.logText()).doesNotContain("cloning", "only a new copy helps");
+        assertThat(former.logText()).doesNotContain("cloning", "must be reinitialized");
 
         processCluster.configure("{\"postgresql\":{\"remove_data_directory_on_rewind_failure\":true}}");
         processCluster.awaitSettled();

@@ -181,7 +181,7 @@ final class Observation {
                 state.state(tools.data(fields).orElseThrow());
             case ControlAnswer.Damaged _ ->
                 new PostgresState.UnreadableData(
-                        "postgresql.data_dir: the control file of %s is damaged, its checksum is wrong; regentctl reinit makes a new copy"
+                        "postgresql.data_dir: the control file of %s is damaged, its checksum is wrong; reinitialize the member with regentctl reinit"
                                 .formatted(settings.dataDir()));
             case ControlAnswer.Silent(String reason) ->
                 new PostgresState.UnreadableData(

@@ -338,7 +338,7 @@ final class TroubledServers {
         Files.write(file, damaged);
         assertThat(server.observe())
                 .isEqualTo(new PostgresState.UnreadableData(
-                        "postgresql.data_dir: the control file of %s is damaged, its checksum is wrong; regentctl reinit makes a new copy"
+                        "postgresql.data_dir: the control file of %s is damaged, its checksum is wrong; reinitialize the member with regentctl reinit"
                                 .formatted(settings.dataDir())));
 
         Files.write(file, sound);

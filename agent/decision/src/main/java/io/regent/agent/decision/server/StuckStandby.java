@@ -62,7 +62,7 @@ public final class StuckStandby {
                 .rewind()
                 .failed()
                 .filter(_ -> !Rejoin.isRewound(view))
-                .map("; they cannot be rewound, regentctl reinit makes a new copy: %s"::formatted)
+                .map("; they cannot be rewound, reinitialize the member with regentctl reinit: %s"::formatted)
                 .or(() -> FailedWork.known(view)
                         .filter(failedWork -> failedWork.task() == Task.REWIND)
                         .map(failedWork -> "; " + failedWork.words(view)))

@@ -156,6 +156,24 @@ groups:
           description: "The next loss may stop the DCS. Start the voter. If {{ $labels.voter }} is gone for good: `regentctl raft remove HOST:PORT`."
           manual: monitoring.md#regentvotermissing
 
+      - alert: RegentPgBouncerProblem
+        expr: regent_pgbouncer_problem == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A PgBouncer of {{ $labels.name }} of {{ $labels.scope }} is unreachable, paused or not connected to the primary"
+          description: "Its clients may be unable to commit. `regentctl list` names the PgBouncer and the cause."
+          manual: monitoring.md#regentpgbouncerproblem
+
+      - alert: RegentVipProblem
+        expr: regent_vip_problem == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.name }} of {{ $labels.scope }} cannot add or remove a virtual IP"
+          description: "Clients of that address may reach no server, or the wrong one. `regentctl list` names the address and the cause."
+          manual: monitoring.md#regentvipproblem
+
       - alert: RegentFailsafe
         expr: max by (scope) (patroni_failsafe_mode_is_active) == 1
         for: 1m

@@ -19,6 +19,7 @@ public final class Diagnosis {
                     RewindRules.RULES,
                     ServerRules.RULES,
                     DiskRules.RULES,
+                    RouteRules.RULES,
                     BackupRules.RULES,
                     LoginRules.RULES,
                     HostRules.RULES,

@@ -101,6 +101,16 @@ class DiagnosisTest {
                         "the wal volume of pg-2 has 20 GB of 100 GB free, and will be full in about 90 min",
                         "df -h"),
                 new Ill(
+                        Check.PGBOUNCER_PROBLEM,
+                        ill -> ill.member(PG_2, "pgbouncer_problem", "PgBouncer at h:6432 is paused"),
+                        "pg-2: PgBouncer at h:6432 is paused",
+                        "systemctl status pgbouncer"),
+                new Ill(
+                        Check.VIP_PROBLEM,
+                        ill -> ill.member(PG_1, "vip_problem", "Virtual IP 10.0.0.100/24 cannot be set on eth0"),
+                        "pg-1: Virtual IP 10.0.0.100/24 cannot be set on eth0",
+                        "ip address"),
+                new Ill(
                         Check.COMMITS_WAIT,
                         ill -> ill.member(PG_1, "commits_wait", true)
                                 .member(PG_1, "problem", "commits wait: pg-2 does not stream; 2 sessions wait"),

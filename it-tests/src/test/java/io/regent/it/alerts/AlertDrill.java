@@ -3,6 +3,7 @@ package io.regent.it.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.regent.FreePorts;
 import io.regent.it.harness.AgentsStore;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
@@ -91,6 +92,7 @@ public final class AlertDrill {
         String rules = Files.readString(Prometheus.RULES);
         try (var workspace = new Workspace(Distribution.top().resolve("target/alerts"))) {
             var drill = new AlertDrill(workspace, rules);
+            drill.faultsOfRoutes();
             drill.faultsOfServers();
             drill.faultsOfHostsAndStore();
             drill.seen.addAll(faultsOfVoters(rules));
@@ -108,6 +110,20 @@ public final class AlertDrill {
     /** The rules with waits of three seconds, and with 30 MB for the two limits in bytes, which are the operator's to choose. */
     private static String hurried(String rules) {
         return rules.replaceAll("(?m)^( +for:) .*$", "$1 3s").replaceAll("(?m)> [0-9]+e9$", "> 3e7");
+    }
+
+    /** Nothing listens on the pooler's port, and the interface does not exist. */
+    private void faultsOfRoutes() throws Exception {
+        Node leader = cluster.awaitLeader();
+        awaitSilence();
+        String pooler = "pgbouncer: {hosts: ['127.0.0.1:%d']}\nwatchdog:".formatted(FreePorts.next());
+        fires("RegentPgBouncerProblem", () -> reconfigure(leader, "watchdog:", pooler));
+        reconfigure(leader, pooler, "watchdog:");
+        awaitSilence();
+
+        String vip = "vip: {interface: absent0, address: 192.0.2.1/24}\nwatchdog:";
+        fires("RegentVipProblem", () -> reconfigure(leader, "watchdog:", vip));
+        reconfigure(leader, vip, "watchdog:");
     }
 
     private void faultsOfServers() throws Exception {

@@ -118,6 +118,16 @@ class AlertRulesIT {
                     7,
                     Map.of("regent_dcs_voter_up{scope=\"demo\",name=\"pg-1\",voter=\"c:2222\"}", "0" + LATER)),
             new Fault(
+                    "a PgBouncer is unreachable",
+                    "RegentPgBouncerProblem",
+                    2,
+                    Map.of("regent_pgbouncer_problem" + PG_2, "1" + LATER)),
+            new Fault(
+                    "the virtual IP cannot be added",
+                    "RegentVipProblem",
+                    2,
+                    Map.of("regent_vip_problem" + PG_1, "1" + LATER)),
+            new Fault(
                     "the members consent",
                     "RegentFailsafe",
                     2,

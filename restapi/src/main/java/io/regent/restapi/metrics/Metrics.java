@@ -1,5 +1,6 @@
 package io.regent.restapi.metrics;
 
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.Quorum;
@@ -74,6 +75,7 @@ public final class Metrics {
         metrics.blockedWrites();
         metrics.volumes();
         metrics.addresses(agent.addresses());
+        metrics.addressProblem();
         metrics.poolers();
         metrics.archive();
         BackupMetrics.add(status, metrics.text);
@@ -356,11 +358,22 @@ public final class Metrics {
         text.gauges("regent_vip_info", "The addresses for clients that this host has: leader or replica.", samples);
     }
 
+    private void addressProblem() {
+        text.gauge(
+                "regent_vip_problem",
+                "Value is 1 if this host lacks a virtual IP that it should have, or has one that it should not, 0 otherwise.",
+                ownMemberKey().flatMap(Member::vipProblem).isPresent());
+    }
+
+    private Optional<Member> ownMemberKey() {
+        return status.dcs()
+                .lastRead()
+                .flatMap(cluster -> cluster.member(status.node().name()));
+    }
+
     /** Only on members with the section {@code pgbouncer}. */
     private void poolers() {
-        status.dcs()
-                .lastRead()
-                .flatMap(cluster -> cluster.member(status.node().name()))
+        ownMemberKey()
                 .filter(member -> member.pgbouncer().isPresent())
                 .ifPresent(member -> text.gauge(
                         "regent_pgbouncer_problem",

@@ -130,6 +130,15 @@ class MetricsTest {
     }
 
     @Test
+    void a_member_says_whether_its_virtual_ip_has_a_problem() {
+        var troubled = TestNode.member("pg-1", Map.of("vip_problem", "cannot be set"));
+
+        assertThat(lines(TestNode.leader()
+                        .withCluster(TestNode.cluster(ME, List.of()).with(troubled))))
+                .contains("regent_vip_problem 1");
+    }
+
+    @Test
     void a_member_with_a_pooler_says_whether_that_has_a_problem() {
         var cluster = TestNode.cluster(ME, List.of());
         var fine = TestNode.member("pg-1", Map.of("pgbouncer", "h:6432"));

@@ -161,7 +161,10 @@ final class Release {
                     return;
                 }
                 if (last) {
-                    LOG.warn("PgBouncer at {} could not be pointed to the new primary: it {}", pooler.console(), failure.get());
+                    LOG.warn(
+                            "PgBouncer at {} could not be pointed to the new primary: it {}",
+                            pooler.console(),
+                            failure.get());
                     if (paused) {
                         reconciler.resume(own, Map.of(pooler.console(), count)).forEach(LOG::warn);
                     }

@@ -158,7 +158,8 @@ public enum Rule {
     AWAIT_TURN("LES-073", "my data diverged from the leader's, and stay until the data of another member are replaced"),
     NEXT_TURN("LES-073", "my data diverged from the leader's, and are replaced next, after those of another member"),
     START_UNREWOUND(
-            "HA-116", "the timelines diverged and pg_rewind did not help, the member must be reinitialized (regentctl reinit)"),
+            "HA-116",
+            "the timelines diverged and pg_rewind did not help, the member must be reinitialized (regentctl reinit)"),
     START_DIVERGED(
             "D-106", "the timelines diverged, but neither use_pg_rewind nor removing the data directory is allowed"),
     START_UNCOMPARED("LES-023", "starting as a secondary without a leader, until the logs can be compared"),

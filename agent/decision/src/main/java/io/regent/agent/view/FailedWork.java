@@ -32,7 +32,9 @@ public record FailedWork(Task task, String reason, int times, long at) {
         if (task != Task.REWIND) {
             return "";
         }
-        return spoilt ? " (reinitialize the member with regentctl reinit)" : " before it changed a file, and is retried";
+        return spoilt
+                ? " (reinitialize the member with regentctl reinit)"
+                : " before it changed a file, and is retried";
     }
 
     /** The failure that this turn has to reckon with: one that was reported just now, or an earlier one. */

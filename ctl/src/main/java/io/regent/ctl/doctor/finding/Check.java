@@ -14,6 +14,8 @@ public enum Check {
     AGENT_LOGIN_REFUSED(CRITICAL, "PostgreSQL refuses the login of its agent"),
     AGENT_TLS_FAILS(CRITICAL, "TLS verification fails between an agent and its PostgreSQL"),
     DISK_FULL(CRITICAL, "A data, WAL or tablespace volume is full"),
+    PGBOUNCER_PROBLEM(CRITICAL, "A PgBouncer is unreachable, paused or not connected to the primary"),
+    VIP_PROBLEM(CRITICAL, "A virtual IP cannot be added or removed"),
     NO_CANDIDATE(CRITICAL, "No standby can take over when the leader fails"),
     UNSAFE_WRITES(CRITICAL, "A crash of the operating system destroys the database"),
     RESTORE_FAILS(CRITICAL, "The newest backup cannot be restored"),

@@ -100,7 +100,8 @@ class ReplacementTest {
                                 .view())
                         .orElseThrow()
                         .reason())
-                .endsWith("0/3000000; they cannot be rewound, reinitialize the member with regentctl reinit: no common ancestor");
+                .endsWith(
+                        "0/3000000; they cannot be rewound, reinitialize the member with regentctl reinit: no common ancestor");
         assertThat(StuckStandby.of(diverged()
                                 .with(new BackgroundWork.Failed(Task.REWIND, "No space left on device"))
                                 .view())

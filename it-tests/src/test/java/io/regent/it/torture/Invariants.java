@@ -22,7 +22,14 @@ final class Invariants {
     private final Optional<String> primary;
     private final ReportWatch reports;
 
-    Invariants(Setup setup, Circumstances circumstances, Scene scene, Routes routes, Host gateway, RunLog log) {
+    Invariants(
+            Setup setup,
+            Circumstances circumstances,
+            Scene scene,
+            Routes routes,
+            Host gateway,
+            Changes changes,
+            RunLog log) {
         this.setup = setup;
         this.circumstances = circumstances;
         this.scene = scene;
@@ -31,7 +38,7 @@ final class Invariants {
         hadCandidate = setup.mode() == Mode.ASYNC || awaitSynchronousCandidate();
         primary = incarnationOf(scene.leader());
         reports = new ReportWatch(
-                setup, scene, gateway, () -> Math.max(scene.ledger().lastTold(), routes.lastCommit()), log);
+                setup, scene, gateway, () -> Math.max(scene.ledger().lastTold(), routes.lastCommit()), changes, log);
     }
 
     /** Ends the observation, and returns the violations. */

@@ -38,12 +38,14 @@ final class ReportWatch {
 
     private final Setup setup;
     private final DoubleSupplier lastCommit;
+    private final Changes changes;
     private final RunLog log;
     private final List<Report> reports = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
 
     /** @param lastCommit of any client, in seconds of the run */
-    ReportWatch(Setup setup, Scene scene, Host gateway, DoubleSupplier lastCommit, RunLog log) {
+    ReportWatch(Setup setup, Scene scene, Host gateway, DoubleSupplier lastCommit, Changes changes, RunLog log) {
+        this.changes = changes;
         this.setup = setup;
         this.lastCommit = lastCommit;
         this.log = log;
@@ -107,16 +109,25 @@ final class ReportWatch {
                 double since = lastCommit.getAsDouble();
                 double blockedFor = log.now() - since;
                 if (blockedFor > source.deadline(setup)) {
+                    double asked = log.now();
                     var report = causes.get().map(named -> new Report(source, member, blockedFor, named));
                     report.ifPresent(said -> log.detail("  " + said));
                     LockSupport.parkNanos(TO_RECONNECT.toNanos());
                     if (lastCommit.getAsDouble() <= since) {
-                        report.ifPresent(reports::add);
+                        // a wrong cause is wrong at any time, but a new cause takes time to detect
+                        report.filter(said ->
+                                        !said.causes().isEmpty() || changes.latest() < asked - timeToCatchUp(source))
+                                .ifPresent(reports::add);
                     }
                 }
                 LockSupport.parkNanos(BETWEEN_CHECKS.toNanos());
             }
         });
+    }
+
+    /** In seconds: two HA cycles of the outage have passed already. */
+    private double timeToCatchUp(Source source) {
+        return source.deadline(setup) - 2 * setup.cycle();
     }
 
     /** A pending alert counts, because its {@code for} is the operator's choice. Without an agent to scrape there are no metrics to judge. */

@@ -17,9 +17,11 @@ final class Round {
     private final PriorityQueue<Step> steps = new PriorityQueue<>(Comparator.comparingDouble(Step::at));
     private final List<Hit> hits = new ArrayList<>();
     private final Scene scene;
+    private final Changes changes;
     private final RunLog log;
 
-    Round(Scene scene, RunLog log) {
+    Round(Scene scene, Changes changes, RunLog log) {
+        this.changes = changes;
         this.scene = scene;
         this.log = log;
     }
@@ -41,9 +43,13 @@ final class Round {
     private void begin(PlannedFault planned) {
         var host = planned.target().in(scene);
         log.detail("FAULT %s on %s".formatted(planned, host));
-        hits.add(new Hit(planned.fault(), host.toString(), scene.roleOf(host), planned.lasting()));
+        var hit = new Hit(planned.fault(), host.toString(), scene.roleOf(host), planned.lasting());
+        hits.add(hit);
+        Runnable noteChange = hit.disrupts() ? changes::note : () -> {};
+        noteChange.run();
         var end = planned.fault().begin(scene, host);
         steps.add(new Step(log.now() + planned.lasting(), () -> {
+            noteChange.run();
             end.run();
             log.detail("END of %s on %s".formatted(planned, host));
         }));

@@ -45,6 +45,7 @@ final class Run implements AutoCloseable {
     private final ClusterHealth clusterHealth;
     private final Comparison comparison;
     private final StateWatch watch;
+    private final Changes changes;
     private final List<String> broken = new ArrayList<>();
     private int rounds;
     private double outage;
@@ -70,7 +71,8 @@ final class Run implements AutoCloseable {
         clients = new Clients(members, ledger, log);
         clusterHealth = new ClusterHealth(members, ledger, log, addressesMove());
         comparison = new Comparison(members, ledger, new Loss(setup.mode(), setup.ttl()), log);
-        watch = new StateWatch(members, log);
+        changes = new Changes(log::now);
+        watch = new StateWatch(members, changes, log);
     }
 
     /** Returns when clients write into a cluster that is well. */
@@ -143,7 +145,7 @@ final class Run implements AutoCloseable {
         var missing = CutOffLeader.isAllOf(faults, setup)
                 ? CompletableFuture.supplyAsync(new CutOffLeader(scene, watch)::missing)
                 : CompletableFuture.completedFuture(List.<String>of());
-        var hits = new Round(scene, log).inflict(faults);
+        var hits = new Round(scene, changes, log).inflict(faults);
         double load = load();
         missing.join().forEach(this::breakPromise);
         scene.heal();
@@ -171,7 +173,7 @@ final class Run implements AutoCloseable {
     }
 
     private Invariants observe() {
-        return new Invariants(setup, circumstances, scene, routes, gateway, log);
+        return new Invariants(setup, circumstances, scene, routes, gateway, changes, log);
     }
 
     /** An overloaded machine delays commits, reports and lease renewals, and so can cause each of these violations. */

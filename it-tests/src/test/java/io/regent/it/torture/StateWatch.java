@@ -19,6 +19,7 @@ final class StateWatch implements AutoCloseable {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final String PRIMARY = "role=primary state=running";
     private static final List<String> TOLD = List.of(
             "role", "state", "timeline", "replication_state", "sync_standby", "quorum_standby", "pause", "problem");
 
@@ -28,8 +29,8 @@ final class StateWatch implements AutoCloseable {
     private final Map<Host, String> latest = new ConcurrentHashMap<>();
     private volatile boolean ended;
 
-    StateWatch(List<Host> hosts, RunLog log) {
-        hosts.forEach(host -> Thread.ofPlatform().daemon().start(() -> watch(host, log)));
+    StateWatch(List<Host> hosts, Changes changes, RunLog log) {
+        hosts.forEach(host -> Thread.ofPlatform().daemon().start(() -> watch(host, changes, log)));
     }
 
     /** What a member last said of itself. */
@@ -37,13 +38,16 @@ final class StateWatch implements AutoCloseable {
         return latest.getOrDefault(host, "");
     }
 
-    private void watch(Host host, RunLog log) {
+    private void watch(Host host, Changes changes, RunLog log) {
         String before = "";
         while (!ended) {
             String state = state(host);
             if (!state.equals(before)) {
                 log.detail("  %s says: %s".formatted(host, state));
                 latest.put(host, state);
+                if (state.startsWith(PRIMARY) && !before.startsWith(PRIMARY)) {
+                    changes.note();
+                }
                 before = state;
             }
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());

@@ -1,0 +1,26 @@
+package io.regent.it.torture;
+
+import java.util.function.DoubleSupplier;
+
+/**
+ * When the cause of an outage may last have changed: a fault began or ended, or a primary came up. A promotion ends "no leader", for example,
+ * and the new primary then has to detect that its commits wait for a standby.
+ */
+final class Changes {
+
+    private final DoubleSupplier clock;
+    private volatile double latest = Double.NEGATIVE_INFINITY;
+
+    Changes(DoubleSupplier clock) {
+        this.clock = clock;
+    }
+
+    void note() {
+        latest = clock.getAsDouble();
+    }
+
+    /** In seconds of the run. */
+    double latest() {
+        return latest;
+    }
+}

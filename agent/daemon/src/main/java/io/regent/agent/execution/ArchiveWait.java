@@ -13,10 +13,14 @@ final class ArchiveWait {
     /** A command that is killed may leave half a file in the archive, so the one that runs gets a moment to finish. */
     private static final Duration GRACE = Duration.ofSeconds(3);
 
+    /** No client can write during a restart, and the server archives and sends the rest of its WAL when it runs again. */
+    private static final Duration RESTART_STALL = Duration.ofSeconds(10);
+
     private final LogArchive archive;
     private final LiveSettings settings;
     private final MachineClock clock;
     private Optional<Deadline> stalledAt = Optional.empty();
+    private Optional<Deadline> restartEnds = Optional.empty();
     private Optional<Deadline> graceEnds = Optional.empty();
     private int smallestBacklog = Integer.MAX_VALUE;
 
@@ -26,10 +30,14 @@ final class ArchiveWait {
         this.clock = clock;
     }
 
-    /** Why a restart waits no longer: the server archives the rest when it runs again. Empty while it may wait. */
+    /** Why a restart waits no longer, for the archiver or for a WAL sender. Empty while it may wait. */
     Optional<String> beforeRestart() {
-        return isStalled()
-                ? Optional.of("pg_ctl_timeout of %d s is over".formatted(limit().toSeconds()))
+        restartEnds = restartEnds.or(() -> Optional.of(Deadline.after(clock.nanos(), limit())));
+        if (restartEnds.orElseThrow().passedAt(clock.nanos())) {
+            return Optional.of("pg_ctl_timeout of %d s is over".formatted(limit().toSeconds()));
+        }
+        return isStalledFor(RESTART_STALL)
+                ? Optional.of("a restart waits %d s for progress".formatted(RESTART_STALL.toSeconds()))
                 : Optional.empty();
     }
 
@@ -45,12 +53,7 @@ final class ArchiveWait {
                     .map(_ -> "standby_cluster was removed from the configuration");
         }
         graceEnds = Optional.empty();
-        int backlog = archive.backlog();
-        if (backlog < smallestBacklog) {
-            smallestBacklog = backlog;
-            stalledAt = Optional.empty();
-        }
-        return isStalled()
+        return isStalledFor(limit())
                 ? Optional.of("no WAL segment was archived within pg_ctl_timeout (%d s)".formatted(limit().toSeconds()))
                 : Optional.empty();
     }
@@ -60,8 +63,13 @@ final class ArchiveWait {
         return settings.cluster().standbyCluster().isEmpty();
     }
 
-    private boolean isStalled() {
-        stalledAt = stalledAt.or(() -> Optional.of(Deadline.after(clock.nanos(), limit())));
+    private boolean isStalledFor(Duration time) {
+        int backlog = archive.backlog();
+        if (backlog < smallestBacklog) {
+            smallestBacklog = backlog;
+            stalledAt = Optional.empty();
+        }
+        stalledAt = stalledAt.or(() -> Optional.of(Deadline.after(clock.nanos(), time)));
         return stalledAt.orElseThrow().passedAt(clock.nanos());
     }
 

@@ -94,7 +94,7 @@ final class ServerStop {
             return postgres.stop(StopMode.FAST, UNLIMITED, resting(progress::shutDownAt));
         }
         var wait = new ArchiveWait(archive, settings, clock);
-        Outcome stopped = despiteArchiver(wait::beforeStandbyCluster, this::resting);
+        Outcome stopped = cutShort(whileArchiving(wait::beforeStandbyCluster), this::resting);
         if (!(stopped instanceof Outcome.Done) || postgres.shutdownCheckpoint().isEmpty()) {
             return stopped;
         }
@@ -122,15 +122,16 @@ final class ServerStop {
 
     /** The fast stop of a server that starts again in place. */
     Outcome beforeRestart() {
-        return despiteArchiver(
-                new ArchiveWait(postgres.archive(), settings, clock)::beforeRestart, told -> told::accept);
+        return cutShort(new ArchiveWait(postgres.archive(), settings, clock)::beforeRestart, told -> told::accept);
     }
 
     /**
-     * After its shutdown checkpoint a primary waits for its archiver, however long {@code archive_command} hangs. An immediate shutdown at that
-     * point loses nothing: the control file says "shut down", and the segments stay marked for archiving.
+     * A fast stop. After its shutdown checkpoint a primary waits for its archiver and its WAL senders, however long they hang. An immediate
+     * shutdown at that point loses nothing: the control file says "shut down", and the segments stay marked for archiving.
+     *
+     * @param objection asked from the checkpoint on; names why the wait ends
      */
-    private Outcome despiteArchiver(
+    private Outcome cutShort(
             Supplier<Optional<String>> objection, Function<Consumer<ShutdownCheckpoint>, StopListener> listener) {
         var shutDown = new AtomicBoolean();
         Deadline end = Deadline.after(clock.nanos(), UNLIMITED);
@@ -141,11 +142,11 @@ final class ServerStop {
             if (!(stopped instanceof Outcome.StillUnderWay) || end.passedAt(clock.nanos())) {
                 return stopped;
             }
-            Optional<String> reason =
-                    shutDown.get() && postgres.archive().backlog() > 0 ? objection.get() : Optional.empty();
+            Optional<String> reason = shutDown.get() ? objection.get() : Optional.empty();
             if (reason.isPresent()) {
                 LOG.warn(
-                        "PostgreSQL has written its shutdown checkpoint, and is stopped without waiting for its archiver: {}",
+                        "PostgreSQL has written its shutdown checkpoint, and is stopped without waiting for {}: {}",
+                        SlowStopReport.blockers(postgres.process()),
                         reason.get());
                 return atOnce();
             }
@@ -155,6 +156,11 @@ final class ServerStop {
                         clock.nanos(), settings.cluster().server().pgCtlTimeout());
             }
         }
+    }
+
+    /** Before a demotion the WAL senders are never cut short: a successor needs what they send. */
+    private Supplier<Optional<String>> whileArchiving(Supplier<Optional<String>> objection) {
+        return () -> postgres.archive().backlog() > 0 ? objection.get() : Optional.empty();
     }
 
     /** Where every commit that counts is on another member as well, a stop need not wait for ever. */
@@ -173,10 +179,11 @@ final class ServerStop {
         }
         if (limit.isEmpty()) {
             // Once a successor has the lease, no client waits for this server, and its archiver may take its time.
-            return despiteArchiver(
-                    () -> Optional.of("pg_ctl_timeout of %d s is over, and no member has taken the leader lease"
-                                    .formatted(patience.toSeconds()))
-                            .filter(_ -> leadership.isHeld()),
+            return cutShort(
+                    whileArchiving(
+                            () -> Optional.of("pg_ctl_timeout of %d s is over, and no member has taken the leader lease"
+                                            .formatted(patience.toSeconds()))
+                                    .filter(_ -> leadership.isHeld())),
                     told -> resting(told.andThen(progress::shutDownAt)));
         }
         LOG.warn(

@@ -161,6 +161,47 @@ class StandbyClusterCommandsTest extends PerformerUnderTest {
     }
 
     @Test
+    void a_wal_sender_that_hangs_holds_a_restart_up_for_a_limited_time() {
+        node.postgres.is(Samples.primary(1));
+        node.postgres.endsCleanly();
+        node.postgres.hasHungWalSender();
+        given.performer.carryOut(new Action.FinishStop(), given.leading());
+
+        letTimePassUntilIdle();
+
+        assertThat(node.postgres.calls()).endsWith("stop IMMEDIATE");
+    }
+
+    @Test
+    void a_restart_waits_ten_seconds_for_the_next_archived_segment() {
+        node.postgres.hasBacklog(2);
+        var wait = new ArchiveWait(node.postgres.archive(), node.settings, node.clock);
+        assertThat(wait.beforeRestart()).isEmpty();
+
+        node.clock.advance(Duration.ofSeconds(9));
+        node.postgres.hasBacklog(1);
+        assertThat(wait.beforeRestart()).isEmpty();
+        node.clock.advance(Duration.ofSeconds(9));
+        assertThat(wait.beforeRestart()).isEmpty();
+        node.clock.advance(Duration.ofSeconds(2));
+
+        assertThat(wait.beforeRestart()).contains("a restart waits 10 s for progress");
+    }
+
+    @Test
+    void a_restart_waits_for_a_working_archiver_no_longer_than_pg_ctl_timeout() {
+        var wait = new ArchiveWait(node.postgres.archive(), node.settings, node.clock);
+        for (int backlog = 100; backlog > 93; backlog--) {
+            node.postgres.hasBacklog(backlog);
+            assertThat(wait.beforeRestart()).isEmpty();
+            node.clock.advance(Duration.ofSeconds(9));
+        }
+        node.postgres.hasBacklog(93);
+
+        assertThat(wait.beforeRestart()).contains("pg_ctl_timeout of 60 s is over");
+    }
+
+    @Test
     void an_archiver_that_hangs_holds_a_switchover_without_a_successor_up_for_a_limited_time() {
         beginWithBacklog(new Action.Demote(Demotion.GRACEFUL));
 

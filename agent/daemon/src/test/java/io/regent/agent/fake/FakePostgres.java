@@ -77,6 +77,7 @@ public final class FakePostgres implements Postgres {
     private volatile List<String> refusedParameters = List.of();
     private volatile boolean archives;
     private volatile int backlog;
+    private volatile boolean walSenderHangs;
     private volatile Optional<ShutdownCheckpoint> end = Optional.empty();
     private volatile Optional<WorkProgress> progress = Optional.empty();
     private volatile Optional<ListenAddresses> listen = Optional.empty();
@@ -126,6 +127,11 @@ public final class FakePostgres implements Postgres {
     /** So many segments wait for the archive; a fast stop gets no further than the shutdown checkpoint while any does. */
     public void hasBacklog(int segments) {
         backlog = segments;
+    }
+
+    /** A fast stop gets no further than the shutdown checkpoint, because a standby does not confirm it. */
+    public void hasHungWalSender() {
+        walSenderHangs = true;
     }
 
     /** How the method ends from now on; {@link Outcome.Done} unless told else. */
@@ -217,7 +223,7 @@ public final class FakePostgres implements Postgres {
     @Override
     public Outcome stop(StopMode mode, Duration timeout, StopListener listener) {
         Outcome outcome = call("stop", mode.name());
-        if (outcome instanceof Outcome.Done && mode == StopMode.FAST && backlog > 0) {
+        if (outcome instanceof Outcome.Done && mode == StopMode.FAST && (backlog > 0 || walSenderHangs)) {
             listener.shutDownAt(END);
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
             return Thread.interrupted() ? new Outcome.Cancelled() : new Outcome.StillUnderWay();

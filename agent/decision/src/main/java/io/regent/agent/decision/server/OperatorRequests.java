@@ -45,11 +45,16 @@ public final class OperatorRequests {
     private static Optional<Decision> restart(View view, OperatorRequest.Restart restart) {
         return view.postgres() instanceof PostgresState.Running
                 ? SyncRelease.decide(view).or(() -> Decisions.does(new Action.Restart(restart), Rule.RESTART))
-                : StartOnRequest.decide(view)
-                        .or(() -> refuse(
-                                view.paused()
-                                        ? "postgres is not running, and is started when the cluster is resumed"
-                                        : "postgres is not running"));
+                : StartOnRequest.decide(view).or(() -> refuse(whyNotRestarted(view)));
+    }
+
+    private static String whyNotRestarted(View view) {
+        if (view.postgres() instanceof PostgresState.Unresponsive server) {
+            return "postgres is running, but the agent cannot query it: " + server.reason();
+        }
+        return view.paused()
+                ? "postgres is not running, and is started when the cluster is resumed"
+                : "postgres is not running";
     }
 
     private static Optional<Decision> reinitialize(View view, OperatorRequest.Reinitialize request) {

@@ -15,6 +15,7 @@ import io.regent.agent.view.OperatorRequest;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState.HalfDone;
+import io.regent.postgres.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,14 @@ class OperatorRequestsTest {
     @Test
     void a_standby_is_restarted_on_request() {
         is(restart().asStandby().whileLeaseIsHeldBy("pg-1"), new Action.Restart(ANYHOW), Rule.RESTART);
+    }
+
+    @Test
+    void a_refused_restart_does_not_call_a_running_server_stopped() {
+        is(
+                restart().unresponsive(Role.STANDBY).whileLeaseIsHeldBy("pg-1"),
+                new Action.RefuseRequest("postgres is running, but the agent cannot query it: it hangs"),
+                Rule.REFUSE_REQUEST);
     }
 
     @Test

@@ -171,7 +171,8 @@ async function settings() {
     const lines = error ? [] : differences(before, after);
     changes.replaceChildren(...(error ? [element('li', {}, `This is no JSON: ${error}`)]
       : lines.length ? lines.map(changeItem) : [element('li', { className: 'muted' }, 'Nothing is changed yet.')]));
-    form.querySelector('.do').disabled = lines.length === 0;
+    // the button belongs to the form, but stands outside of it
+    [...form.elements].find(control => control.matches('.do')).disabled = lines.length === 0;
   };
   const form = ask({
     title: 'Settings of the cluster',

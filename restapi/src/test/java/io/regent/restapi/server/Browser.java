@@ -12,13 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -35,6 +38,7 @@ final class Browser implements AutoCloseable {
     private final WebSocket socket;
     private final Map<Integer, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
     private final AtomicInteger lastId = new AtomicInteger();
+    private final Queue<String> uncaught = new ConcurrentLinkedQueue<>();
     private final String session;
     private volatile Optional<String> login = Optional.empty();
 
@@ -66,6 +70,7 @@ final class Browser implements AutoCloseable {
                 .path("sessionId")
                 .asText();
         call("Page.enable", Map.of());
+        call("Runtime.enable", Map.of());
     }
 
     /** Where it is installed; empty on a machine without it. */
@@ -132,6 +137,15 @@ final class Browser implements AutoCloseable {
             throw new AssertionError(expression + ": " + answer.path("exceptionDetails"));
         }
         return answer.path("result").path("value").asText();
+    }
+
+    /** The exceptions and rejected promises that no script has caught since the last call. */
+    List<String> takeUncaughtErrors() {
+        var errors = new ArrayList<String>();
+        for (String error = uncaught.poll(); error != null; error = uncaught.poll()) {
+            errors.add(error);
+        }
+        return errors;
     }
 
     /** What a reader sees of the page. */
@@ -261,6 +275,8 @@ final class Browser implements AutoCloseable {
                 JsonNode told = JSON.readTree(message);
                 if (told.has("id")) {
                     Optional.ofNullable(waiting.remove(told.path("id").asInt())).ifPresent(one -> one.complete(told));
+                } else if (told.path("method").asText().equals("Runtime.exceptionThrown")) {
+                    uncaught.add(told.path("params").path("exceptionDetails").toString());
                 } else {
                     String event = told.path("method").asText();
                     Thread.ofVirtual().start(() -> react(event, told.path("params")));

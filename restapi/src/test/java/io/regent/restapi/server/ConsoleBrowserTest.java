@@ -91,6 +91,16 @@ class ConsoleBrowserTest {
         if (!ended) {
             server.close();
         }
+        assertThat(browser.takeUncaughtErrors())
+                .as("uncaught JavaScript errors")
+                .isEmpty();
+    }
+
+    @Test
+    void an_uncaught_javascript_error_is_noticed() {
+        browser.value("new Promise(done => setTimeout(() => { setTimeout(done); throw new Error('planted'); }))");
+
+        assertThat(browser.takeUncaughtErrors()).singleElement().asString().contains("planted");
     }
 
     @Test
@@ -414,6 +424,8 @@ class ConsoleBrowserTest {
         open();
         browser.press("Settings");
         browser.awaitText("Nothing is changed yet.");
+        assertThat(browser.value("document.querySelector('dialog[open] .do').disabled"))
+                .isEqualTo("true");
         browser.value("""
                 (text => {
                   text.value = '{"ttl": 20, "postgresql": {"parameters": {"work_mem": "8MB"}}}';

@@ -115,11 +115,29 @@ class ContainerIT {
 
     @Test
     @Spec("LES-050")
-    void a_container_that_is_stopped_as_soon_as_it_runs_ends_at_once() {
-        var id = engine().createContainerCmd(ContainerEngine.IMAGE).exec().getId();
+    void a_container_that_is_stopped_as_soon_as_it_runs_ends_at_once() throws IOException {
+        // Without a configuration the agent would exit by itself. With this one it waits for a DCS until it is stopped.
+        var configuration = folder("configuration", "regent.yml", """
+                scope: demo
+                name: node-1
+                restapi: {listen: 127.0.0.1:8008, connect_address: 127.0.0.1:8008}
+                etcd3: {host: 127.0.0.1:1}
+                postgresql:
+                  listen: 127.0.0.1:5432
+                  connect_address: 127.0.0.1:5432
+                  data_dir: /var/lib/postgresql/demo
+                  authentication: {superuser: {username: postgres}, replication: {username: replicator}}
+                """);
+        var id = engine().createContainerCmd(ContainerEngine.IMAGE)
+                .withHostConfig(HostConfig.newHostConfig()
+                        .withBinds(new Bind(configuration.toString(), new Volume("/etc/regent"))))
+                .exec()
+                .getId();
         engine().startContainerCmd(id).exec();
 
-        assertThat(stop(id)).as("137 if it had to be killed").isEqualTo(143);
+        assertThat(stop(id))
+                .as("143 before the agent handles SIGTERM, 0 afterwards, 137 if it had to be killed")
+                .isIn(143L, 0L);
     }
 
     /** The exit code of a container that was given its time. */

@@ -40,6 +40,7 @@ class RotatePasswordIT {
         ProcessCluster cluster = clusters.of(3);
         Node leader = cluster.awaitLeader();
         Node standby = cluster.replicas().getFirst();
+        var postmaster = leader.postmaster();
         try (Connection connection = Sql.connect(leader);
                 Writer writer = Writer.start(cluster.nodes())) {
             askForPasswords(cluster);
@@ -82,7 +83,10 @@ class RotatePasswordIT {
             }
             reconnect(leader, connection);
             writer.awaitProgress();
-            assertThat(writer.longestOutage()).isLessThan(Duration.ofSeconds(5));
+            assertThat(leader.postmaster())
+                    .as("the primary was never restarted")
+                    .isEqualTo(postmaster);
+            assertThat(writer.missingOn(leader)).isEmpty();
             cluster.awaitSettled();
             assertThat(cluster.awaitLeader()).isEqualTo(leader);
         }

@@ -3,6 +3,7 @@ package io.regent.agent.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.LogLines;
@@ -13,16 +14,17 @@ import io.regent.restapi.client.ClientAccess;
 import io.regent.restapi.client.ClientTls;
 import io.regent.restapi.client.MemberClient;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -40,6 +42,9 @@ class PeerPollTest {
     Path data;
 
     private final List<ServerSocket> servers = new ArrayList<>();
+
+    /** What the members that hang see of their connections, in order. */
+    private final List<String> connections = new CopyOnWriteArrayList<>();
 
     @AutoClose
     private final LogLines log = new LogLines(PeerPoll.class, Level.WARN);
@@ -72,13 +77,13 @@ class PeerPollTest {
         hanging.forEach(name -> members.add(new MemberName(name)));
         members.add(new MemberName("node-40"));
         var client = new MemberClient(new ClientAccess(Optional.empty(), ClientTls.DEFAULT));
-        long begun = System.nanoTime();
 
         Peers peers = new PeerPoll(node.clock, node.agentComponents.keeper(), () -> client).ask(members, node.view());
 
-        assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                .as("one after another they would take twice as long")
-                .isLessThan(Duration.ofSeconds(hanging.size()));
+        Await.until(() -> connections.size() == 2 * hanging.size());
+        assertThat(List.copyOf(connections).subList(0, hanging.size()))
+                .as("every member is asked before the first is given up")
+                .containsOnly("opened");
         assertThat(peers)
                 .isInstanceOfSatisfying(
                         Peers.Asked.class,
@@ -94,11 +99,22 @@ class PeerPollTest {
                 .containsExactlyElementsOf(hanging);
     }
 
-    /** Its kernel takes connections, and nobody serves them. */
+    /** Takes a connection, and never answers. */
     private int listening() throws IOException {
         var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         servers.add(server);
+        Thread.startVirtualThread(() -> hang(server));
         return server.getLocalPort();
+    }
+
+    private void hang(ServerSocket server) {
+        try (Socket socket = server.accept()) {
+            connections.add("opened");
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            connections.add("closed");
+        } catch (IOException _) {
+            connections.add("reset");
+        }
     }
 
     private int answering() throws IOException {

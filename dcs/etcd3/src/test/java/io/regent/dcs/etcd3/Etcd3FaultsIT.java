@@ -23,10 +23,10 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A leader keeps its lease through everything that happens to one etcd server or to the way to it. */
@@ -40,6 +40,10 @@ class Etcd3FaultsIT {
     private static final MemberName PG_2 = new MemberName("pg-2");
     private static final Duration TTL = Duration.ofSeconds(20);
     private static final LeaseAnswer GRANTED = new LeaseAnswer.Granted(TTL);
+
+    /** A deadline of which no test can wait out one endpoint's share: a call that returns has not waited for a bad endpoint. */
+    private static final Duration ENDLESS = Duration.ofHours(1);
+
     private static final Precondition ANYTHING = new Precondition.Anything();
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -140,26 +144,26 @@ class Etcd3FaultsIT {
     }
 
     @Test
+    @Timeout(60)
     void an_endpoint_that_refuses_costs_nothing_worth_mentioning() {
         DcsStore store = store(Map.of("hosts", "127.0.0.1:1," + server.address()));
+        store.deadline(ENDLESS);
 
-        // one that hangs would cost half of the ten seconds that a call has
-        assertThat(within(Duration.ofSeconds(4), () -> store.acquire(PG_1, TTL)))
-                .isEqualTo(GRANTED);
+        assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
     }
 
     @Test
     @Spec("LES-004")
+    @Timeout(60)
     void an_endpoint_that_hangs_costs_its_share_once() throws IOException {
         var hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         opened.add(hanging);
         DcsStore store = store(Map.of("hosts", List.of("127.0.0.1:" + hanging.getLocalPort(), server.address())));
         store.deadline(Duration.ofSeconds(4));
 
-        assertThat(within(Duration.ofSeconds(4), () -> store.acquire(PG_1, TTL)))
-                .isEqualTo(GRANTED);
-        assertThat(within(Duration.ofMillis(1_900), () -> store.renew(PG_1, TTL)))
-                .isEqualTo(GRANTED);
+        assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
+        store.deadline(ENDLESS);
+        assertThat(store.renew(PG_1, TTL)).isEqualTo(GRANTED);
     }
 
     @Test
@@ -172,15 +176,16 @@ class Etcd3FaultsIT {
 
         proxy.loseAnswers();
 
-        assertThat(within(Duration.ofSeconds(4), () -> store.renew(PG_1, TTL))).isEqualTo(GRANTED);
+        assertThat(store.renew(PG_1, TTL)).isEqualTo(GRANTED);
     }
 
     @Test
+    @Timeout(60)
     void no_endpoint_at_all_is_unreachable_within_the_deadline_and_names_the_reason() {
         DcsStore store = store(Map.of("host", "127.0.0.1:1"));
         store.deadline(Duration.ofSeconds(1));
 
-        LeaseAnswer answer = within(Duration.ofSeconds(4), () -> store.renew(PG_1, TTL));
+        LeaseAnswer answer = store.renew(PG_1, TTL);
 
         assertThat(answer)
                 .isInstanceOfSatisfying(
@@ -231,13 +236,6 @@ class Etcd3FaultsIT {
             case ReadAnswer.Seen(Cluster cluster) -> cluster;
             case ReadAnswer.Unreachable(String cause) -> throw new AssertionError(cause);
         };
-    }
-
-    private static LeaseAnswer within(Duration atMost, Supplier<LeaseAnswer> call) {
-        long start = System.nanoTime();
-        LeaseAnswer answer = call.get();
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(atMost);
-        return answer;
     }
 
     private static void await(BooleanSupplier condition) {

@@ -196,18 +196,14 @@ class Etcd3WaysIT {
         return new PemFile(name, TestCertificates.file(folder, name));
     }
 
-    /** Long before the time for an answer is over. */
+    /** The deadline is beyond the test's own limit: a call that returns has not waited for it. */
     private static void assertToldAtOnce(DcsStore store, String reason) {
-        Duration deadline = Duration.ofMinutes(2);
-        store.deadline(deadline);
-        long start = System.nanoTime();
+        store.deadline(Duration.ofHours(1));
 
         assertThat(store.read())
                 .isInstanceOfSatisfying(
                         ReadAnswer.Unreachable.class,
                         silence -> assertThat(silence.cause()).contains(reason));
-
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(deadline.dividedBy(2));
     }
 
     private static DcsStore store(String address, Map<String, Object> more) {

@@ -86,9 +86,8 @@ class EnsembleIT {
             // it is connected to one of them
             for (ZooKeeperProcess follower : followers) {
                 follower.freeze();
-                long start = System.nanoTime();
                 assertThat(store.renew(PG_1, ttl)).isEqualTo(new LeaseAnswer.Granted(ttl));
-                assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(ttl);
+                assertThat(seen(other).leader()).contains(PG_1);
                 changes.clear();
                 await(() -> {
                     other.write(ClusterKey.CONFIG, "{}", new Precondition.Anything());

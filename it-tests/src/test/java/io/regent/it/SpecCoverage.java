@@ -26,6 +26,8 @@ record SpecCoverage(Set<String> rows, SortedMap<String, String> tested, SortedMa
     private static final Pattern ROW = Pattern.compile("^\\|\\s*([A-Z]+-\\d+)\\s*\\|", Pattern.MULTILINE);
     private static final Pattern ANNOTATION = Pattern.compile("@Spec\\(([^)]*)\\)");
     private static final Pattern ID = Pattern.compile("\"([^\"]*)\"");
+    private static final Pattern LONG_CLASS = Pattern.compile("^@FullRun\\.Only$", Pattern.MULTILINE);
+    private static final String LONG_METHOD = "@FullRun.Only";
     private static final int LINE_WIDTH = 110;
 
     static SpecCoverage of(Path lists, List<Path> sources, Path notCoveredHere) {
@@ -51,6 +53,27 @@ record SpecCoverage(Set<String> rows, SortedMap<String, String> tested, SortedMa
                     .forEach(line -> elsewhere.put(line[0], line.length > 1 ? line[1] : ""));
         }
         return new SpecCoverage(rows, tested, elsewhere);
+    }
+
+    /** Rows of which plain {@code ./test} runs no test, although {@code ./test all} does. */
+    static Set<String> onlyInFullRun(List<Path> sources) {
+        var full = new TreeSet<String>();
+        var plain = new TreeSet<String>();
+        for (var source : sources) {
+            var text = SourceTree.text(source);
+            boolean wholeClass = LONG_CLASS.matcher(text).find();
+            // no empty line stands between the annotations of one test
+            for (var paragraph : text.split("\n\n", -1)) {
+                var rows = wholeClass || paragraph.contains(LONG_METHOD) ? full : plain;
+                ANNOTATION
+                        .matcher(paragraph)
+                        .results()
+                        .flatMap(annotation -> ID.matcher(annotation.group(1)).results())
+                        .forEach(id -> rows.add(id.group(1)));
+            }
+        }
+        full.removeAll(plain);
+        return full;
     }
 
     /** Ids that tests name and no list knows, each with the file: typing errors. */

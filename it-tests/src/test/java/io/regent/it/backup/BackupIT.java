@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -58,6 +59,7 @@ class BackupIT {
     }
 
     @Test
+    @FullRun.Only
     void barman_is_called_by_the_leader_when_no_standby_is_left() throws Exception {
         var cluster = clusters.prepared(2);
         var barman = Barman.overSsh(clusters.workspace(), cluster, SCHEDULE, EACH_MINUTE, Repository.WATCH_ONLY);

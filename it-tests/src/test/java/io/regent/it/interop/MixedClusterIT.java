@@ -5,6 +5,7 @@ import static io.regent.it.harness.Product.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -34,6 +35,7 @@ class MixedClusterIT {
     @EnumSource
     @Spec({"HA-007", "HA-026", "HA-034", "HA-038", "HA-040", "API-065"})
     void patroni_and_regent_take_over_from_each_other_on_every_store(SharedStore store) throws Exception {
+        FullRun.onlyUnless(store == SharedStore.ETCD3);
         assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
         assumeThat(store.isInstalled()).as("%s and its Python module", store).isTrue();
         try (var server = store.start()) {

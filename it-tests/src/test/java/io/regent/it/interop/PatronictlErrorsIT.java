@@ -3,6 +3,7 @@ package io.regent.it.interop;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
@@ -86,6 +87,7 @@ class PatronictlErrorsIT {
 
     @Spec("CTL-063")
     @Test
+    @FullRun.Only
     void every_error_begins_with_the_line_of_patronictl() throws IOException {
         assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
         var cluster = clusters.prepared(1);

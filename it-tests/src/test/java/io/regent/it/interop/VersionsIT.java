@@ -3,6 +3,7 @@ package io.regent.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -44,6 +45,7 @@ class VersionsIT {
     @ParameterizedTest
     @ValueSource(ints = {13, 17, 18, 19})
     void a_cluster_is_made_switched_over_failed_over_and_rewound(int version) throws Exception {
+        FullRun.onlyUnless(version == 13);
         assumeTrue(PostgresVersions.present().containsKey(version), "PostgreSQL " + version + " cannot be had here");
         ProcessCluster processCluster = clusters.of(2, PostgresVersions.server(version));
         Node first = processCluster.awaitLeader();

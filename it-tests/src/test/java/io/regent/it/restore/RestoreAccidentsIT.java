@@ -4,6 +4,7 @@ import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static io.regent.it.restore.RestoredCluster.askCopy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
 import io.regent.it.harness.Clusters;
@@ -19,15 +20,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores in which something dies. Those that take minutes run in {@code ./test restores}. */
 class RestoreAccidentsIT {
-
-    static final String ALL = "regent.it.restores";
 
     private static final String STEPS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM steps";
 
@@ -48,7 +46,7 @@ class RestoreAccidentsIT {
 
     @BeforeEach
     void prepare() {
-        cluster = clusters.prepared(Boolean.getBoolean(ALL) ? 3 : 2);
+        cluster = clusters.prepared(FullRun.count(2, 3));
         repository = new PgBackRest(clusters.workspace(), cluster, Repository.WATCH_ONLY);
         restored = new RestoredCluster(clusters.workspace(), cluster);
     }
@@ -131,7 +129,7 @@ class RestoreAccidentsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = ALL, matches = "true", disabledReason = "./test restores")
+    @FullRun.Only
     void all_machines_are_lost_at_every_step() throws Exception {
         String target = startAndMakeAMistake();
         restored.killAt("Checking on", "--to", target);
@@ -158,7 +156,7 @@ class RestoreAccidentsIT {
     @ValueSource(
             strings = {"Restoring on", "Giving the copy", "and setting its data aside", "Putting the copy in the place"
             })
-    @EnabledIfSystemProperty(named = ALL, matches = "true", disabledReason = "./test restores")
+    @FullRun.Only
     void an_abort_after_all_machines_were_lost_brings_everything_back(String step) throws Exception {
         String target = startAndMakeAMistake();
         if (step.equals("Restoring on")) {
@@ -173,7 +171,7 @@ class RestoreAccidentsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = ALL, matches = "true", disabledReason = "./test restores")
+    @FullRun.Only
     void a_cluster_that_has_lost_all_its_data_comes_back_with_passwords_of_today() throws Exception {
         startAndMakeAMistake();
         restored.commit("ALTER ROLE replicator PASSWORD 'of the past'");
@@ -192,7 +190,7 @@ class RestoreAccidentsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = ALL, matches = "true", disabledReason = "./test restores")
+    @FullRun.Only
     void a_timeline_that_the_old_cluster_takes_meanwhile_is_left_to_it_and_so_are_its_logical_slots() throws Exception {
         Node first = cluster.nodes().getFirst();
         startAndMakeAMistake();

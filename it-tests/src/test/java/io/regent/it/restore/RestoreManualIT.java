@@ -5,6 +5,7 @@ import static io.regent.it.restore.RestoredCluster.found;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.FullRun;
 import io.regent.it.backup.Barman;
 import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
@@ -65,6 +66,7 @@ class RestoreManualIT {
     }
 
     @Test
+    @FullRun.Only
     void with_barman() throws Exception {
         var cluster = clusters.prepared(2);
         var repository = new Barman(clusters.workspace(), cluster, Repository.WATCH_ONLY);

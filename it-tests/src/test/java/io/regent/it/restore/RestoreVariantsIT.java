@@ -1,11 +1,11 @@
 package io.regent.it.restore;
 
-import static io.regent.it.restore.RestoreAccidentsIT.ALL;
 import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static io.regent.it.restore.RestoredCluster.askCopy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
 import io.regent.it.backup.Barman;
 import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
@@ -30,14 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Other tools, versions and sizes; in {@code ./test restores}. */
-@EnabledIfSystemProperty(named = ALL, matches = "true", disabledReason = "./test restores")
+@FullRun.Only
 class RestoreVariantsIT {
 
     private static final String A_PARAMETER = "    unix_socket_directories:";

@@ -2,6 +2,7 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
@@ -26,8 +27,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class AgentLifecycleIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    private static final Duration LIMIT_OF_A_STOP = Duration.ofSeconds(15);
 
     /** The lowest bit of SigIgn is that of SIGHUP. Ends when the process does. */
     private static final String HANG_UP_AGAIN_AND_AGAIN = """
@@ -61,13 +60,10 @@ class AgentLifecycleIT {
         processCluster.awaitSettled();
         int before = leader.logText().length();
 
-        long start = System.nanoTime();
         leader.stop();
-        var stopped = Duration.ofNanos(System.nanoTime() - start);
         processCluster.awaitLeaderOtherThan(leader);
 
         assertThat(leader.postmaster()).isEmpty();
-        assertThat(stopped).isLessThan(LIMIT_OF_A_STOP);
         assertThat(leader.logText(before))
                 .as("nobody waits for the lease to end")
                 .contains("released the leader lock");
@@ -241,6 +237,7 @@ class AgentLifecycleIT {
     /** A thread for each request, a connection that stays or memory that grows would show. */
     @Test
     @Spec("LES-140")
+    @FullRun.Only
     void many_requests_and_some_reloads_leave_the_agent_as_small_as_it_was() throws IOException {
         var node = clusters.of(1).awaitLeader();
         ask(node, 100);

@@ -2,6 +2,7 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -91,6 +92,7 @@ class BadInputIT {
     /** The attempts fail one step further each time: at once, with half a directory, and on the new server. */
     @Test
     @Spec("LES-105")
+    @FullRun.Only
     void members_that_start_at_once_try_one_after_the_other_until_there_is_one_cluster() throws Exception {
         var processCluster = clusters.prepared(5);
         Path folder = clusters.workspace().path(".").normalize();

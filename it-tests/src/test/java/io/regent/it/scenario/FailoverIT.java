@@ -2,6 +2,7 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -49,6 +50,7 @@ class FailoverIT {
     /** Both replicas wait for their archive; the one that has not taken the lease is given an answer. */
     @Test
     @Spec("LES-054")
+    @FullRun.Only
     void a_promotion_that_does_not_end_makes_room_for_another_member() throws Exception {
         var processCluster = clusters.of(3);
         var former = processCluster.awaitLeader();

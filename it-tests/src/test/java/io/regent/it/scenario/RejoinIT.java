@@ -2,6 +2,7 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -55,6 +56,7 @@ class RejoinIT {
 
     @Test
     @Spec({"CFG-022", "CFG-101", "HA-116", "LES-073"})
+    @FullRun.Only
     void a_rewind_that_fails_leaves_the_data_until_they_may_be_removed_and_one_without_a_source_waits()
             throws Exception {
         var processCluster = clusters.of(2);
@@ -97,6 +99,7 @@ class RejoinIT {
 
     @Test
     @Spec({"LES-065", "LES-074"})
+    @FullRun.Only
     void a_standby_that_misses_log_that_is_nowhere_to_be_had_is_stuck_and_says_so() throws Exception {
         var processCluster = clusters.of(2);
         processCluster.configure(

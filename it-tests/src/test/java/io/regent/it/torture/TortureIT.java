@@ -3,6 +3,7 @@ package io.regent.it.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.FullRun;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Shell;
 import java.util.List;
@@ -21,6 +22,7 @@ class TortureIT {
             raft  | quorum | power-cut:leader:0:10,cut-others:standby-1:5:15
             etcd3 | sync   | freeze-host:leader:0:30,disk-full:standby-1:5:15;cut-servers:leader:0:45""")
     void a_cluster_keeps_its_promises_through_a_round_of_faults(String store, String mode, String faults) {
+        FullRun.onlyUnless(store.equals("raft"));
         var top = Distribution.top();
         var torture = Shell.run(
                 List.of(

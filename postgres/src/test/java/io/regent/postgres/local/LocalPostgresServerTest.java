@@ -4,6 +4,7 @@ import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.postgres.PostgresVersions;
 import io.regent.postgres.files.RecoveryConf;
@@ -124,6 +125,7 @@ class LocalPostgresServerTest {
         "LES-076", "LES-136"
     })
     void a_crashed_primary_comes_back_by_a_rewind(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
         lives(RewoundServers.class, version);
     }
 
@@ -131,6 +133,7 @@ class LocalPostgresServerTest {
     @MethodSource("versions")
     @Spec({"HA-127", "HA-132", "LES-081", "LES-082", "LES-083"})
     void a_standby_that_joins_while_consumers_are_away_has_their_slots_and_all_changes(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
         lives(CopiedSlots.class, version);
     }
 
@@ -138,6 +141,7 @@ class LocalPostgresServerTest {
     @MethodSource("versions")
     @Spec({"LES-075", "LES-083", "LES-096", "LES-136"})
     void what_an_administrator_prescribes_for_applications_does_not_hinder_the_agent(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
         lives(ServersWithDefaults.class, version);
     }
 
@@ -148,6 +152,7 @@ class LocalPostgresServerTest {
         "LES-118", "LES-119"
     })
     void two_servers_are_configured_by_their_roles(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
         lives(ConfiguredServers.class, version);
     }
 
@@ -164,6 +169,8 @@ class LocalPostgresServerTest {
     @MethodSource("versionsWithRecoveryConf")
     @Spec("CFG-024")
     void a_standby_of_an_old_version_is_one_by_its_recovery_conf(int version) throws Exception {
+        FullRun.onlyUnless(version
+                == PostgresVersions.servers().headMap(RecoveryConf.REPLACED).lastKey());
         lives(OldServers.class, version);
     }
 

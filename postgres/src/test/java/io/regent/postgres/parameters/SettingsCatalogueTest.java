@@ -3,6 +3,7 @@ package io.regent.postgres.parameters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
 import io.regent.postgres.PostgresVersions;
 import io.regent.postgres.catalogue.SettingsTable;
 import java.io.IOException;
@@ -26,6 +27,7 @@ class SettingsCatalogueTest {
     @ParameterizedTest
     @MethodSource("versions")
     void each_server_describes_itself_as_the_catalogue_does(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.servers().lastKey());
         var described = new TreeMap<String, ServerSetting>();
         lines(PostgresVersions.server(version)).stream()
                 .map(ServerSetting::parse)

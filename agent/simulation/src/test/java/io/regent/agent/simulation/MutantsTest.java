@@ -2,6 +2,7 @@ package io.regent.agent.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.agent.simulation.mutant.Covered;
 import io.regent.agent.simulation.mutant.Mutant;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MutantsTest {
 
     private static final long SEEDS = 200;
-    private static final long COVERED_SEEDS = 3;
+    private static final long COVERED_SEEDS = FullRun.count(1, 3);
 
     private static final Path REMEMBERED = Path.of("src/test/resources/io/regent/agent/simulation/mutants.seeds");
 

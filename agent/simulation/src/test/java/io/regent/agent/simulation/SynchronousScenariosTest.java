@@ -6,6 +6,7 @@ import static io.regent.agent.simulation.Play.leader;
 import static io.regent.agent.simulation.Play.play;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
@@ -207,6 +208,7 @@ class SynchronousScenariosTest {
     @CsvSource({"ON,false", "ON,true", "QUORUM,false", "QUORUM,true"})
     @Spec({"LES-054", "HA-136"})
     void whatever_happens_while_a_hung_promotion_is_given_up_nothing_is_lost(Mode mode, boolean strict) {
+        FullRun.onlyUnless(strict == (mode == Mode.QUORUM));
         var reached = new TreeSet<Rule>();
         for (Accident accident : Accident.values()) {
             for (int second = 45; second < 85; second++) {

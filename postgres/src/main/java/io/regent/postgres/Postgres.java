@@ -7,6 +7,7 @@ import io.regent.postgres.wal.WalPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The one PostgreSQL server on this host that the agent runs.
@@ -52,7 +53,17 @@ public interface Postgres extends AutoCloseable {
     Optional<ControlData> control();
 
     /** Starts a stopped server. {@link Outcome.StillUnderWay} when the start takes longer than the settings' timeout. */
-    Outcome start(StartAs role);
+    default Outcome start(StartAs role) {
+        return start(role, Outcome.Done::new);
+    }
+
+    /**
+     * Starts a stopped server if that is still permitted at the last moment.
+     *
+     * @param permit asked when {@link ServerProcess#starting} names the new process, which waits for the answer. Anything but
+     *     {@link Outcome.Done} ends that process and is the outcome of the start
+     */
+    Outcome start(StartAs role, Supplier<Outcome> permit);
 
     /**
      * Stops the server and waits until none of its processes is alive.

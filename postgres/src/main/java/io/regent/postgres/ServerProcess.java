@@ -65,6 +65,14 @@ public interface ServerProcess {
     Optional<Identity> postmaster();
 
     /**
+     * The living process that was started to become the postmaster, by this agent or an earlier one, until it is seen as the postmaster.
+     * It may hang before it has the server's name or working directory. Signals reach it, and it counts for {@link #backendsAlive}.
+     */
+    default Optional<Identity> starting() {
+        return Optional.empty();
+    }
+
+    /**
      * Waits until the postmaster last seen has ended, in the kernel where that is possible.
      *
      * @param limit when to give up; where there is nobody to wait for, or the kernel does not help, it may come back much earlier

@@ -57,6 +57,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,8 +162,8 @@ public final class LocalPostgres implements Postgres {
     }
 
     @Override
-    public Outcome start(StartAs role) {
-        return Cancellable.work(() -> startPrepared(role));
+    public Outcome start(StartAs role, Supplier<Outcome> permit) {
+        return Cancellable.work(() -> startPrepared(role, permit));
     }
 
     @Override
@@ -427,6 +428,11 @@ public final class LocalPostgres implements Postgres {
     }
 
     private Outcome startPrepared(StartAs role) throws IOException, InterruptedException, PreparedSettings.Unusable {
+        return startPrepared(role, Outcome.Done::new);
+    }
+
+    private Outcome startPrepared(StartAs role, Supplier<Outcome> permit)
+            throws IOException, InterruptedException, PreparedSettings.Unusable {
         Optional<Outcome> refusal = prepared().refusal();
         if (refusal.isPresent()) {
             return refusal.get();
@@ -439,7 +445,7 @@ public final class LocalPostgres implements Postgres {
         RoleConfiguration.Start start = roleConfiguration.forStart(settings, role);
         start.warnings().forEach(LOG::warn);
         PreparedSettings now = start.prepared();
-        return now.control().start(now.files().mainFile(), start.controlled().values());
+        return now.control().start(now.files().mainFile(), start.controlled().values(), permit);
     }
 
     private Outcome restartPrepared(StartAs role) throws IOException, InterruptedException, PreparedSettings.Unusable {

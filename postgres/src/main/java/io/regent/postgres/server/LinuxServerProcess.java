@@ -11,14 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The server's processes by what all of them have in common: they work in the data directory and carry the server program's
  * name. A postmaster is the one that was seen in {@code postmaster.pid}, or that has children. So orphans of a killed postmaster are found, and a reused pid is not mistaken for it.
  *
  * <p>Where the kernel hides working directories, the postmaster last seen by {@link #adopt} and its children count instead.
+ *
+ * <p>A server that is being started has neither the name nor the directory at first, and is known by pid and start time.
  */
 public final class LinuxServerProcess implements ServerProcess {
 
@@ -27,6 +31,7 @@ public final class LinuxServerProcess implements ServerProcess {
     private static final long START_TOLERANCE_SECONDS = 5;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
+    private final AtomicReference<Optional<Identity>> starting = new AtomicReference<>(Optional.empty());
     private volatile String directory;
     private volatile String program;
     private volatile Optional<Identity> adopted = Optional.empty();
@@ -38,6 +43,34 @@ public final class LinuxServerProcess implements ServerProcess {
     public LinuxServerProcess(Path dataDir, String program) {
         this.directory = realPath(dataDir);
         this.program = program.substring(0, Math.min(program.length(), NAME_LENGTH));
+        if (living().isEmpty()) {
+            starting.set(earlierStart(dataDir, program));
+        }
+    }
+
+    /** A start that an earlier agent has left behind. The kernel hides the working directory of another user's processes, which are skipped. */
+    private static Optional<Identity> earlierStart(Path dataDir, String program) {
+        return ProcessTable.all(entry ->
+                        entry.directory().isPresent() && PostmasterStart.isStart(entry.pid(), program, dataDir))
+                .stream()
+                .min(Comparator.comparingLong(ProcessTable.Entry::startTicks))
+                .map(ProcessTable.Entry::identity);
+    }
+
+    /** The process is about to become the postmaster. */
+    void starts(long pid) {
+        starting.set(ProcessTable.find(pid).map(ProcessTable.Entry::identity));
+    }
+
+    @Override
+    public Optional<Identity> starting() {
+        return startingEntry().map(ProcessTable.Entry::identity);
+    }
+
+    private Optional<ProcessTable.Entry> startingEntry() {
+        return starting.get()
+                .flatMap(known -> ProcessTable.find(known.pid())
+                        .filter(entry -> entry.identity().equals(known)));
     }
 
     /**
@@ -50,7 +83,9 @@ public final class LinuxServerProcess implements ServerProcess {
         Optional<ProcessTable.Entry> found =
                 file.flatMap(noted -> ProcessTable.find(noted.pid()).filter(entry -> isPostmaster(entry, noted)));
         found.ifPresent(entry -> program = entry.command());
-        adopted = found.map(entry -> new Identity(entry.pid(), entry.startTicks()));
+        Optional<Identity> postmaster = found.map(ProcessTable.Entry::identity);
+        adopted = postmaster;
+        starting.updateAndGet(start -> start.equals(postmaster) ? Optional.empty() : start);
         return found.flatMap(entry -> file);
     }
 
@@ -125,9 +160,10 @@ public final class LinuxServerProcess implements ServerProcess {
      * line is about to end.
      */
     public boolean isBeginning() {
-        return living().stream()
-                .map(entry -> ProcessTable.title(entry.pid()))
-                .anyMatch(title -> !title.isEmpty() && !title.startsWith(BACKEND));
+        return starting().isPresent()
+                || living().stream()
+                        .map(entry -> ProcessTable.title(entry.pid()))
+                        .anyMatch(title -> !title.isEmpty() && !title.startsWith(BACKEND));
     }
 
     /** Everything but the postmaster. */
@@ -174,9 +210,11 @@ public final class LinuxServerProcess implements ServerProcess {
     }
 
     private List<ProcessTable.Entry> living() {
-        return ProcessTable.named(program).stream()
-                .filter(entry -> entry.worksIn(directory) || isAdopted(entry) || isChildOfAdopted(entry))
-                .toList();
+        Optional<ProcessTable.Entry> start = startingEntry();
+        Stream<ProcessTable.Entry> others = ProcessTable.named(program).stream()
+                .filter(entry -> start.isEmpty() || start.get().pid() != entry.pid())
+                .filter(entry -> entry.worksIn(directory) || isAdopted(entry) || isChildOfAdopted(entry));
+        return Stream.concat(start.stream(), others).toList();
     }
 
     private boolean isAdopted(ProcessTable.Entry entry) {

@@ -2,7 +2,6 @@ package io.regent.postgres.server;
 
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -20,8 +19,12 @@ import java.util.stream.Stream;
  */
 record PostmasterStart(PostgresSettings settings) {
 
+    /** The shell keeps its pid and start time when it becomes the postmaster. */
+    private static final List<String> GATE = List.of("/bin/sh", "-c", "read -r go && exec \"$@\" </dev/null", "sh");
+
     /**
-     * Returns at once.
+     * Returns at once, with a process that becomes the postmaster only after it has read a line, so that the fence can learn of it first.
+     * It exits when its input is closed without one, as when the agent dies.
      *
      * @param commandLine parameters for the postmaster's command line
      * @throws IOException when the log cannot be written, or the program not be started
@@ -36,7 +39,6 @@ record PostmasterStart(PostgresSettings settings) {
                             PosixFilePermissions.fromString(groupReads ? "rw-r-----" : "rw-------")));
         }
         var builder = new ProcessBuilder(command(configFile, commandLine))
-                .redirectInput(new File("/dev/null"))
                 .redirectOutput(Redirect.appendTo(log.toFile()))
                 .redirectErrorStream(true);
         ServerEnvironment.scrub(builder.environment());
@@ -44,8 +46,10 @@ record PostmasterStart(PostgresSettings settings) {
     }
 
     private List<String> command(Path configFile, Map<String, String> commandLine) {
-        var command =
-                new ArrayList<String>(hasRightsToPassOn() ? List.of("setpriv", "--ambient-caps=-all") : List.of());
+        var command = new ArrayList<>(GATE);
+        if (hasRightsToPassOn()) {
+            command.addAll(List.of("setpriv", "--ambient-caps=-all"));
+        }
         command.addAll(List.of(
                 "setsid",
                 settings.programs().command("postgres"),
@@ -54,6 +58,11 @@ record PostmasterStart(PostgresSettings settings) {
                 "--config-file=" + configFile));
         commandLine.forEach((name, value) -> command.add("--" + name + "=" + value));
         return command;
+    }
+
+    /** Whether a process has the command line of such a start, which it has from the gate on. */
+    static boolean isStart(long pid, String program, Path dataDir) {
+        return ProcessTable.hasInCommandLine(pid, List.of(program, "-D", dataDir.toString(), "--config-file="));
     }
 
     /** A service may have rights that every program gets which it starts (capabilities(7), "ambient"). They are the agent's, not the server's. */

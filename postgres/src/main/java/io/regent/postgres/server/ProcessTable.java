@@ -38,6 +38,10 @@ final class ProcessTable {
             return workingDirectory(Path.of(PROC + pid, "cwd"));
         }
 
+        Identity identity() {
+            return new Identity(pid, startTicks);
+        }
+
         boolean worksIn(String path) {
             return directory().filter(path::equals).isPresent();
         }
@@ -156,6 +160,16 @@ final class ProcessTable {
             return read(pid, "cmdline").replace('\0', ' ').strip();
         } catch (IOException e) {
             return "";
+        }
+    }
+
+    /** Whether the arguments follow each other in its command line; the first may be the end of a longer one, and the last its beginning. */
+    static boolean hasInCommandLine(long pid, List<String> arguments) {
+        byte[] wanted = String.join("\0", arguments).getBytes(StandardCharsets.UTF_8);
+        try {
+            return read(pid, "cmdline").contains(new String(wanted, StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -11,6 +11,7 @@ import io.regent.postgres.control.PostmasterFile;
 import io.regent.postgres.sql.ReplayBlockers;
 import io.regent.postgres.sql.Sessions;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,12 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
      * @throws IOException when the server's log cannot be written, or the program not be started
      */
     public Outcome start(Path configFile, Map<String, String> commandLine) throws InterruptedException, IOException {
+        return start(configFile, commandLine, Outcome.Done::new);
+    }
+
+    /** Starts the server if the permit, which is asked last, is {@link Outcome.Done}; see {@code Postgres.start}. */
+    public Outcome start(Path configFile, Map<String, String> commandLine, Supplier<Outcome> permit)
+            throws InterruptedException, IOException {
         if (process.adopt(data()).isPresent()) {
             return new Outcome.Failed("a server runs already on " + settings.dataDir());
         }
@@ -49,7 +56,20 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         Files.deleteIfExists(data().file("postmaster.pid"));
         SocketLocks.removeStale(settings);
         ServerLog.Position logStart = log().end();
-        return awaitReady(new PostmasterStart(settings).run(configFile, commandLine), logStart);
+        Process started = new PostmasterStart(settings).run(configFile, commandLine);
+        try (OutputStream gate = started.getOutputStream()) {
+            // This thread may have hung in the disk for so long that other work has replaced it.
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            process.starts(started.pid());
+            Outcome permitted = permit.get();
+            if (!(permitted instanceof Outcome.Done)) {
+                return permitted;
+            }
+            gate.write('\n');
+        }
+        return awaitReady(started, logStart);
     }
 
     /** Waits until a server that was started accepts connections, or has ended. */
@@ -84,6 +104,9 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         if (running.filter(PostmasterFile::singleUser).isPresent()) {
             return new Outcome.Failed("a server in single-user mode runs on %s (process %d), and ends by itself"
                     .formatted(settings.dataDir(), running.get().pid()));
+        }
+        if (running.isEmpty()) {
+            process.starting().ifPresent(start -> Kernel.signal(start.pid(), Kernel.KILL));
         }
         Optional<StopProgress> progress = mode == StopMode.FAST && running.isPresent()
                 ? tools().controlFields().map(layout -> new StopProgress(data(), process, layout, listener))

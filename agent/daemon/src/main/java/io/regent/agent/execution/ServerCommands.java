@@ -107,7 +107,7 @@ final class ServerCommands {
     void startPrimary(Optional<RequestInbox.Entry> asker) {
         slot.start(
                 Task.START_PRIMARY,
-                progress -> underTheLease(() -> upToDate(() -> postgres.start(new StartAs.Primary()))),
+                progress -> underTheLease(() -> upToDate(this::startedAsPrimary)),
                 outcome -> tell(asker, outcome));
     }
 
@@ -283,7 +283,7 @@ final class ServerCommands {
 
     /** The stop may take as long as it likes, and outlast the lease. */
     private Outcome restartedUnderTheLease() {
-        return after(stop.beforeRestart(), () -> writable(underTheLease(() -> postgres.start(new StartAs.Primary()))));
+        return after(stop.beforeRestart(), () -> writable(underTheLease(this::startedAsPrimary)));
     }
 
     /** The stop that somebody else began; the server is started again by the next turn, in the role that it may have then. */
@@ -387,11 +387,18 @@ final class ServerCommands {
      * primary may come back without it, but nobody becomes one.
      */
     private Outcome underTheLease(Supplier<Outcome> step) {
-        if (!settings.cluster().paused() && !isLeaseLongEnough()) {
-            return tooLate();
-        }
-        leadership.serverStarts();
-        return step.get();
+        return settings.cluster().paused() || isLeaseLongEnough() ? step.get() : tooLate();
+    }
+
+    /**
+     * The preparations of a start may hang in the disk for longer than the lease lasts. So the lease is checked again when the new process
+     * exists and waits, and the supervisor knows of it: that process is then either fenced in time, or never becomes a postmaster.
+     */
+    private Outcome startedAsPrimary() {
+        return postgres.start(new StartAs.Primary(), () -> {
+            leadership.serverStarts();
+            return underTheLease(() -> DONE);
+        });
     }
 
     /**

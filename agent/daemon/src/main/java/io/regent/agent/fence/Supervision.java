@@ -9,8 +9,8 @@ import java.util.Optional;
 public interface Supervision extends Fence {
 
     /**
-     * A server is about to be started as a primary. Until the next renewal says which one it is, whatever runs on the data
-     * directory counts.
+     * A new process is about to become the postmaster of a primary. It is the one to end from now on, also if it hangs before it
+     * looks like a server.
      */
     void serverStarts();
 

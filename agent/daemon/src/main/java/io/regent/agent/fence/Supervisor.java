@@ -106,12 +106,13 @@ public final class Supervisor implements Supervision {
         armed = Optional.of(until);
         inherited = false;
         tellGrace();
-        say(line(until, server.get().postmaster().orElse(WHATEVER_RUNS)));
+        ServerProcess watched = server.get();
+        say(line(until, watched.starting().or(watched::postmaster).orElse(WHATEVER_RUNS)));
     }
 
     @Override
     public synchronized void serverStarts() {
-        armed.ifPresent(until -> say(line(until, WHATEVER_RUNS)));
+        armed.ifPresent(until -> say(line(until, server.get().starting().orElse(WHATEVER_RUNS))));
     }
 
     @Override

@@ -5,8 +5,8 @@
 #
 # The agent writes lines into the fifo:
 #   agent PID START            who speaks; when it is gone and no deadline is left, the supervisor goes, too
-#   arm DEADLINE PID START     end this postmaster when /proc/uptime, in hundredths, reaches the deadline; 0 0 for whatever runs
-#                              on the data directory, while a server is being started. What follows is the network interface
+#   arm DEADLINE PID START     end this postmaster, or this process that is to become one, when /proc/uptime, in hundredths, reaches
+#                              the deadline; 0 0 for whatever runs on the data directory. What follows is the network interface
 #                              and the addresses by which clients know the leader: they are taken away then, too
 #   address DEADLINE IF IP     remove this virtual IP at the deadline, also where there is no server to end; 0 when it is gone
 #   grace HUNDREDTHS           how long the processes have to obey SIGQUIT

@@ -210,7 +210,11 @@ public final class FakePostgres implements Postgres {
     }
 
     @Override
-    public Outcome start(StartAs role) {
+    public Outcome start(StartAs role, Supplier<Outcome> permit) {
+        Outcome permitted = permit.get();
+        if (!(permitted instanceof Outcome.Done)) {
+            return permitted;
+        }
         return call(
                 "start",
                 switch (role) {

@@ -24,6 +24,7 @@ final class MockServer implements ServerProcess, AutoCloseable {
     private final List<ProcessHandle> all = new ArrayList<>();
     private Process postmaster;
     private Identity identity;
+    private Optional<Identity> starting = Optional.empty();
 
     MockServer(Path directory, String name) throws IOException {
         data = Files.createDirectory(directory.resolve(name));
@@ -58,6 +59,19 @@ final class MockServer implements ServerProcess, AutoCloseable {
     void losesItsPostmaster() {
         postmaster.destroyForcibly();
         Await.until(() -> !postmaster.isAlive());
+    }
+
+    /** The next start hangs in another program and another directory. */
+    Process startsAndHangs() throws IOException {
+        Process hung = new ProcessBuilder("sleep", "600").start();
+        all.add(hung.toHandle());
+        starting = Optional.of(new Identity(hung.pid(), startTicks(hung.pid())));
+        return hung;
+    }
+
+    @Override
+    public Optional<Identity> starting() {
+        return starting;
     }
 
     void pretendsToHaveStartedEarlier() {

@@ -171,6 +171,16 @@ class SupervisorTest {
     }
 
     @Test
+    void a_start_that_hangs_before_it_is_a_postmaster_is_ended() throws IOException {
+        armed(LATER);
+        Process hung = server.startsAndHangs();
+        supervisor.serverStarts();
+        armed(SOON);
+
+        Await.until(() -> !hung.isAlive());
+    }
+
+    @Test
     @Spec("IF-002")
     void the_next_agent_takes_the_living_supervisor_over() throws IOException {
         startSupervisor();

@@ -21,6 +21,8 @@ import io.regent.postgres.Role;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: the lessons about servers that take long to start, and that do not start (A5). */
 class StartScenariosTest {
@@ -101,6 +103,45 @@ class StartScenariosTest {
 
             assertThat(succeeded).describedAs(stage.story()).isTrue();
             assertThat(wrote).describedAs(stage.story()).isFalse();
+        });
+    }
+
+    /** The agent dies before or after a renewal of the lease, and no other agent is started. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 25})
+    void a_start_that_hangs_before_there_is_a_postmaster_is_ended_without_an_agent(int secondsOfAgent) {
+        play(stage -> {
+            SimulatedNode primary = leader(stage);
+            primary.server().hangStarts(TTL.multipliedBy(4));
+            primary.server().die();
+            assertThat(stage.runUntil(primary.server()::isBeforePostmaster, TTL))
+                    .isTrue();
+            stage.runFor(Duration.ofSeconds(secondsOfAgent));
+            primary.loseAgent();
+
+            boolean wrote = stage.runUntil(primary::canCommit, MINUTES);
+
+            assertThat(wrote).describedAs(stage.story()).isFalse();
+            assertThat(writer(stage)).describedAs(stage.story()).isPresent();
+        });
+    }
+
+    /** The supervisor has found nothing to end and has gone when the agent continues. The loop, which would cancel the start, hangs. */
+    @Test
+    void a_start_that_hangs_in_the_agent_until_the_lease_is_over_starts_nothing() {
+        play(stage -> {
+            SimulatedNode primary = leader(stage);
+            primary.server().die();
+            assertThat(stage.runUntil(() -> stage.story().contains(Rule.RESTART_CRASHED.name()), TTL))
+                    .isTrue();
+            stage.runFor(Duration.ofMillis(1));
+            stage.happen(Kind.STOP_AGENT_PROCESS, primary.name(), TTL.multipliedBy(2));
+            stage.happen(Kind.HANG_LOOP, primary.name(), TTL.multipliedBy(4));
+
+            boolean started = stage.runUntil(() -> primary.server().isBecomingPrimary(), TTL.multipliedBy(3));
+
+            assertThat(started).describedAs(stage.story()).isFalse();
+            assertThat(writer(stage)).describedAs(stage.story()).isPresent();
         });
     }
 

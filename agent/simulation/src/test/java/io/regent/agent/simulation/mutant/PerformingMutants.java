@@ -40,7 +40,7 @@ final class PerformingMutants {
                     WHOLE.under(RESTART_SERVER, SLOW_STOP_WORKER, HANG_LOOP, STOP_AGENT_PROCESS)
                             .patched(Patch.daemon(
                                     "execution/ServerCommands",
-                                    "() -> writable(underTheLease(() -> postgres.start(new StartAs.Primary()))));",
+                                    "() -> writable(underTheLease(this::startedAsPrimary)));",
                                     "() -> postgres.start(new StartAs.Primary()));"))),
             new Mutant(
                     "PROMOTES_ALTHOUGH_CANCELLED",
@@ -199,7 +199,7 @@ final class PerformingMutants {
                     WHOLE.under(KILL_SERVER, FULL_DISK)
                             .patched(Patch.daemon(
                                     "execution/ServerCommands",
-                                    "progress -> underTheLease(() -> upToDate(() -> postgres.start(new StartAs.Primary()))),",
+                                    "progress -> underTheLease(() -> upToDate(this::startedAsPrimary)),",
                                     "progress -> new Outcome.Done(),"))),
             new Mutant(
                     "RELEASES_NOTHING",

@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The processes of one PostgreSQL server and its data directory. It goes on by itself whoever asked for something: a start, a
@@ -57,8 +59,10 @@ public final class Server {
     private Optional<LoginFailure> loginFailure = Optional.empty();
     private boolean streaming;
     private boolean promoting;
+    private boolean atTheGate;
     private long postmasterFrozenUntil = -1;
     private long backendFrozenUntil = -1;
+    private long startsHangUntil = -1;
     private long survivorUntil = -1;
     private long synced;
     private Optional<Upstream> upstream = Optional.empty();
@@ -130,6 +134,11 @@ public final class Server {
 
     public boolean isPostmasterFrozen() {
         return postmasterFrozenUntil > scheduler.now();
+    }
+
+    /** Whether a process was started that has neither the server's name, nor its directory, nor {@code postmaster.pid} yet. */
+    public boolean isBeforePostmaster() {
+        return phase == Phase.STARTING && startsHangUntil > scheduler.now();
     }
 
     /** Whether a backend has outlived its postmaster. */
@@ -250,6 +259,11 @@ public final class Server {
         postmasterFrozenUntil = Math.max(postmasterFrozenUntil, scheduler.now() + time.toNanos());
     }
 
+    /** For a while a process that is started hangs before it is a postmaster, as when the program is on a disk that hangs. */
+    public void hangStarts(Duration time) {
+        startsHangUntil = scheduler.now() + time.toNanos();
+    }
+
     /** One session stands still, whatever it is told meanwhile. */
     public void freezeBackend(Duration time) {
         backendFrozenUntil = Math.max(backendFrozenUntil, scheduler.now() + time.toNanos());
@@ -339,6 +353,24 @@ public final class Server {
         simulatedSlots.logical().clear();
     }
 
+    /** Asks something while the process of the next start exists and waits for the answer. */
+    public <T> T atTheGate(Supplier<T> question) {
+        atTheGate = true;
+        try {
+            return question.get();
+        } finally {
+            atTheGate = false;
+        }
+    }
+
+    /** The incarnation of the process that waits at the gate or hangs behind it. */
+    public OptionalLong starting() {
+        if (atTheGate) {
+            return OptionalLong.of(incarnation + 1);
+        }
+        return isBeforePostmaster() ? OptionalLong.of(incarnation) : OptionalLong.empty();
+    }
+
     /** Starts the postmaster, which recovers and then accepts connections. */
     public void launch(Role as, Optional<Upstream> from) {
         if (phase != Phase.DOWN || hasSurvivor()) {
@@ -355,7 +387,7 @@ public final class Server {
                 : whole().state();
         directory = new Directory.Whole(whole().in(as == Role.PRIMARY ? recovering : State.IN_ARCHIVE_RECOVERY));
         listener.wrote("PostgreSQL starts as " + as);
-        later(processes, tempo.recovery(), this::ready);
+        later(() -> Math.max(processes.frozenUntil(), startsHangUntil), tempo.recovery(), this::ready);
     }
 
     /** Asks for a fast stop. */

@@ -103,9 +103,11 @@ final class MachineSupervisor implements SupervisorProcess {
         });
     }
 
-    /** A postmaster that came since is another server; 0 stands for whatever runs. */
+    /** A postmaster that came since is another server; 0 stands for whatever looks like a server. */
     private void act() {
-        boolean isMeant = postmaster == 0 || postmaster == node.server().incarnation();
+        boolean isMeant = postmaster == 0
+                ? !node.server().isBeforePostmaster()
+                : postmaster == node.server().incarnation();
         if (isMeant && (node.server().phase() != Phase.DOWN || node.server().hasSurvivor())) {
             world.chronicle().note(node.name(), "the supervisor ends the server");
             node.server().killSoon();

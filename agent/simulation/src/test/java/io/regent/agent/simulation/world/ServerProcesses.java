@@ -27,7 +27,16 @@ record ServerProcesses(Server server, SimulatedProcess observer) implements Serv
 
     @Override
     public Optional<Identity> postmaster() {
-        return isAlive() ? Optional.of(new Identity(server.incarnation(), server.startedAt())) : Optional.empty();
+        return isAlive() && !server.isBeforePostmaster()
+                ? Optional.of(new Identity(server.incarnation(), server.startedAt()))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<Identity> starting() {
+        return server.starting().stream()
+                .mapToObj(pid -> new Identity(pid, server.startedAt()))
+                .findFirst();
     }
 
     /** One that is not frozen has always run a moment ago. */

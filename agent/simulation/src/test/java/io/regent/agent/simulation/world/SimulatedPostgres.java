@@ -191,8 +191,8 @@ final class SimulatedPostgres implements Postgres {
     // What is done with it
 
     @Override
-    public Outcome start(StartAs role) {
-        return work(() -> started(role));
+    public Outcome start(StartAs role, Supplier<Outcome> permit) {
+        return work(() -> started(role, permit));
     }
 
     @Override
@@ -536,6 +536,10 @@ final class SimulatedPostgres implements Postgres {
     public void close() {}
 
     private Outcome started(StartAs role) throws InterruptedException {
+        return started(role, () -> DONE);
+    }
+
+    private Outcome started(StartAs role, Supplier<Outcome> permit) throws InterruptedException {
         disk.await();
         pause(chance.millis(10, 200));
         if (server.data().isEmpty()) {
@@ -543,6 +547,10 @@ final class SimulatedPostgres implements Postgres {
         }
         if (server.phase() != Phase.DOWN || server.hasSurvivor()) {
             return new Outcome.Failed("a server runs on the data");
+        }
+        Outcome permitted = server.atTheGate(permit);
+        if (!(permitted instanceof Outcome.Done)) {
+            return permitted;
         }
         switch (role) {
             case StartAs.Primary _ -> server.launch(Role.PRIMARY, Optional.empty());

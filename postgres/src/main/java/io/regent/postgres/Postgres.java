@@ -86,6 +86,15 @@ public interface Postgres extends AutoCloseable {
     /** Makes a running standby stream from another server, or from none: by reload, by restart before PostgreSQL 13. */
     Outcome follow(Optional<Upstream> upstream);
 
+    /**
+     * Follows a server whose history was compared with the local one. Until the switch the old upstream can send a newer timeline, which may
+     * have the number of one of the new upstream's and other WAL. A standby that knows of a newer timeline is therefore left without any
+     * upstream, to be compared again; that is {@link Outcome.Done}, too.
+     *
+     * @param compared the standby's timeline before the comparison
+     */
+    Outcome followAfterComparison(Upstream upstream, Timeline compared);
+
     /** Uses the settings from now on: rewrites the files of a data directory that exists and reloads a server that runs. */
     Outcome reload(PostgresSettings settings);
 

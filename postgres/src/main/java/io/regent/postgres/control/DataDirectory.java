@@ -19,11 +19,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The data directory as files. Reads only. */
 public record DataDirectory(Path path) {
@@ -32,6 +36,8 @@ public record DataDirectory(Path path) {
     private static final int TELLS_WHEN_READY = 10;
     private static final String WAL = "pg_wal";
     private static final String OLD_WAL = "pg_xlog";
+    private static final Pattern HISTORY_FILE = Pattern.compile("([0-9A-F]{8})\\.history");
+    private static final Pattern SEGMENT_FILE = Pattern.compile("[0-9A-F]{24}");
     private static final String TABLESPACES = "pg_tblspc";
     private static final Pattern LISTEN_ADDRESSES = Pattern.compile("\"(?:--)?listen_addresses=([^\"]+)\"");
 
@@ -231,10 +237,31 @@ public record DataDirectory(Path path) {
         }
     }
 
+    /** Whether there is a history file of a later timeline. A standby fetches it before any WAL of that timeline. */
+    public boolean knowsTimelineAfter(Timeline timeline) {
+        return walFiles()
+                .map(HISTORY_FILE::matcher)
+                .filter(Matcher::matches)
+                .anyMatch(name -> Long.parseLong(name.group(1), 16) > timeline.number());
+    }
+
+    /** Whether a WAL segment was written to within the time. One from the future, after a step of the clock, does not count. */
+    public boolean hasWrittenWalWithin(Duration time, Instant now) {
+        return walFiles()
+                .filter(SEGMENT_FILE.asMatchPredicate())
+                .anyMatch(name -> Math.abs(now.toEpochMilli()
+                                - wal().resolve(name).toFile().lastModified())
+                        < time.toMillis());
+    }
+
+    private Stream<String> walFiles() {
+        String[] names = wal().toFile().list();
+        return Arrays.stream(names == null ? new String[0] : names);
+    }
+
     /** The segments of the log that are there; none when their names cannot be read. */
     public List<WalSegment> segments(int segmentBytes) {
-        String[] names = wal().toFile().list();
-        return Arrays.stream(names == null ? new String[0] : names)
+        return walFiles()
                 .flatMap(name -> WalSegment.named(name, segmentBytes).stream())
                 .toList();
     }

@@ -194,7 +194,7 @@ public final class LocalPostgres implements Postgres {
             if (!process.isAlive()) {
                 return new Outcome.Failed("the server does not run");
             }
-            if (lastRunning.filter(running -> running.facts().followsByReload()).isEmpty()) {
+            if (!followsByReload()) {
                 return restartPrepared(new StartAs.Standby(upstream));
             }
             roleConfiguration.follow(upstream);
@@ -204,6 +204,35 @@ public final class LocalPostgres implements Postgres {
             }
             return told;
         });
+    }
+
+    @Override
+    public Outcome followAfterComparison(Upstream upstream, Timeline compared) {
+        return Cancellable.work(() -> {
+            if (!process.isAlive()) {
+                return new Outcome.Failed("the server does not run");
+            }
+            var detachment = new Detachment(settings, process, compared);
+            if (!followsByReload()) {
+                Outcome stopped = prepared().control().stop(StopMode.FAST, NO_LIMIT, checkpoint -> {});
+                return stopped instanceof Outcome.Done
+                        ? startPrepared(
+                                new StartAs.Standby(Optional.of(upstream).filter(_ -> detachment.comparisonHolds())))
+                        : stopped;
+            }
+            if (detachment.isNeeded()) {
+                Outcome told = follow(Optional.empty());
+                Outcome detached = told instanceof Outcome.Done ? detachment.await() : told;
+                if (!(detached instanceof Outcome.Done) || !detachment.comparisonHolds()) {
+                    return detached;
+                }
+            }
+            return follow(Optional.of(upstream));
+        });
+    }
+
+    private boolean followsByReload() {
+        return lastRunning.filter(running -> running.facts().followsByReload()).isPresent();
     }
 
     @Override

@@ -184,6 +184,11 @@ public final class LinuxServerProcess implements ServerProcess {
                 .toList();
     }
 
+    /** Whether a WAL receiver runs, connected or not. */
+    public boolean hasReceiver() {
+        return !titled(ProcessTitle::isReceiver).isEmpty();
+    }
+
     /** The server's processes whose titles are of a kind. */
     List<Long> titled(Predicate<String> kind) {
         return living().stream()

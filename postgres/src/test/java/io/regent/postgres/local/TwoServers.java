@@ -31,9 +31,11 @@ import io.regent.postgres.WalSender;
 import io.regent.postgres.server.ConditionWait;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.ReceiverWakeup;
+import io.regent.postgres.sql.Queries;
 import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -370,6 +372,17 @@ final class TwoServers {
         done(a.start(new StartAs.Standby(Optional.of(to(settingsOfB, "a")))));
         await(a, running -> running.replicationState().equals(Optional.of("streaming")));
         assertThat(a.examineDivergence(to(settingsOfB, "a"))).isEqualTo(new Divergence.Follows());
+        followOnlyOnTheComparedTimeline();
+    }
+
+    /** The standby is on timeline 3, so a comparison on timeline 2 is outdated. */
+    private void followOnlyOnTheComparedTimeline() throws SQLException {
+        done(a.followAfterComparison(to(settingsOfB, "a"), new Timeline(2)));
+        assertThat(Queries.upstream(settingsOfA)).isEmpty();
+        assertThat(a.process().titles()).noneMatch(title -> title.contains("walreceiver"));
+
+        done(a.followAfterComparison(to(settingsOfB, "a"), new Timeline(3)));
+        await(a, running -> running.replicationState().equals(Optional.of("streaming")));
     }
 
     private void keepSlots() {

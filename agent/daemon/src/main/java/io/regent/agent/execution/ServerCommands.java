@@ -126,11 +126,21 @@ final class ServerCommands {
 
     void follow(View view, Optional<DataSource> origin) {
         Function<Optional<Upstream>, Outcome> follow =
-                upstream -> after(beforeStopProgram.ofAnOldStandby(view), () -> postgres.follow(upstream));
+                upstream -> after(beforeStopProgram.ofAnOldStandby(view), () -> followed(view, upstream));
         slot.start(
                 Task.FOLLOW,
                 origin.map(from -> from(view, from, upstream -> follow.apply(Optional.of(upstream))))
                         .orElse(progress -> upToDate(() -> follow.apply(Optional.empty()))));
+    }
+
+    /** Only an old upstream can have outdated the comparison of this HA cycle. */
+    private Outcome followed(View view, Optional<Upstream> upstream) {
+        return upstream.isPresent()
+                        && view.divergence().orElse(null) instanceof Divergence.Follows
+                        && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                        && facts.upstream().isPresent()
+                ? postgres.followAfterComparison(upstream.orElseThrow(), facts.timeline())
+                : postgres.follow(upstream);
     }
 
     /**

@@ -265,6 +265,11 @@ public final class FakePostgres implements Postgres {
     }
 
     @Override
+    public Outcome followAfterComparison(Upstream upstream, Timeline compared) {
+        return follow(Optional.of(upstream));
+    }
+
+    @Override
     public Outcome reload(PostgresSettings replacement) {
         settings = Optional.of(replacement);
         return call("reload", "");

@@ -9,7 +9,9 @@ import static io.regent.agent.simulation.Play.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
+import io.regent.agent.simulation.server.Wal;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import java.time.Duration;
@@ -41,6 +43,46 @@ class DivergenceScenariosTest {
             assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
             assertThat(stage.world().ledger().removals()).hasSize(2);
         });
+    }
+
+    /** Two members are promoted at the same LSN to the same timeline number, and the third has the first of them as its upstream. */
+    @Test
+    void wal_from_the_old_leader_that_arrives_after_the_comparison_is_never_continued_by_the_new_leader() {
+        play(Wiring.withoutArchive(), stage -> {
+            SimulatedNode first = leader(stage);
+            stage.world()
+                    .nodes()
+                    .forEach(node -> stage.happen(Kind.HANG_PROMOTION, node.name(), Duration.ofSeconds(20)));
+            stage.happen(Kind.SWITCHOVER, first.name(), MINUTES);
+            assertThat(stage.runUntil(() -> follows(stage) > 0, MINUTES)).isTrue();
+            stage.runFor(Duration.ofSeconds(2));
+            SimulatedNode old = leader(stage);
+            SimulatedNode third = stage.world().nodes().stream()
+                    .filter(node -> node != old && node != first)
+                    .findFirst()
+                    .orElseThrow();
+            stage.happen(Kind.ISOLATE, old.name(), Duration.ofMinutes(5));
+            stage.happen(Kind.CUT_FROM_STORE, third.name(), Duration.ofMinutes(2));
+            assertThat(stage.runUntil(old::canCommit, MINUTES))
+                    .describedAs(stage.story())
+                    .isTrue();
+            old.server().commit(1_000, _ -> {});
+            Wal lost = old.server().data().orElseThrow().wal();
+            assertThat(stage.runUntil(() -> follows(stage) > 1, MINUTES))
+                    .describedAs(stage.story())
+                    .isTrue();
+            assertThat(first.server().data().orElseThrow().wal().history()).isEqualTo(lost.history());
+            assertThat(third.server().upstream()).contains(old.name().value());
+
+            third.server().received(lost, true);
+            stage.runFor(MINUTES);
+
+            assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
+        });
+    }
+
+    private static int follows(Stage stage) {
+        return stage.world().rulesFired().getOrDefault(Rule.FOLLOW, 0);
     }
 
     /** Who streams by way of the former leader may go on doing so. */

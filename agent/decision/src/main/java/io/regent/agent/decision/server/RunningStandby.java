@@ -9,7 +9,9 @@ import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.members.UpstreamChoice;
 import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.decision.takeover.NamedSuccessor;
+import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
+import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.postgres.Divergence;
@@ -115,7 +117,20 @@ public final class RunningStandby {
     private static boolean comparisonIsDue(View view, ServerFacts facts) {
         boolean streaming = facts.replay().filter(ReplayProgress::streaming).isPresent();
         boolean leftBehind = !streaming && (leaderIsElsewhere(view, facts.timeline()) || view.isStandbyLeader());
-        return view.memory().log().divergenceDue() || view.leaderChanged() || leftBehind;
+        return view.memory().log().divergenceDue() || view.leaderChanged() || leftBehind || isSwitchUnfinished(view);
+    }
+
+    /**
+     * Whether the switch to a new upstream has just failed, or has left the standby without any. The old upstream may have sent WAL since the
+     * last comparison.
+     */
+    public static boolean isSwitchUnfinished(View view) {
+        if (view.work() instanceof BackgroundWork.Succeeded(Task task) && task == Task.FOLLOW) {
+            boolean attached = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                    && facts.upstream().isPresent();
+            return !attached && !view.settings().tags().nostream();
+        }
+        return view.work() instanceof BackgroundWork.Failed(Task task, var _) && task == Task.FOLLOW;
     }
 
     /** Empty when the server streams from where it should. */

@@ -226,7 +226,7 @@ public final class NextMemory {
         };
         boolean resumed = view.memory().paused() && !view.paused();
         boolean answered = view.divergence().orElse(null) instanceof Divergence.Follows;
-        if (parted || (view.leaderChanged() && !answered)) {
+        if (parted || ((view.leaderChanged() || RunningStandby.isSwitchUnfinished(view)) && !answered)) {
             return true;
         }
         boolean settled =

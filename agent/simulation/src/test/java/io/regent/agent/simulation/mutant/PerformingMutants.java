@@ -190,7 +190,7 @@ final class PerformingMutants {
                     WHOLE.under(SWITCHOVER)
                             .patched(Patch.daemon(
                                     "execution/ServerCommands",
-                                    "upstream -> after(beforeStopProgram.ofAnOldStandby(view), () -> postgres.follow(upstream));",
+                                    "upstream -> after(beforeStopProgram.ofAnOldStandby(view), () -> followed(view, upstream));",
                                     "upstream -> beforeStopProgram.ofAnOldStandby(view);"))),
             new Mutant(
                     "LEAVES_A_CRASHED_SERVER_ALONE",

@@ -244,6 +244,18 @@ final class SimulatedPostgres implements Postgres {
     }
 
     @Override
+    public Outcome followAfterComparison(Upstream upstream, Timeline compared) {
+        return work(() -> {
+            pause(chance.millis(10, 500));
+            boolean outdated = server.data()
+                    .filter(data -> compared.isBefore(data.wal().timeline()))
+                    .isPresent();
+            server.follow(outdated ? Optional.empty() : Optional.of(upstream));
+            return DONE;
+        });
+    }
+
+    @Override
     public Outcome reload(PostgresSettings settings) {
         return work(() -> {
             disk.await();

@@ -213,6 +213,8 @@ public enum Rule {
     TOO_FEW_VOTES("D-152", "not racing because too few members of the quorum show that I have every commit"),
     PEER_AHEAD("D-152", "following a different leader because i am not the healthiest node"),
     PEER_PREFERRED("D-152", "another member with equal data has a higher failover_priority"),
+    PEER_REPLAYED(
+            "D-152", "delaying the leader race: another member has received the same WAL and has less replay lag"),
 
     // There is a leader (T12, T10, T8)
     LEAD("D-193", "no action. I am ({me}), the leader with the lock"),

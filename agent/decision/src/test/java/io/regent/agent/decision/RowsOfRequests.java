@@ -62,6 +62,13 @@ final class RowsOfRequests {
                 streams(),
                 third());
         table.add(
+                "Nobody leads, this standby has a large replay lag and pg-1 has none: request, peers",
+                views -> views.with(Servers.withReplayLag("0/3000000", "0/1000000"))
+                        .whileLeaseIsVacant()
+                        .withPeer("pg-1", Servers.replaying("0/3000000", "0/3000000", Tags.NONE)),
+                Situations.some(Situations.requests(), "none", "anybody"),
+                third());
+        table.add(
                 "The leader is asked to step down by a store that may take no writes: request, server, store",
                 views -> views.whileLeaseIsMine().withPeer("pg-1", 3, "0/3000000"),
                 Situations.some(Situations.requests(), "to pg-1", "failover to pg-1"),

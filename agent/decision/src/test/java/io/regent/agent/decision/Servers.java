@@ -77,11 +77,25 @@ public final class Servers {
 
     private static PostgresState standby(
             SystemIdentifier system, int timeline, String lsn, boolean streaming, Optional<Upstream> upstream) {
-        var position = Lsn.parse(lsn);
+        return standby(system, timeline, lsn, lsn, streaming, upstream);
+    }
+
+    /** A standby on timeline 3 that has received more than it has replayed, and has lost its upstream. */
+    public static PostgresState withReplayLag(String received, String replayed) {
+        return standby(Views.SYSTEM, 3, received, replayed, false, Optional.empty());
+    }
+
+    private static PostgresState standby(
+            SystemIdentifier system,
+            int timeline,
+            String received,
+            String replayed,
+            boolean streaming,
+            Optional<Upstream> upstream) {
         var progress = new ReplayProgress(
-                position,
+                Lsn.parse(received),
                 true,
-                position,
+                Lsn.parse(replayed),
                 Optional.empty(),
                 false,
                 streaming,

@@ -97,6 +97,7 @@ final class SilentRules {
         because(
                 "clients write too little for a large replay lag (StandbyScenariosTest)",
                 Rule.AWAIT_REPLAY,
+                Rule.PEER_REPLAYED,
                 Rule.REQUEST_UNREPLAYED);
         because("nobody keeps a backup", Rule.CLONE_WITHOUT_LEADER);
         because("servers are killed here, and not told to stop (AilingTest)", Rule.FINISH_STOP);

@@ -7,6 +7,7 @@ import static io.regent.agent.simulation.Play.leader;
 import static io.regent.agent.simulation.Play.play;
 import static io.regent.agent.simulation.Play.standby;
 import static io.regent.agent.simulation.Play.writer;
+import static io.regent.agent.simulation.fault.Kind.CUT_FROM_STORE;
 import static io.regent.agent.simulation.fault.Kind.FREEZE_POSTMASTER;
 import static io.regent.agent.simulation.fault.Kind.ISOLATE;
 import static io.regent.agent.simulation.fault.Kind.POWER_CUT;
@@ -26,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a standby that cannot be promoted keeps no writes away, and one that cannot stream is brought back. */
 class StandbyScenariosTest {
@@ -136,6 +139,42 @@ class StandbyScenariosTest {
                     .describedAs(stage.story())
                     .isTrue();
             assertThat(stage.world().rulesFired()).containsKey(Rule.AWAIT_REPLAY);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void of_two_standbys_with_the_same_wal_the_one_that_has_replayed_it_wins_a_failover(boolean firstLags) {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode one = standby(stage);
+            Predicate<SimulatedNode> lags = node -> node != first && (node == one) == firstLags;
+            stage.stopClients();
+            blockReplay(stage, lags);
+
+            assertThat(lags.test(winnerAfterLossOf(stage, first)))
+                    .describedAs(stage.story())
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void a_standby_with_replay_lag_wins_a_failover_when_the_other_one_does_not_take_the_lease() {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode lagging = standby(stage);
+            stage.stopClients();
+            blockReplay(stage, node -> node == lagging);
+            stage.happen(POWER_CUT, first.name(), HOUR);
+            stage.runUntil(() -> stage.leader().isEmpty(), MINUTES);
+            stage.world().nodes().stream()
+                    .filter(node -> node != first && node != lagging)
+                    .forEach(node -> stage.happen(CUT_FROM_STORE, node.name(), HOUR));
+
+            assertThat(stage.runUntil(lagging::canCommit, Play.TURN))
+                    .describedAs(stage.story())
+                    .isTrue();
+            assertThat(stage.world().rulesFired()).containsKey(Rule.PEER_REPLAYED);
         });
     }
 

@@ -30,6 +30,9 @@ public final class Candidacy {
     /** Longer than a hand-over takes. */
     private static final Duration HEAD_START = Duration.ofSeconds(1);
 
+    /** Longer than a member takes to ask the others and to acquire the lease, also if one of them is unreachable. */
+    private static final Duration REPLAYED_HEAD_START = Duration.ofSeconds(3);
+
     private Candidacy() {}
 
     static Optional<Decision> decide(View view, ServerFacts facts) {
@@ -160,8 +163,33 @@ public final class Candidacy {
                 .or(() -> SyncEntitlement.against(view, facts, asked, Optional.empty()))
                 .flatMap(Decisions::waits)
                 .or(() -> against(view, facts, asked, Optional.empty()))
+                .or(() -> replayedFirst(view, facts, asked))
                 .or(() -> Decisions.does(
                         new Action.AcquireLease(), lag(view, facts).isPresent() ? Rule.RACE_DESPITE_LAG : Rule.RACE));
+    }
+
+    /**
+     * A promotion replays all received WAL first, so a member with a large replay lag gives an equal one without it a head start. The other
+     * member needs no such rule and may run Patroni. If it does not take the lease, this one does.
+     */
+    private static Optional<Decision> replayedFirst(View view, ServerFacts facts, Peers.Asked asked) {
+        Duration left = REPLAYED_HEAD_START.minus(view.leaderless());
+        boolean lags = facts.replay()
+                .flatMap(replay -> TakeoverObstacle.replayLag(facts.position().lsn(), replay.replayed()))
+                .isPresent();
+        if (!lags || !left.isPositive() || view.isStandbyCluster()) {
+            return Decisions.nothing();
+        }
+        boolean faster = asked
+                .those(peer -> peer.isElectable()
+                        && peer.compareTo(facts.position()) == 0
+                        && peer.tags().failoverPriority()
+                                == view.settings().tags().failoverPriority()
+                        && peer.replayed().isPresent()
+                        && peer.replayLag().isEmpty())
+                .stream()
+                .anyMatch(member -> SyncEntitlement.mayBeNext(view, member));
+        return faster ? Decisions.looksAgain(left, Rule.PEER_REPLAYED) : Decisions.nothing();
     }
 
     /** What the local data lacks for a race that nobody asked for, whatever the others hold. */

@@ -99,7 +99,7 @@ final class Operator {
         }
         jobs.clear();
         if (paused) {
-            WaitFor.until("the pause to be over", TO_RESUME, () -> succeeds("resume"));
+            WaitFor.until("the pause to be over", TO_RESUME, this::resume);
             paused = false;
         }
         if (ttl != usualTtl) {
@@ -151,6 +151,12 @@ final class Operator {
     /** The extended list with tabs between the cells, and a line for each member however wide it is. */
     String rows() {
         return run("list", "--extended", "--format", "tsv").output();
+    }
+
+    /** The pause may never have reached the DCS. */
+    private boolean resume() {
+        var result = run("resume");
+        return result.code() == 0 || result.output().contains("Cluster is not paused");
     }
 
     private void inBackground(Runnable job) {

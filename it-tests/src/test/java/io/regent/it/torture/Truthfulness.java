@@ -58,7 +58,6 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
         return reports.stream()
                 .filter(this::isDue)
                 .filter(report -> report.causes().isEmpty() || !possible.containsAll(report.causes()))
-                .filter(report -> !precedesWaitAtNewPrimary(report, reports))
                 .filter(report -> seen.add(report.source()))
                 .map(report -> "not truthful: after %.0f s without a commit, %s%s %s"
                         .formatted(
@@ -98,18 +97,6 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
                 hit.role() != Hit.Role.PRIMARY && setup.mode() != Mode.ASYNC;
             default -> setup.mode() != Mode.ASYNC;
         };
-    }
-
-    /** A promotion ends one cause. If commits then wait for a standby, the new primary needs a moment to detect that. */
-    private boolean precedesWaitAtNewPrimary(Report report, List<Report> reports) {
-        return !primaryKept
-                && report.causes().isEmpty()
-                && reports.stream()
-                        .skip(reports.indexOf(report) + 1L)
-                        .filter(later -> later.source() == report.source()
-                                && later.member().equals(report.member()))
-                        .limit(1)
-                        .anyMatch(next -> next.causes().contains("sync_standby"));
     }
 
     private Set<String> possibleCauses() {

@@ -55,20 +55,6 @@ class TruthfulnessTest {
     }
 
     @Test
-    void one_report_may_be_missing_between_a_promotion_and_the_wait_for_a_standby() {
-        var first = new Report(Source.LIST, Optional.empty(), 21, Set.of());
-        var second = new Report(Source.LIST, Optional.empty(), 25, Set.of());
-        var waiting = new Report(Source.LIST, Optional.empty(), 29, Set.of("sync_standby"));
-
-        assertThat(truthfulness("power-cut", Mode.SYNC, false).untrue(List.of(second, waiting)))
-                .isEmpty();
-        assertThat(truthfulness("power-cut", Mode.SYNC, false).untrue(List.of(first, second, waiting)))
-                .hasSize(1);
-        assertThat(truthfulness("cut-servers", Mode.SYNC, true).untrue(List.of(second, waiting)))
-                .hasSize(1);
-    }
-
-    @Test
     void each_source_is_named_once() {
         var reports = List.of(
                 new Report(Source.LIST, Optional.empty(), 21, Set.of()),

@@ -70,7 +70,7 @@ class SimulationRunTest {
     }
 
     private static Histories histories(int nodes, Duration length) {
-        return new Histories(nodes, length, Kind.random(), new Wiring() {
+        return new Histories(nodes, length, Kind.defended(), new Wiring() {
             @Override
             public int ttl() {
                 return TTL;

@@ -131,10 +131,16 @@ public enum Kind {
         return effect.begin(simulatedScene);
     }
 
-    /** What random plans are made of. {@link #DISK_FILLS} has plans of its own, because a member rejoins the candidates only an hour after it. */
-    public static Set<Kind> random() {
+    /** What the plans of fresh seeds are made of: every fault that Regent defends against. */
+    public static Set<Kind> defended() {
         Set<Kind> kinds = EnumSet.allOf(Kind.class);
         kinds.removeAll(Undefended.KINDS.keySet());
+        return kinds;
+    }
+
+    /** What the plans of known seeds are made of. One more kind would change all of these plans, so a new kind is removed here. */
+    public static Set<Kind> random() {
+        Set<Kind> kinds = defended();
         kinds.remove(DISK_FILLS);
         return kinds;
     }

@@ -64,7 +64,7 @@ final class CoveredFaults {
                     WHOLE.under(FREEZE_MACHINE, HANG_LOOP, CUT_NODES, POWER_CUT, KILL_AGENT)
                             .broken(Parts.learning((question, before, answered) ->
                                     question instanceof Action.AcquireLease && answered.dcs() instanceof DcsView.Seen
-                                            ? before.with(answered.lease())
+                                            ? before.afterRace(answered.lease())
                                             : answered))),
             new Covered(
                     "IGNORES_A_PAUSE",

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -74,6 +75,24 @@ class AvailabilitySimulationTest {
         SimulationTest.assertSound(
                 new Histories(3, Duration.ofMinutes(12), Kind.random(), setup),
                 LongStream.rangeClosed(1, 10).boxed().toList());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STALL_DISK", "FREEZE_POSTMASTER", "DISK_FILLS"})
+    void a_primary_that_reaches_only_the_dcs_makes_way_when_it_cannot_commit(Kind fault) {
+        Play.play(stage -> {
+            SimulatedNode first = Play.leader(stage);
+            stage.happen(Kind.CUT_FROM_ALL_BUT_STORE, first.name(), LASTING);
+            stage.happen(fault, first.name(), LASTING);
+
+            assertThat(stage.runUntil(
+                            () -> Play.writer(stage)
+                                    .filter(node -> node != first)
+                                    .isPresent(),
+                            LASTING))
+                    .describedAs(stage::story)
+                    .isTrue();
+        });
     }
 
     private static void assertEachFaultKeepsItsBound(Wiring setup, Function<Stage, SimulatedNode> target) {

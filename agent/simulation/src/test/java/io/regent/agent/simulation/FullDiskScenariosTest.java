@@ -55,6 +55,17 @@ class FullDiskScenariosTest {
     }
 
     @Test
+    void a_switchover_that_is_scheduled_for_later_does_not_delay_it() {
+        play(stage -> {
+            stage.happen(Kind.SCHEDULED_SWITCHOVER, leader(stage).name(), FOR_GOOD);
+
+            assertThat(resumesAfterFilling(stage, leader(stage)))
+                    .describedAs(stage.story())
+                    .isTrue();
+        });
+    }
+
+    @Test
     void a_disk_that_is_full_for_a_moment_moves_nothing() {
         play(stage -> {
             SimulatedNode first = leader(stage);

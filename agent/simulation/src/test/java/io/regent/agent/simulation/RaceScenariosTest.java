@@ -5,6 +5,7 @@ import static io.regent.agent.simulation.Play.TTL;
 import static io.regent.agent.simulation.Play.becomesHealthy;
 import static io.regent.agent.simulation.Play.leader;
 import static io.regent.agent.simulation.Play.play;
+import static io.regent.agent.simulation.Play.standby;
 import static io.regent.agent.simulation.Play.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -228,6 +229,53 @@ class RaceScenariosTest {
 
             assertThat(stage.leader()).describedAs(stage.story()).contains(other);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CUT_FROM_STORE", "HANG_LOOP"})
+    void a_standby_with_more_wal_that_cannot_acquire_the_lease_is_waited_for_only_for_ttl(Kind fault) {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode behind = standby(stage);
+            SimulatedNode ahead = overtake(stage, behind);
+            stage.happen(fault, ahead.name(), LONG);
+            stage.happen(Kind.POWER_CUT, first.name(), LONG);
+            behind.server().tempo().normal(Slowness.REPLICATION);
+            assertThat(stage.runUntil(() -> stage.leader().isEmpty(), MINUTES)).isTrue();
+
+            boolean early = stage.runUntil(behind::canCommit, TTL.minusSeconds(1));
+            boolean promoted = stage.runUntil(behind::canCommit, TTL);
+
+            assertThat(early).describedAs(stage::story).isFalse();
+            assertThat(promoted).describedAs(stage::story).isTrue();
+        });
+    }
+
+    @Test
+    void a_switchover_to_a_candidate_that_has_lost_the_dcs_ends_with_another_primary() {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode candidate = standby(stage);
+            stage.happen(Kind.CUT_FROM_STORE, candidate.name(), LONG);
+            stage.happen(Kind.FAILOVER, candidate.name(), LONG);
+            assertThat(stage.runUntil(() -> !first.canCommit(), TTL)).isTrue();
+
+            assertThat(stage.runUntil(() -> writer(stage).isPresent(), TTL.multipliedBy(2)))
+                    .describedAs(stage::story)
+                    .isTrue();
+        });
+    }
+
+    /** The other standby, which has received WAL that this one lacks because its replication is slow. */
+    private static SimulatedNode overtake(Stage stage, SimulatedNode behind) {
+        SimulatedNode first = leader(stage);
+        behind.server().tempo().slow(Slowness.REPLICATION);
+        first.server().commit(Configuration.MAXIMUM_LAG / 2, _ -> {});
+        stage.runFor(Duration.ofSeconds(2));
+        return stage.world().nodes().stream()
+                .filter(node -> node != first && node != behind)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** All standbys have everything when the leader dies. */

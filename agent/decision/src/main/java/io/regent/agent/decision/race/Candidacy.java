@@ -132,7 +132,7 @@ public final class Candidacy {
                 .flatMap(asked::of)
                 .filter(PeerAnswer.Reached::isElectable)
                 .flatMap(_ -> request.candidate())
-                .filter(candidate -> SyncEntitlement.mayBeNext(view, candidate))
+                .filter(candidate -> canRace(view, candidate) && SyncEntitlement.mayBeNext(view, candidate))
                 .filter(candidate -> !request.isSwitchover() || SyncEntitlement.hasVotes(view, facts, asked, candidate))
                 .isPresent();
         if (candidateIsFit) {
@@ -141,9 +141,13 @@ public final class Candidacy {
         boolean steppedDown = request.leader().filter(view.me()::equals).isPresent();
         boolean somebodyElse = SyncEntitlement.letsOneOf(
                 view,
-                asked.those(peer -> peer.isElectable()
-                        && !peer.isBehind(view.cluster().history().current())
-                        && !peer.isBehind(view.timeline())));
+                asked
+                        .those(peer -> peer.isElectable()
+                                && !peer.isBehind(view.cluster().history().current())
+                                && !peer.isBehind(view.timeline()))
+                        .stream()
+                        .filter(member -> canRace(view, member))
+                        .toList());
         if (steppedDown && somebodyElse) {
             return Decisions.waits(Rule.OTHERS_FIRST);
         }
@@ -228,6 +232,16 @@ public final class Candidacy {
                 .flatMap(Decisions::waits);
     }
 
+    /**
+     * A member that has lost the DCS, or whose HA loop hangs, still answers its peers but never acquires the lease. Its member key expires. So do all
+     * keys during a DCS outage, so the lease must have been vacant for {@code ttl}, and this member's own key must be back.
+     */
+    private static boolean canRace(View view, MemberName member) {
+        Duration patience = view.settings().unhurried().ttl();
+        boolean backFromOutage = view.cluster().member(view.me()).isEmpty();
+        return view.cluster().member(member).isPresent() || view.leaderless().compareTo(patience) < 0 || backFromOutage;
+    }
+
     /** A member that lags too far to lead while this one does not is ahead by the number of its timeline only. */
     private static boolean isLeftBehind(View view, ServerFacts facts, PeerAnswer.Reached peer) {
         return NewerHistory.isLeftBehind(view, peer.position())
@@ -239,7 +253,7 @@ public final class Candidacy {
             View view, ServerFacts facts, Peers.Asked asked, MemberName member, Optional<MemberName> steppedDown) {
         Optional<PeerAnswer.Reached> rival = asked.of(member)
                 .filter(PeerAnswer.Reached::isElectable)
-                .filter(_ -> SyncEntitlement.isRival(view, facts, member))
+                .filter(_ -> canRace(view, member) && SyncEntitlement.isRival(view, facts, member))
                 .filter(_ -> !steppedDown.filter(member::equals).isPresent())
                 .filter(peer -> request(view).isPresent() || !isLeftBehind(view, facts, peer));
         if (rival.isEmpty()) {

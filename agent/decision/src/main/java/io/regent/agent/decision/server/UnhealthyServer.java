@@ -68,11 +68,11 @@ public final class UnhealthyServer {
 
     /** Whether a primary that nobody leads leaves the lease to another member, after the peers were asked. */
     public static boolean yields(View view) {
-        return isSick(view) && Takeover.possible(view) == Takeover.YES;
+        return isSick(view) && takeover(view) == Takeover.YES;
     }
 
     private static Optional<Decision> givenUp(View view, Rule rule) {
-        return switch (Takeover.possible(view)) {
+        return switch (takeover(view)) {
             case UNKNOWN -> Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
             case YES ->
                 Takeover.onceWritable(
@@ -84,6 +84,12 @@ public final class UnhealthyServer {
                                 rule));
             case NO -> Decisions.nothing();
         };
+    }
+
+    /** A server that hangs also makes way for a standby that only the DCS knows of. One that is merely overloaded does not. */
+    private static Takeover takeover(View view) {
+        boolean hangs = isDiskStalled(view) || HungPostmaster.isConfirmed(view);
+        return hangs && !Takeover.unreachedSuccessors(view).isEmpty() ? Takeover.YES : Takeover.possible(view);
     }
 
     /** Whether the server accepts no writes, and will not, so that the lease can go at once. */

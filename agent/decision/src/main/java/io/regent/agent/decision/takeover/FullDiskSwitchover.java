@@ -5,6 +5,7 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.members.KnownMembers;
+import io.regent.agent.view.Demotion;
 import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
@@ -46,11 +47,23 @@ public final class FullDiskSwitchover {
         if (view.peers() instanceof Peers.NotAsked) {
             return Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
         }
+        // A cycle writes one request at most.
         return requests.stream()
+                .filter(_ -> view.answers().trial() instanceof WriteTrial.NotMade)
                 .filter(request -> Takeover.possible(view, request) == Takeover.YES)
                 .filter(request -> Followers.await(view, request).isEmpty())
                 .findFirst()
-                .flatMap(request -> Decisions.does(new Action.NameSuccessor(request), Rule.YIELD_DISK_FULL));
+                .flatMap(request -> Decisions.does(new Action.NameSuccessor(request), Rule.YIELD_DISK_FULL))
+                .or(() -> failOverWhenCutOff(view));
+    }
+
+    /** No switchover is possible to a standby that the primary does not reach. */
+    private static Optional<Decision> failOverWhenCutOff(View view) {
+        boolean cutOff = view.peers() instanceof Peers.Asked asked
+                && asked.reached().findAny().isEmpty();
+        return cutOff && Takeover.unreachedSuccessors(view).stream().anyMatch(member -> offered(member) >= ENOUGH_BYTES)
+                ? Takeover.onceWritable(view, new Decision(new Action.Demote(Demotion.IMMEDIATE), Rule.YIELD_ISOLATED))
+                : Decisions.nothing();
     }
 
     /** For a standby's member key: the free bytes on its fullest volume. Empty when the leader has room, or this member had none lately. */
@@ -71,7 +84,7 @@ public final class FullDiskSwitchover {
                 .map(VolumeSpace::freeBytes);
     }
 
-    /** An operator's request is never replaced, and a cycle writes one request at most. */
+    /** Only a request that is scheduled for later is replaced, as any change of the leader ends it. */
     private static boolean isDue(View view) {
         return view.settings().fencing().switchoverOnFullDisk()
                 && !view.paused()
@@ -80,8 +93,8 @@ public final class FullDiskSwitchover {
                         .flatMap(DiskSpace::fullFor)
                         .filter(time -> time.compareTo(FULL_FOR) >= 0)
                         .isPresent()
-                && view.cluster().failover().isEmpty()
-                && view.answers().trial() instanceof WriteTrial.NotMade
+                && (view.cluster().failover().isEmpty()
+                        || view.failover().flatMap(FailoverRequest::scheduledAt).isPresent())
                 && !Takeover.isRefused(view);
     }
 

@@ -10,6 +10,7 @@ import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.agent.view.WriteTrial;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.postgres.PostgresState;
@@ -41,6 +42,29 @@ public enum Takeover {
             case Peers.NotAsked _ -> UNKNOWN;
             case Peers.Asked asked -> SyncEntitlement.letsTakeOver(view, fit(view, asked, request), request) ? YES : NO;
         };
+    }
+
+    /**
+     * The members that did not answer this leader and could take over according to their member keys. That is weaker evidence than an answer, so
+     * only a leader whose clients cannot commit anyway may act on it. A standby whose server hangs publishes no LSN. One that is cut off reports itself as
+     * stuck, and can still be promoted. The leader race checks each member again.
+     */
+    public static List<Member> unreachedSuccessors(View view) {
+        if (!(view.peers() instanceof Peers.Asked asked)) {
+            return List.of();
+        }
+        List<Member> fit = view.cluster().members().stream()
+                .filter(member -> asked.answers().get(member.name()) instanceof PeerAnswer.Unreached)
+                .filter(member -> member.walPosition().isPresent())
+                .filter(member -> TakeoverObstacle.inRecord(
+                                member, reference(view), view.settings().maximumLagOnFailover())
+                        .allMatch(TakeoverObstacle.Stuck.class::isInstance))
+                .toList();
+        return SyncEntitlement.letsOneOf(view, fit.stream().map(Member::name).toList())
+                ? fit.stream()
+                        .filter(member -> SyncEntitlement.mayBeNext(view, member.name()))
+                        .toList()
+                : List.of();
     }
 
     /**

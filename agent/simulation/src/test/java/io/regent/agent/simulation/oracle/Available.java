@@ -7,6 +7,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.SyncState;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.Role;
+import io.regent.postgres.wal.WalPosition;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.SynchronousSettings;
@@ -45,6 +46,7 @@ final class Available implements Oracle {
     private Duration left = Duration.ZERO;
     private long renewals;
     private long checkedAt;
+    private boolean waitedForPreferred;
 
     Available(FaultLog faults) {
         this.faults = faults;
@@ -60,6 +62,7 @@ final class Available implements Oracle {
         Optional<SimulatedNode> standby = faults.outage().isZero() ? Optional.empty() : eligibleStandby(world);
         if (standby.isEmpty()) {
             counted.clear();
+            waitedForPreferred = false;
             left = Duration.ZERO;
             return Optional.empty();
         }
@@ -68,6 +71,7 @@ final class Available implements Oracle {
             left = left.minus(passed);
         }
         extend(world, holder);
+        allowForPreferredMember(world, standby.orElseThrow(), holder.timing());
         return left.isNegative()
                 ? Optional.of("O12: no writes for %d s although %s could take over; the last leader %s has %s"
                         .formatted(
@@ -107,6 +111,26 @@ final class Available implements Oracle {
                 allow(synchronousStandbyLost(timing));
             }
         }
+    }
+
+    /** A member that has more WAL, or is the requested candidate, is waited for once, although it cannot acquire the vacant lease. */
+    private void allowForPreferredMember(World world, SimulatedNode standby, LeaseTiming timing) {
+        if (waitedForPreferred || world.leader().isPresent()) {
+            return;
+        }
+        boolean requested = faults.cluster(world).failover().isPresent();
+        waitedForPreferred = world.nodes().stream()
+                .filter(node -> node.server().runsAs(Role.STANDBY) && node.agentAnswers())
+                .filter(node -> faults.of(node).contains(Impairment.DCS_UNREACHABLE)
+                        || faults.of(node).contains(Impairment.AGENT_DOWN))
+                .anyMatch(node -> requested || position(node).compareTo(position(standby)) > 0);
+        if (waitedForPreferred) {
+            allow(failover(timing.unhurried()));
+        }
+    }
+
+    private static WalPosition position(SimulatedNode node) {
+        return node.server().data().orElseThrow().wal().position();
     }
 
     private void allow(Duration bound) {
@@ -172,7 +196,7 @@ final class Available implements Oracle {
     }
 
     private static boolean mayLead(SimulatedNode node, Cluster cluster, ClusterSettings settings) {
-        var position = node.server().data().orElseThrow().wal().position();
+        WalPosition position = position(node);
         return node.tags().mayLead()
                 && cluster.history()
                         .current()

@@ -4,6 +4,7 @@ import io.regent.agent.pooler.Reconciliation.Wanted;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.settings.PgbouncerSettings;
 import io.regent.settings.values.HostAndPort;
@@ -54,6 +55,7 @@ final class Reconciler {
     private final PoolerAccess access;
     private final Consumer<Deadline> wakeAt;
     private final MemberName me;
+    private final UnattendedPoolers unattended;
     private final AtomicBoolean running = new AtomicBoolean();
 
     /** Poolers that a switchover has paused and that have not confirmed their RESUME, each with its number of processes. */
@@ -75,6 +77,7 @@ final class Reconciler {
         this.access = access;
         this.wakeAt = wakeAt;
         this.me = access.settings().file().name();
+        this.unattended = new UnattendedPoolers(access);
     }
 
     /** Returns at once. While a check is still running no second one starts. */
@@ -88,6 +91,11 @@ final class Reconciler {
     /** What the last HA cycle saw no longer holds. */
     void suspend() {
         latest = Optional.empty();
+    }
+
+    /** A promotion could not have this member's agent write its {@code databases_file}. */
+    void agentIsUnreachable(Member member) {
+        unattended.agentIsUnreachable(member);
     }
 
     boolean isRunning() {
@@ -136,6 +144,7 @@ final class Reconciler {
     private List<String> check(Cycle cycle) throws InterruptedException {
         var problems = new ArrayList<String>();
         cycle.primary().ifPresent(primaries::add);
+        unattended.remember(cycle.own(), cycle.cluster());
         if (cycle.primary().isPresent() && !isOutdated(cycle)) {
             problems.addAll(reconcile(cycle, cycle.primary().get()));
         }
@@ -180,6 +189,10 @@ final class Reconciler {
             nextProgramRun = Optional.empty();
         }
         problems.addAll(differences.values());
+        if (cycle.cluster().isLedBy(me)) {
+            problems.addAll(
+                    unattended.problems(own, cycle.cluster(), primary, others(cycle, primary), poolers.keySet()));
+        }
         return problems;
     }
 
@@ -198,9 +211,7 @@ final class Reconciler {
     /** The poolers that this member looks after. */
     private Map<HostAndPort, Wanted> wanted(Cycle cycle, HostPort primary) {
         PgbouncerSettings own = cycle.own();
-        var others = new HashSet<>(primaries);
-        cycle.cluster().members().forEach(member -> member.address().ifPresent(others::add));
-        others.remove(primary);
+        Set<HostPort> others = others(cycle, primary);
         var wanted = new LinkedHashMap<HostAndPort, Wanted>();
         for (Pooler pooler : Pooler.all(own, cycle.cluster())) {
             boolean hasFile = own.databasesFile().isPresent() && pooler.beside().isPresent();
@@ -211,6 +222,14 @@ final class Reconciler {
             }
         }
         return wanted;
+    }
+
+    /** The other members, and former primaries. */
+    private Set<HostPort> others(Cycle cycle, HostPort primary) {
+        var others = new HashSet<>(primaries);
+        cycle.cluster().members().forEach(member -> member.address().ifPresent(others::add));
+        others.remove(primary);
+        return others;
     }
 
     /** The program points every pooler here, so a member that may have lost the leader lease meanwhile must not run it. */

@@ -221,11 +221,12 @@ final class Release {
         if (pooler.beside().filter(me::equals).isPresent()) {
             return reconciler.pointFileTo(own, primary, cluster).isEmpty();
         }
-        return pooler.beside()
-                .flatMap(cluster::member)
-                .flatMap(Member::apiUrl)
-                .map(this::isTold)
-                .orElse(true);
+        Optional<Member> beside = pooler.beside().flatMap(cluster::member);
+        boolean told = beside.flatMap(Member::apiUrl).map(this::isTold).orElse(true);
+        if (!told) {
+            beside.ifPresent(reconciler::agentIsUnreachable);
+        }
+        return told;
     }
 
     /** Who knows no such request will not do it, however often it is asked. */

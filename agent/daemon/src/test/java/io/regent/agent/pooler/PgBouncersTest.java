@@ -81,6 +81,7 @@ class PgBouncersTest {
     private Path told;
     private FakeNode node;
     private PgBouncers poolers;
+    private volatile Duration skipped = Duration.ZERO;
 
     @BeforeEach
     void build() throws IOException {
@@ -116,7 +117,7 @@ class PgBouncersTest {
         return new MachineClock() {
             @Override
             public long nanos() {
-                return System.nanoTime() - origin + start;
+                return System.nanoTime() - origin + start + skipped.toNanos();
             }
 
             @Override
@@ -414,6 +415,48 @@ class PgBouncersTest {
         assertThat(poolers.problem().orElseThrow())
                 .contains("connects the database app to 10.0.0.11:5432, but the primary is 10.0.0.12:5432")
                 .contains("includes " + file);
+    }
+
+    /** This member is promoted while the agent of node-2 is down, whose pooler still leads to node-2. */
+    private Supplier<View> promotedBesideDeadAgent() throws IOException {
+        put("databases", AT_NODE_2);
+        with("databases_file: '%s'".formatted(folder.resolve("primary.ini")));
+        secondMember("stopped");
+        poolers.beforePromotion(seen());
+        poolers.afterPromotion();
+        View first = leading();
+        Supplier<View> view = () -> node.view().with(first.lease());
+        cyclesUntil(view, () -> poolers.problem().isPresent());
+        assertThat(poolers.problem())
+                .contains("PgBouncer at 127.0.0.1:6432 connects the database app to 10.0.0.12:5432, but the primary is"
+                        + " 10.0.0.11:5432. The agent of node-2 is down: start it, or stop that PgBouncer");
+        return view;
+    }
+
+    private void secondMember(String state) {
+        node.member(
+                "node-2",
+                "{\"conn_url\": \"postgres://10.0.0.12:5432/postgres\", \"api_url\": \"http://127.0.0.1:1/patroni\","
+                        + " \"pgbouncer\": \"127.0.0.1:6432\", \"state\": \"%s\"}".formatted(state));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"agent is back", "pooler is gone", "member was removed"})
+    void the_leader_reports_a_pooler_without_agent_after_the_member_key_has_expired_until(String end)
+            throws IOException {
+        Supplier<View> view = promotedBesideDeadAgent();
+        node.dcs.delete(FakeNode.PREFIX + "members/node-2");
+        someCycles(view);
+        assertThat(poolers.problem()).isPresent();
+        assertThat(told()).isEmpty();
+
+        switch (end) {
+            case "agent is back" -> secondMember("running");
+            case "pooler is gone" -> Files.delete(folder.resolve("psql"));
+            default -> skipped = Duration.ofHours(25);
+        }
+
+        cyclesUntil(view, () -> poolers.problem().isEmpty());
     }
 
     @Test

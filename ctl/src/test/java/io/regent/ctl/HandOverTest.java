@@ -63,6 +63,31 @@ class HandOverTest {
     }
 
     @Test
+    void known_problems_of_poolers_and_virtual_ips_are_warnings() {
+        Cli cli = members.cluster();
+        cli.put(
+                "members/pg-3",
+                cli.get("members/pg-3")
+                        .replaceFirst("\\{", "{\"vip_problem\":\"no eth7\",\"pgbouncer_problem\":\"is paused\","));
+
+        Outcome outcome = cli.run("switchover", "demo", "--force");
+
+        assertThat(outcome.code()).isZero();
+        assertThat(outcome.output()).contains("Successfully switched over to \"pg-2\"\n");
+        assertThat(outcome.errors()).contains("WARNING - pg-3: is paused\n", "WARNING - pg-3: no eth7\n");
+    }
+
+    @Test
+    void poolers_that_stay_paused_are_a_warning() {
+        Outcome outcome = members.cluster()
+                .put("poolers", "{\"paused\":[\"10.0.0.3:6432\"],\"seconds\":40}")
+                .run("switchover", "demo", "--force");
+
+        assertThat(outcome.code()).isZero();
+        assertThat(outcome.errors()).contains("WARNING - Not every PgBouncer has been resumed yet");
+    }
+
+    @Test
     void what_became_of_the_poolers_stands_below_the_outcome() {
         String done = "Successfully switched over to \"pg-2\"";
         members.refusing("pg-1", "POST /switchover", 200, done, "PgBouncer at 10.0.0.1:6432 lets its clients wait");

@@ -19,6 +19,7 @@ import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.Wire;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.RestAnswer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What switchover and failover share: who may take over, how it is asked for, and what came of it. */
 final class LeaderChange implements AutoCloseable {
@@ -49,6 +51,9 @@ final class LeaderChange implements AutoCloseable {
     private static final String NOT_SUPPORTED = "Server does not support this operation";
 
     private static final String NOT_KNOWN = "status unknown";
+
+    private static final int POOLER_CHECKS = 25;
+    private static final Duration BETWEEN_POOLER_CHECKS = Duration.ofMillis(200);
 
     private final Kind kind;
     private final RecordedCluster recorded;
@@ -200,7 +205,8 @@ final class LeaderChange implements AutoCloseable {
             case RestAnswer.Replied(int status, String body, var besides)
             when status == 200 || status == 202 -> {
                 terminal().sayWithTime(body + Replies.below(besides));
-                showAgain();
+                Cluster after = showAgain();
+                warnOfRoutes(status == 200 ? awaitPoolers(after) : after);
             }
             case RestAnswer.Replied(int status, String body, var reason) ->
                 terminal()
@@ -260,7 +266,42 @@ final class LeaderChange implements AutoCloseable {
         }
     }
 
-    private void showAgain() {
-        Selection.show(recorded.named(recorded.read()), terminal());
+    private Cluster showAgain() {
+        Cluster now = recorded.read();
+        Selection.show(recorded.named(now), terminal());
+        return now;
+    }
+
+    /** The key {@code poolers} is usually gone at once. While it is there, the new leader is about to report which pooler it cannot resume. */
+    private Cluster awaitPoolers(Cluster first) {
+        Cluster now = first;
+        for (int i = 0; i < POOLER_CHECKS && arePoolersPausedWithoutReport(now); i++) {
+            terminal().pause(BETWEEN_POOLER_CHECKS);
+            try {
+                now = recorded.read();
+            } catch (Refusal _) {
+                // the leader has changed, and the exit code must say so even if the DCS fails now
+                break;
+            }
+        }
+        return now;
+    }
+
+    private static boolean arePoolersPausedWithoutReport(Cluster now) {
+        return now.others().containsKey(ClusterKey.POOLERS)
+                && now.members().stream()
+                        .allMatch(member -> member.pgbouncerProblem().isEmpty());
+    }
+
+    /** Clients of a pooler or of the virtual IP may not reach the new primary. */
+    private void warnOfRoutes(Cluster now) {
+        for (Member member : now.members()) {
+            Stream.of(member.pgbouncerProblem(), member.vipProblem())
+                    .flatMap(Optional::stream)
+                    .forEach(problem -> terminal().warn(member.name() + ": " + problem));
+        }
+        if (arePoolersPausedWithoutReport(now)) {
+            terminal().warn("Not every PgBouncer has been resumed yet. Check with regentctl list");
+        }
     }
 }

@@ -106,9 +106,14 @@ public record Member(MemberName name, Map<String, Object> data) {
         return text("problem");
     }
 
-    /** Why its host lacks a virtual IP that it should have, or has one that it should not. */
+    /** Why its host lacks a virtual IP that it should have, could not hold one, or has one that it should not. */
     public Optional<String> vipProblem() {
         return text("vip_problem");
+    }
+
+    /** Why it could not hold the leader's virtual IP. A problem with the readers' virtual IP alone does not count. */
+    public Optional<String> leaderVipProblem() {
+        return vipProblem().filter(_ -> isTrue("cannot_hold_vip"));
     }
 
     /** Whether it leads, and its clients wait for standbys that do not confirm their commits. */

@@ -78,13 +78,26 @@ record SwitchoverRules(FailoverAction action, FailoverBody body, Cluster cluster
 
     /** What is wrong when none of the candidates said that it could take over, with the reason of each. */
     Optional<ApiReply> objectionToAnswers(Map<MemberName, CandidateAnswer> answers) {
-        return answers.values().stream().anyMatch(answer -> obstacle(answer).isEmpty())
+        return answers.entrySet().stream()
+                        .anyMatch(entry ->
+                                obstacle(entry.getKey(), entry.getValue()).isEmpty())
                 ? Optional.empty()
                 : Optional.of(new Sentence(412, action.noun() + " is not possible: no good candidates have been found")
                         .because(answers.entrySet().stream()
                                 .map(entry -> entry.getKey() + ": "
-                                        + obstacle(entry.getValue()).orElseThrow())
+                                        + obstacle(entry.getKey(), entry.getValue())
+                                                .orElseThrow())
                                 .collect(Collectors.joining("; "))));
+    }
+
+    /** A failover is the operator's way to a member that cannot hold the virtual IP. */
+    private Optional<String> obstacle(MemberName candidate, CandidateAnswer answer) {
+        return obstacle(answer)
+                .or(() -> cluster.member(candidate)
+                        .filter(_ -> action == FailoverAction.SWITCHOVER)
+                        .flatMap(Member::leaderVipProblem)
+                        .map(why -> "%s. To promote it without the virtual IP: regentctl failover --candidate %s"
+                                .formatted(why, candidate)));
     }
 
     /** What keeps a member from taking over, as far as it says itself. */

@@ -95,6 +95,27 @@ class SwitchoverTest {
         assertThat(codeOf("leader", "pg-1", "candidate", "pg-3")).isEqualTo(200);
     }
 
+    @Test
+    void a_switchover_to_a_member_that_cannot_hold_the_vip_is_refused_and_a_failover_is_not() {
+        agent.reading =
+                new Seen(TestNode.cluster(Map.of(), Optional.of(ME), Optional.empty(), Optional.empty(), MEMBERS)
+                        .with(member("pg-2", Map.of("vip_problem", "no eth7", "cannot_hold_vip", true)))
+                        .with(member("pg-3", Map.of("vip_problem", "only the readers' address"))));
+
+        assertThat(switchover.switchover(Map.of("leader", "pg-1", "candidate", "pg-2")))
+                .isEqualTo(
+                        new Sentence(412, "switchover is not possible: no good candidates have been found")
+                                .because(
+                                        "pg-2: no eth7. To promote it without the virtual IP: regentctl failover --candidate pg-2"));
+
+        Seen before = (Seen) agent.reading;
+        agent.laterReadings.add(ledBy(THIRD, Map.of()));
+        assertThat(codeOf("leader", "pg-1")).isEqualTo(200);
+        agent.reading = before;
+        agent.laterReadings.add(ledBy(OTHER, Map.of()));
+        assertThat(switchover.failover(Map.of("candidate", "pg-2")).code()).isEqualTo(200);
+    }
+
     /** A cluster that was demoted to one keeps the setting, and has no synchronous standbys. */
     @Test
     @Spec({"API-096", "HA-149"})

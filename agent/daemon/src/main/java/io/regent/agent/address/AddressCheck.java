@@ -71,7 +71,7 @@ public final class AddressCheck {
         }
     }
 
-    private static boolean mayChangeNetwork() {
+    static boolean mayChangeNetwork() {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
             return lines.filter(line -> line.startsWith("CapEff:"))
                     .map(line -> Long.parseUnsignedLong(

@@ -57,6 +57,11 @@ public final class HeldAddresses implements HostAddresses {
         return problems.values().stream().findFirst();
     }
 
+    /** Whether {@link #problem} is about the leader's address. */
+    public boolean hasLeaderProblem() {
+        return problems.containsKey("leader");
+    }
+
     /** Those that are up at this moment, each with whom clients find there: {@code leader} or {@code replica}. Any thread may ask. */
     public Map<String, String> now() {
         var held = new LinkedHashMap<String, String>();
@@ -97,5 +102,10 @@ public final class HeldAddresses implements HostAddresses {
         host.remove(networkInterface, address);
         supervisor.addressEnds(networkInterface, address, Optional.empty());
         ends.remove(address);
+    }
+
+    @Override
+    public Optional<String> obstacle(String networkInterface) {
+        return host.obstacle(networkInterface);
     }
 }

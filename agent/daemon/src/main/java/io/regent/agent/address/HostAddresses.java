@@ -3,6 +3,7 @@ package io.regent.agent.address;
 import io.regent.settings.values.HostAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The addresses of this host. Calls return at once, unless somebody else changes the network at this moment; one thread calls at a time.
@@ -39,4 +40,9 @@ public interface HostAddresses {
      * @throws IOException when this host does not allow it
      */
     void remove(String networkInterface, HostAddress address) throws IOException;
+
+    /** Why no address could be added to the interface, found out without adding one. Empty when no reason is known. */
+    default Optional<String> obstacle(String networkInterface) {
+        return Optional.empty();
+    }
 }

@@ -342,6 +342,18 @@ public final class LinuxAddresses implements HostAddresses {
         return bytes;
     }
 
+    @Override
+    public Optional<String> obstacle(String networkInterface) {
+        try {
+            index(networkInterface);
+        } catch (IOException e) {
+            return Optional.of(e.getMessage() + ". Check the interface in the section vip");
+        }
+        return AddressCheck.mayChangeNetwork()
+                ? Optional.empty()
+                : Optional.of("the agent lacks CAP_NET_ADMIN. Set AmbientCapabilities=CAP_NET_ADMIN in its unit");
+    }
+
     private static int index(String networkInterface) throws IOException {
         NetworkInterface found = NetworkInterface.getByName(networkInterface);
         if (found == null) {

@@ -111,7 +111,7 @@ public final class ReaderAddress implements AutoCloseable {
     private void turn() {
         wasFit = fit.getAsBoolean();
         Duration ttl = timing.get().ttl();
-        if (!wasFit) {
+        if (!wasFit || !address.canBeHeld()) {
             giveUp();
         } else if (!(store.read() instanceof ReadAnswer.Seen(var seen))) {
             keepByConsent(ttl);

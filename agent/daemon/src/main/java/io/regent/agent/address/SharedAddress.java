@@ -75,6 +75,10 @@ public final class SharedAddress implements AutoCloseable {
     private final Map<HostAddress, Deadline> ends = new HashMap<>();
 
     private Optional<String> problem = Optional.empty();
+    /** What went wrong in the latest change. */
+    private Optional<String> failure = Optional.empty();
+    /** Why the host could not hold the addresses, with or without the lease. */
+    private volatile Optional<String> obstacle = Optional.empty();
 
     /**
      * Addresses that are not touched yet.
@@ -132,6 +136,11 @@ public final class SharedAddress implements AutoCloseable {
         return clock.limited(gone, PATIENCE, false).join();
     }
 
+    /** False while the latest check says that this host could not hold the addresses. */
+    boolean canBeHeld() {
+        return obstacle.isEmpty();
+    }
+
     /** Ends the thread, and leaves the addresses as they are. */
     @Override
     public synchronized void close() {
@@ -182,6 +191,7 @@ public final class SharedAddress implements AutoCloseable {
                 lastMoment = next.until().map(end -> end.minus(FRACTION)).orElse(NEVER);
                 boolean done = carryOut(next);
                 answers.forEach(answer -> answer.complete(done));
+                checkHost();
             }
         }
     }
@@ -229,8 +239,18 @@ public final class SharedAddress implements AutoCloseable {
         return claim;
     }
 
+    /** Runs after the change, so that neither a demotion nor a promotion waits for it. */
+    private void checkHost() {
+        obstacle = known.flatMap(set -> host.obstacle(set.networkInterface())
+                .map(why -> "Virtual IP %s cannot be set on %s: %s"
+                        .formatted(set.addresses().getFirst(), set.networkInterface(), why)));
+        report(failure);
+    }
+
     /** Once, and not with each renewal. */
-    private void report(Optional<String> now) {
+    private void report(Optional<String> found) {
+        failure = found;
+        Optional<String> now = obstacle.or(() -> found);
         if (!now.equals(problem)) {
             now.ifPresent(text -> LOG.error("{}", text));
             problem = now;

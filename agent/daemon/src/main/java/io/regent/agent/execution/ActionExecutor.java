@@ -289,6 +289,9 @@ public final class ActionExecutor implements Performer {
                         agentComponents.postgres().listen(),
                         agentComponents.addresses().now())));
         agentComponents.addresses().problem().ifPresent(problem -> record.put("vip_problem", problem));
+        if (agentComponents.addresses().hasLeaderProblem()) {
+            record.put("cannot_hold_vip", true);
+        }
         record.putAll(beside.get());
         agentComponents.poolers().problem().ifPresent(problem -> record.put("pgbouncer_problem", problem));
         return record;

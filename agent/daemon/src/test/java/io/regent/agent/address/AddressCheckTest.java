@@ -29,4 +29,12 @@ class AddressCheckTest {
     void who_wants_no_address_needs_no_right() {
         assertThat(AddressCheck.missingRight(VipSettings.NONE)).isEmpty();
     }
+
+    @Test
+    void a_missing_interface_or_capability_is_found_without_adding_an_address() {
+        var host = new LinuxAddresses();
+
+        assertThat(host.obstacle("eth77").orElseThrow()).contains("no network interface eth77");
+        assertThat(host.obstacle("lo").isEmpty()).isEqualTo(AddressCheck.mayChangeNetwork());
+    }
 }

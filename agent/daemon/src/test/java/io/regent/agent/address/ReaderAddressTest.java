@@ -77,6 +77,17 @@ class ReaderAddressTest {
     }
 
     @Test
+    void a_standby_that_cannot_hold_it_leaves_it_to_another() {
+        dcs.start();
+        holder.host.obstructedBy(Optional.of("no right"));
+
+        Await.until(() -> {
+            cycles(1);
+            return other.hasAddress();
+        });
+    }
+
+    @Test
     void it_goes_when_a_member_is_unreachable_that_might_take_it() {
         otherIsReachable = false;
 

@@ -109,6 +109,23 @@ class AddressDutyTest {
                 .contains("\"vip_problem\":\"Virtual IP 10.0.0.100/24 cannot be set on eth0");
     }
 
+    @Test
+    void the_record_of_a_standby_says_why_it_could_not_hold_it() {
+        node.postgres.is(Samples.standby(1));
+        node.addresses.obstructedBy(Optional.of("no right"));
+        Await.until(() -> nextRecord().contains("cannot_hold_vip"));
+        assertThat(nextRecord()).contains("\"vip_problem\":\"Virtual IP 10.0.0.100/24 cannot be set on eth0: no right");
+
+        node.addresses.obstructedBy(Optional.empty());
+
+        Await.until(() -> !nextRecord().contains("vip"));
+    }
+
+    private String nextRecord() {
+        given.finish(node.view());
+        return node.key("members/node-1").orElseThrow();
+    }
+
     private View leadingWithAddress() {
         View view = given.leading();
         given.finish(view);

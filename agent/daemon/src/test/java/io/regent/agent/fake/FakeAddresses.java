@@ -17,6 +17,7 @@ public final class FakeAddresses implements HostAddresses {
     private final Map<HostAddress, Duration> lifetimes = new ConcurrentHashMap<>();
     private final AtomicLong looks = new AtomicLong();
     private volatile boolean stuck;
+    private volatile Optional<String> obstacle = Optional.empty();
 
     @Override
     public Presence look(HostAddress address) {
@@ -36,6 +37,16 @@ public final class FakeAddresses implements HostAddresses {
     public void remove(String networkInterface, HostAddress address) throws IOException {
         check();
         lifetimes.remove(address);
+    }
+
+    @Override
+    public Optional<String> obstacle(String networkInterface) {
+        return obstacle;
+    }
+
+    /** What a check of the host finds from now on. */
+    public void obstructedBy(Optional<String> now) {
+        obstacle = now;
     }
 
     private void check() throws IOException {

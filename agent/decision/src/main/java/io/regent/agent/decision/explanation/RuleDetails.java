@@ -262,6 +262,9 @@ final class RuleDetails {
                                                 .apply(reached)
                                                 .findFirst()
                                                 .map(TakeoverObstacle::words)
+                                                .or(() -> view.cluster()
+                                                        .member(entry.getKey())
+                                                        .flatMap(Member::leaderVipProblem))
                                                 .orElse("could, but is not the candidate");
                         })
                 .collect(Collectors.joining("; "));

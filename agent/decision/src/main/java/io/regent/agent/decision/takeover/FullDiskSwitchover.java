@@ -101,7 +101,10 @@ public final class FullDiskSwitchover {
     private static List<FailoverRequest> bestFirst(View view) {
         return view.cluster().members().stream()
                 .filter(member -> !member.name().equals(view.me()) && offered(member) >= ENOUGH_BYTES)
-                .sorted(Comparator.comparingLong(FullDiskSwitchover::offered).reversed())
+                .sorted(Comparator.comparing(
+                                (Member member) -> member.leaderVipProblem().isEmpty())
+                        .thenComparingLong(FullDiskSwitchover::offered)
+                        .reversed())
                 .map(member ->
                         new FailoverRequest(Optional.of(view.me()), Optional.of(member.name()), Optional.empty()))
                 .toList();

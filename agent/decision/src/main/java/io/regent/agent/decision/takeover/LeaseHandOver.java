@@ -147,25 +147,31 @@ public final class LeaseHandOver {
         return wanted;
     }
 
-    /** The member that may lead and has everything; of several one without a large replay lag, then by priority, then the one that has replayed most. */
+    /** The member that may lead and has everything; of several one that can hold the virtual IP, then one without a large replay lag, then by priority, then the one that has replayed most. */
     private static Optional<MemberName> successor(View view, Peers.Asked asked, ShutdownCheckpoint shutDownAt) {
         boolean passOverLagging = hasReplayedCandidate(view, asked);
+        boolean needsVip = candidates(view, asked).anyMatch(member -> Takeover.canHoldVip(view, member));
         return asked
                 .those(peer -> obstacles(view, peer, shutDownAt).findAny().isEmpty()
                         && !(passOverLagging && peer.replayLag().isPresent()))
                 .stream()
                 .filter(member -> isWanted(view, member) && SyncEntitlement.mayBeNext(view, member))
-                .max(Comparator.comparing(member -> asked.of(member).orElseThrow(), PREFERENCE));
+                .filter(member -> !needsVip || Takeover.canHoldVip(view, member))
+                .max(Comparator.comparing((MemberName member) -> Takeover.canHoldVip(view, member))
+                        .thenComparing(member -> asked.of(member).orElseThrow(), PREFERENCE));
     }
 
     /** A switchover waits for such a member to receive the shutdown checkpoint, even if one with a large replay lag has received it first. */
     private static boolean hasReplayedCandidate(View view, Peers.Asked asked) {
-        Optional<FailoverRequest> switchover = view.failover().filter(FailoverRequest::isSwitchover);
-        return switchover.isPresent()
-                && Takeover.fit(view, asked, switchover).stream()
-                        .filter(member -> SyncEntitlement.mayBeNext(view, member))
-                        .anyMatch(member ->
-                                asked.of(member).orElseThrow().replayLag().isEmpty());
+        return candidates(view, asked)
+                .anyMatch(member -> asked.of(member).orElseThrow().replayLag().isEmpty());
+    }
+
+    /** The members that the requested switchover may promote; none without a switchover. */
+    private static Stream<MemberName> candidates(View view, Peers.Asked asked) {
+        return view.failover().filter(FailoverRequest::isSwitchover).stream()
+                .flatMap(switchover -> Takeover.fit(view, asked, Optional.of(switchover)).stream())
+                .filter(member -> SyncEntitlement.mayBeNext(view, member));
     }
 
     /** Everything that keeps a member that answered from being handed the lease. */

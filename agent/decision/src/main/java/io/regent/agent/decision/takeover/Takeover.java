@@ -40,8 +40,16 @@ public enum Takeover {
     private static Takeover possible(View view, Optional<FailoverRequest> request) {
         return switch (view.peers()) {
             case Peers.NotAsked _ -> UNKNOWN;
-            case Peers.Asked asked -> SyncEntitlement.letsTakeOver(view, fit(view, asked, request), request) ? YES : NO;
+            case Peers.Asked asked -> hasSuccessor(view, asked, request) ? YES : NO;
         };
+    }
+
+    /** A member that is passed over for the virtual IP still counts for the quorum. */
+    private static boolean hasSuccessor(View view, Peers.Asked asked, Optional<FailoverRequest> request) {
+        List<MemberName> healthy = healthy(view, asked, request);
+        List<MemberName> fit = fit(view, asked, request);
+        return SyncEntitlement.letsTakeOver(view, healthy, request)
+                && (fit.equals(healthy) || fit.stream().anyMatch(member -> SyncEntitlement.mayBeNext(view, member)));
     }
 
     /**
@@ -96,10 +104,30 @@ public enum Takeover {
 
     /** The members that nothing in themselves keeps from taking over; with a candidate at most that one. */
     static List<MemberName> fit(View view, Peers.Asked asked, Optional<FailoverRequest> request) {
+        return healthy(view, asked, request).stream()
+                .filter(member -> request.filter(Takeover::needsVip).isEmpty() || canHoldVip(view, member))
+                .toList();
+    }
+
+    private static List<MemberName> healthy(View view, Peers.Asked asked, Optional<FailoverRequest> request) {
         Optional<MemberName> candidate = request.flatMap(FailoverRequest::candidate);
         return asked.those(peer -> isFit(view, peer)).stream()
                 .filter(member -> candidate.map(member::equals).orElse(true))
                 .toList();
+    }
+
+    /**
+     * An immediate switchover to a named candidate is left out: the REST API has checked an operator's, and the one for a full disk is better
+     * without the virtual IP than not at all.
+     */
+    private static boolean needsVip(FailoverRequest request) {
+        return request.isSwitchover()
+                && (request.candidate().isEmpty() || request.scheduledAt().isPresent());
+    }
+
+    /** True also for a member without a virtual IP. */
+    static boolean canHoldVip(View view, MemberName member) {
+        return view.cluster().member(member).flatMap(Member::leaderVipProblem).isEmpty();
     }
 
     private static boolean isFit(View view, PeerAnswer.Reached peer) {

@@ -73,6 +73,23 @@ class NamedSuccessorTest {
     }
 
     @Test
+    void a_member_that_cannot_hold_the_vip_is_the_last_choice_whatever_its_priority() {
+        Views switchover = withoutVipOnFirst().withFailover("pg-2", "");
+        var third = new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-3"));
+
+        isWait(switchover.withPeer("pg-3", 3, "0/2FFFF00"), Rule.STEPPING_DOWN);
+        is(switchover.withPeer("pg-3", 3, "0/3000000"), third, Rule.NAME_SUCCESSOR);
+        is(withoutVipOnFirst().withPeer("pg-3", 3, "0/3000000"), third, Rule.NAME_SUCCESSOR);
+        is(withoutVipOnFirst(), new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-1")), Rule.NAME_SUCCESSOR);
+    }
+
+    private static Views withoutVipOnFirst() {
+        return stopped()
+                .withMember("pg-1", Map.of("vip_problem", "no eth7", "cannot_hold_vip", true))
+                .withPeer("pg-1", Servers.peer(3, "0/3000000", new Tags(Map.of("failover_priority", 5))));
+    }
+
+    @Test
     void a_lead_that_an_operator_forces_upon_a_member_stays_a_forced_one() {
         is(
                 stopped().withFailover("", "pg-1").withPeer("pg-1", 3, "0/3000000"),

@@ -17,6 +17,7 @@ import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.view.Demotion;
 import io.regent.dcs.FailoverRequest;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -126,6 +127,26 @@ class SwitchoverRequestTest {
     @Test
     void a_scheduled_switchover_does_not_happen_in_pause() {
         isWait(leader().paused().withFailover(Requests.dueSince(Duration.ofSeconds(1), "pg-2", "pg-1")), Rule.LEAD);
+    }
+
+    @Test
+    void a_member_that_cannot_hold_the_vip_is_no_candidate_of_an_open_or_scheduled_switchover() {
+        is(withoutVip().withFailover("pg-2", ""), new Action.ClearFailover(), Rule.REQUEST_IMPOSSIBLE);
+        Views scheduled = withoutVip().withFailover(Requests.dueSince(Duration.ofSeconds(1), "pg-2", "pg-1"));
+        is(scheduled, new Action.ClearFailover(), Rule.REQUEST_IMPOSSIBLE);
+        assertThat(Sentence.of(scheduled.view(), Decider.decide(scheduled.view())))
+                .contains("pg-1: no eth7");
+    }
+
+    @Test
+    void a_member_that_cannot_hold_the_vip_remains_a_candidate_of_a_failover() {
+        isDemotion(withoutVip().withFailover("", "pg-1"), Demotion.GRACEFUL, Rule.STEP_DOWN);
+        assertThat(Takeover.possible(withoutVip().view())).isEqualTo(Takeover.YES);
+    }
+
+    private static Views withoutVip() {
+        return leader().withMember("pg-1", Map.of("vip_problem", "no eth7", "cannot_hold_vip", true))
+                .withPeer("pg-1", 3, "0/3000000");
     }
 
     private static Views leader() {

@@ -42,6 +42,14 @@ public record ShortLease(Duration ttl, Duration loopWait, Duration retryTimeout)
     }
 
     /**
+     * Whether a virtual IP can expire during a delay of the DCS that the leader is meant to outlast. The kernel counts its lifetime in whole seconds
+     * and may remove it a second late, so the shortest lease gives it less than two seconds from one renewal.
+     */
+    public static boolean letsVipLapse(Duration ttl) {
+        return ttl.equals(SHORTEST_TTL);
+    }
+
+    /**
      * The shortest {@code ttl} to recommend where a turn has been so late: one that outlasts twice as much, whatever the member's other settings
      * are. Empty when no short lease does.
      */

@@ -3,6 +3,7 @@ package io.regent.ctl.doctor;
 import static io.regent.ctl.doctor.finding.Check.HOST_PAUSES;
 import static io.regent.ctl.doctor.finding.Check.LEASE_LONG;
 import static io.regent.ctl.doctor.finding.Check.LEASE_TIMING;
+import static io.regent.ctl.doctor.finding.Check.VIP_SHORT_LEASE;
 
 import io.regent.ctl.doctor.finding.Check;
 import io.regent.ctl.doctor.finding.Finding;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 final class LeaseRules {
 
     static final List<Function<Observations, Optional<Finding>>> RULES =
-            List.of(LeaseRules::timing, LeaseRules::pauses, LeaseRules::longerThanNeeded);
+            List.of(LeaseRules::timing, LeaseRules::pauses, LeaseRules::virtualIp, LeaseRules::longerThanNeeded);
 
     /** Long enough to have seen the backup and the nightly jobs. */
     private static final Duration A_DAY = Duration.ofDays(1);
@@ -55,6 +56,20 @@ final class LeaseRules {
         Duration wanted = ShortLease.outlasting(longest(delays)).orElse(LeaseTiming.DEFAULT.ttl());
         return ShortLease.isShort(ttl) && wanted.compareTo(ttl) > 0
                 ? Optional.of(finding(HOST_PAUSES, delays, wanted, seen))
+                : Optional.empty();
+    }
+
+    private static Optional<Finding> virtualIp(Observations seen) {
+        boolean used = seen.file().has("vip")
+                || seen.cluster().seen().stream()
+                        .flatMap(cluster -> cluster.members().stream())
+                        .anyMatch(member -> member.data().containsKey("vip"));
+        return used && ShortLease.letsVipLapse(ttl(seen))
+                ? Optional.of(new Finding(
+                        VIP_SHORT_LEASE,
+                        "ttl is %d s: the kernel removes the virtual IP when a renewal of the lease is a second late"
+                                .formatted(ttl(seen).toSeconds()),
+                        new Remedies(seen).share(new SuggestedSetting("ttl", ShortLease.RECOMMENDED_TTL.toSeconds()))))
                 : Optional.empty();
     }
 

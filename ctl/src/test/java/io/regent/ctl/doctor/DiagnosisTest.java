@@ -212,6 +212,11 @@ class DiagnosisTest {
                         "ttl is 5 s",
                         "-s ttl=30"),
                 new Ill(
+                        Check.VIP_SHORT_LEASE,
+                        ill -> ill.shared("ttl", 3).member(PG_1, "vip", Map.of("10.0.0.100/24", "primary")),
+                        "the kernel removes the virtual IP",
+                        "-s ttl=5"),
+                new Ill(
                         Check.LEASE_LONG,
                         ill -> ill.late(PG_1, 20, 86_400)
                                 .late(PG_2, 300, 86_400)

@@ -6,6 +6,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.LeaseTiming;
+import io.regent.settings.ShortLease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public final class LeaseChoice {
     private volatile boolean successorComes;
     private Optional<Deadline> notBefore = Optional.empty();
     private boolean makingWay;
+    private boolean vipLapses;
     private String told = "";
 
     /** The timing that holds for this member under these settings. */
@@ -68,6 +70,19 @@ public final class LeaseChoice {
         watchdog = hasWatchdog;
         allowed = ready && unable.isEmpty();
         tell(cluster.shortLease().isPresent() ? words(timing(cluster), ready, unable) : "");
+    }
+
+    /** Warns once when the lease in force becomes too short for the virtual IP of this member. */
+    public void checkVip(ClusterSettings cluster, boolean hasVip) {
+        Duration ttl = timing(cluster).ttl();
+        boolean lapses = hasVip && ShortLease.letsVipLapse(ttl);
+        if (lapses && !vipLapses) {
+            LOG.warn(
+                    "The virtual IP can flap with ttl {}: the kernel removes it when a renewal of the lease is a second late. Run: regentctl edit-config -s ttl={}",
+                    ttl.toSeconds(),
+                    ShortLease.RECOMMENDED_TTL.toSeconds());
+        }
+        vipLapses = lapses;
     }
 
     private String words(LeaseTiming timing, boolean ready, List<MemberName> unable) {

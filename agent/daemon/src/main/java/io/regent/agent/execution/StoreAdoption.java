@@ -5,6 +5,7 @@ import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
 import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.dcs.Cluster;
+import io.regent.settings.VipSettings;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 
@@ -58,5 +59,10 @@ public final class StoreAdoption {
                     case WatchdogState.Off _, WatchdogState.Unusable _ -> false;
                 };
         settings.leaseChoice().saw(cluster, settings.file().name(), settings.cluster(), hasWatchdog, now);
+        VipSettings vip = settings.file().vip();
+        settings.leaseChoice()
+                .checkVip(
+                        settings.cluster(),
+                        vip.leader().isPresent() || vip.replica().isPresent());
     }
 }

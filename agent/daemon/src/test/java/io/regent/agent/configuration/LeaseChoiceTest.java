@@ -94,6 +94,21 @@ class LeaseChoiceTest {
                         Duration.ofSeconds(5), Duration.ofMillis(1_666), Optional.of(Duration.ofSeconds(1))));
     }
 
+    @Test
+    void the_shortest_lease_beside_a_virtual_ip_is_warned_of_once() {
+        node.close();
+        node = withTtl3("watchdog: {mode: 'off'}\nvip: {address: 10.0.0.100/24, interface: eth0}\n");
+        try (var log = new LogLines(LeaseChoice.class, Level.WARN)) {
+            ttlAfter(Duration.ZERO);
+            assertThat(log.texts()).isEmpty();
+
+            ttlAfter(WARM);
+            ttlAfter(WARM);
+
+            assertThat(log.texts()).singleElement().asString().contains("can flap with ttl 3", "edit-config -s ttl=5");
+        }
+    }
+
     private FakeNode withTtl3(String watchdog) {
         var made = new FakeNode(Samples.settings(Samples.yaml(data) + watchdog));
         made.store.write(ClusterKey.CONFIG, "{\"ttl\":3}", new Precondition.Anything());

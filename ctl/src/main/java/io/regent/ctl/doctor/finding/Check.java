@@ -38,6 +38,7 @@ public enum Check {
     MEMORY_STOPS_SERVER(WARNING, "A shortage of memory on this host stops all of PostgreSQL"),
     LEASE_TIMING(WARNING, "The lease is too short for its renewals"),
     HOST_PAUSES(WARNING, "A host pauses for nearly as long as its short lease bears"),
+    VIP_SHORT_LEASE(WARNING, "The virtual IP can flap under this short lease"),
     LAG_LIMIT(WARNING, "The limit of lag rules out standbys that are as good as level"),
     WATCHDOG_ABSENT(WARNING, "No watchdog resets a leader that hangs"),
     DCS_VOTER_MISSING(WARNING, "A voter of the embedded DCS is unreachable"),

@@ -672,6 +672,9 @@ components:
               old_value: {type: string}
               new_value: {type: string}
         scheduled_restart: {type: object, required: [schedule]}
+        dcs_stable:
+          type: boolean
+          description: The DCS has answered this member in every HA cycle within regent.crash_window. Absent otherwise
         renewal_delay:
           type: object
           description: In GET /patroni only. How long a turn has taken at the worst from when it was due to the answer of the DCS, within the last day

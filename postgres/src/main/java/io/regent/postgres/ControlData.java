@@ -79,6 +79,12 @@ public record ControlData(
         return new ControlData(state, system, timeline, checkpoint, recoveryEnd, backupLabel, closed, settings);
     }
 
+    /** The same, with the timeline that the running server is known to write. */
+    public ControlData withTimeline(Timeline written) {
+        return new ControlData(
+                state, system, written, checkpoint, recoveryEnd, backupLabel, lastSegmentClosed, settings);
+    }
+
     /** The newest timeline that the data is known to be on. */
     public Timeline newestTimeline() {
         Timeline recovered = recoveryEnd.timeline();

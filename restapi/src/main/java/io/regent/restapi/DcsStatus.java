@@ -14,8 +14,10 @@ import java.util.Optional;
  *     view is lost
  * @param lastContact the last successful contact, {@link Instant#EPOCH} when there was none
  * @param quorum the voters of the embedded DCS; empty with any other
+ * @param stable whether the DCS has answered in every HA cycle within {@code crash_window}
  */
-public record DcsStatus(Optional<Cluster> lastRead, Deadline knownUntil, Instant lastContact, Optional<Quorum> quorum) {
+public record DcsStatus(
+        Optional<Cluster> lastRead, Deadline knownUntil, Instant lastContact, Optional<Quorum> quorum, boolean stable) {
 
     /** The view of the cluster at the given reading of the clock; empty when it is lost. */
     public Optional<Cluster> viewAt(long nowNanos) {

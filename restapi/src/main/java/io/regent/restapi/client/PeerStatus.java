@@ -60,6 +60,11 @@ public sealed interface PeerStatus {
             return Boolean.TRUE.equals(document.get("watchdog_failed"));
         }
 
+        /** Whether the member's link to the DCS has not failed lately; Patroni does not say. */
+        public boolean dcsStable() {
+            return Boolean.TRUE.equals(document.get("dcs_stable"));
+        }
+
         private Optional<Lsn> position(String field) {
             return positions(document)
                     .flatMap(positions -> number(positions.get(field)))

@@ -80,6 +80,7 @@ public final class NodeDocument {
         putIf(document, "cluster_unlocked", isUnlocked(status, nowNanos));
         putIf(document, "failsafe_mode_is_active", status.safeguards().failsafeActiveAt(nowNanos));
         document.put("dcs_last_seen", status.dcs().lastContact().getEpochSecond());
+        putIf(document, "dcs_stable", status.dcs().stable());
     }
 
     /** Whether nobody is known to lead; without a view of the cluster nobody is. */

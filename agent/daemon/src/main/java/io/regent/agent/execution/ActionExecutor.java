@@ -26,9 +26,11 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
+import io.regent.dcs.WriteAnswer;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.WorkProgress;
+import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -202,13 +204,30 @@ public final class ActionExecutor implements Performer {
                 agentComponents.requests().take(request).ifPresent(entry -> server.restart(view, entry));
             case Action.RefuseRequest(String reason) ->
                 taken(view).ifPresent(entry -> entry.end().complete(new Outcome.Failed(reason)));
-            case Action.ReleaseLease(var endOfLog, Duration _) -> {
-                leadership.stepDown();
-                sayThatTheServerIsGone(view);
-                endOfLog.ifPresent(end -> endOfTurnWrites.publishEnd(view, end));
-                leadership.release();
-            }
+            case Action.ReleaseLease(var endOfLog, Duration _) -> release(view, endOfLog);
         }
+    }
+
+    /**
+     * The final LSN is the last write before the release. A DCS that rejects it would grant the successor no lease either, so the switchover is
+     * called off, and the next HA cycles find a stopped primary that holds the lease, and start it.
+     */
+    private void release(View view, Optional<Lsn> endOfLog) {
+        leadership.stepDown();
+        sayThatTheServerIsGone(view);
+        Optional<WriteAnswer> published = endOfLog.map(end -> endOfTurnWrites.publishEnd(view, end));
+        if (published.orElse(null) instanceof WriteAnswer.Rejected(String cause)
+                && isSuccessorNamed(view)
+                && !view.stopping()
+                && !view.paused()) {
+            LOG.warn("Switchover cancelled, keeping the leader lease: the DCS accepts no writes: {}", cause);
+            conditionalWrites.clearFailover(view);
+            return;
+        }
+        if (!view.paused()) {
+            agentComponents.voter().releases();
+        }
+        leadership.release();
     }
 
     private void wakeIn(Duration time) {

@@ -120,8 +120,8 @@ final class EndOfTurnWrites {
     }
 
     /** The last word of a leader that steps down: its position, the slots as they were. */
-    void publishEnd(View view, Lsn endOfLog) {
-        publish(view, view.cluster().status().at(endOfLog));
+    WriteAnswer publishEnd(View view, Lsn endOfLog) {
+        return publish(view, view.cluster().status().at(endOfLog));
     }
 
     private WriteAnswer publish(View view, Status status) {

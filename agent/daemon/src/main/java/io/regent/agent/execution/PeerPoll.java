@@ -112,7 +112,8 @@ public final class PeerPoll {
                                         told.timeline(),
                                         told.tags(),
                                         told.watchdogFailed(),
-                                        told.replayed());
+                                        told.replayed(),
+                                        told.dcsStable());
                             case PeerStatus.Silent(String cause) -> unreached(name, cause);
                         }));
         return Peers.asked(answers);

@@ -3,6 +3,7 @@ package io.regent.agent.member;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.explanation.BlockedWrites;
 import io.regent.agent.decision.server.StuckStandby;
+import io.regent.agent.decision.takeover.UnstableDcsLink;
 import io.regent.agent.logging.Logging;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.DiskSpace;
@@ -58,6 +59,7 @@ public final class PublishedStatus implements StatusSource {
     private Optional<Cluster> lastRead = Optional.empty();
     private Deadline knownUntil;
     private Instant lastContact = Instant.EPOCH;
+    private boolean dcsStable;
     private Optional<Quorum> quorum = Optional.empty();
     private Takeovers takeovers = Takeovers.NONE;
     private Optional<WritesBlocked> loggedFault = Optional.empty();
@@ -184,6 +186,7 @@ public final class PublishedStatus implements StatusSource {
             lastContact = contact.orElseThrow();
             knownUntil = Deadline.after(view.now(), ttl());
         }
+        dcsStable = UnstableDcsLink.isStable(view);
         Optional<WritesBlocked> blocked = BlockedWrites.of(view, StateNames.state(view));
         logFault(view, blocked);
         Duration patience = view.isPrimary() ? ttl() : twiceTtl();
@@ -277,7 +280,7 @@ public final class PublishedStatus implements StatusSource {
     }
 
     private DcsStatus dcs() {
-        return new DcsStatus(lastRead, knownUntil, lastContact, quorum);
+        return new DcsStatus(lastRead, knownUntil, lastContact, quorum, dcsStable);
     }
 
     private SettingsInForce cluster() {

@@ -75,7 +75,11 @@ final class ServerWatcher {
             case Stopped(ControlData control) -> Optional.of(control);
             case Starting(ControlData control, var _) -> Optional.of(control);
             case Unresponsive unresponsive -> Optional.of(unresponsive.control());
-            case Running _ -> known.or(postgres::control);
+            // read once, and a promotion changes the timeline
+            case Running(var facts) ->
+                known.or(postgres::control)
+                        .map(control ->
+                                facts.role() == Role.PRIMARY ? control.withTimeline(facts.timeline()) : control);
             case NoData _, HalfDone _, UnreadableData _ -> Optional.empty();
         };
     }

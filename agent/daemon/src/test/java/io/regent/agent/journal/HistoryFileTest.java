@@ -53,6 +53,6 @@ class HistoryFileTest {
 
     private static DcsStatus seen(String member, Instant when) {
         Cluster cluster = Cluster.EMPTY.with(new Member(new MemberName(member), Map.of("state", "running")));
-        return new DcsStatus(Optional.of(cluster), new Deadline(0), when, Optional.empty());
+        return new DcsStatus(Optional.of(cluster), new Deadline(0), when, Optional.empty(), true);
     }
 }

@@ -45,8 +45,14 @@ public final class FailsafeVoter {
     private boolean settled;
     private boolean primary;
     private boolean racing;
+    private boolean releasing;
     private Optional<Deadline> claimedUntil = Optional.empty();
     private Optional<MemberName> leaderSeen = Optional.empty();
+    private long leaderSeenAt;
+
+    /** A read that is older may be from before a promotion that this member has missed. A real rival refuses by itself. */
+    private Duration loopWait = Duration.ZERO;
+
     private Optional<FailsafeNotice> notice = Optional.empty();
     private long promisedAt;
 
@@ -67,7 +73,8 @@ public final class FailsafeVoter {
         if (primary || racing || claimedUntil.filter(end -> !end.passedAt(now)).isPresent()) {
             return new Vote.Leading();
         }
-        Optional<MemberName> other = leaderSeen.filter(name -> !name.equals(leader.name()));
+        Optional<MemberName> other =
+                leaderSeen.filter(name -> !name.equals(leader.name()) && now - leaderSeenAt < loopWait.toNanos());
         if (other.isPresent() || leader.name().equals(me)) {
             return new Vote.Refused("the leader is " + other.orElse(me));
         }
@@ -91,6 +98,7 @@ public final class FailsafeVoter {
      */
     public synchronized void saw(Cluster cluster, Duration ttl, long asked) {
         leaderSeen = cluster.leader();
+        leaderSeenAt = asked;
         if (cluster.isLedBy(me)) {
             claimedUntil = Optional.of(Deadline.after(clock.nanos(), ttl));
         }
@@ -127,13 +135,30 @@ public final class FailsafeVoter {
     /** At the end of each cycle: what this member is by now, and how long its promises last. */
     public synchronized void settle(View view) {
         settled = true;
+        loopWait = view.settings().loopWait();
         holds = Optional.of(view.settings().ttl()).filter(ttl -> view.settings().failsafe());
+        if (releasing) {
+            // the view is from before the release
+            releasing = false;
+            return;
+        }
         primary = view.isPrimary() || isBecomingPrimary(view);
         claimedUntil = switch (view.lease()) {
             case Lease.Mine(Deadline until) -> Optional.of(until);
             case Lease.Unanswered _, Lease.Claimed _ -> claimedUntil;
             case Lease.Vacant _, Lease.Lost _, Lease.Theirs _ -> Optional.empty();
         };
+    }
+
+    /**
+     * Before the lease is released; the server cannot commit any more. This member may consent to its successor at once: it leads again only after
+     * {@link #saw} or {@link #race}, and a promise given until then is kept.
+     */
+    public synchronized void releases() {
+        releasing = true;
+        primary = false;
+        claimedUntil = Optional.empty();
+        leaderSeen = Optional.empty();
     }
 
     /**

@@ -42,6 +42,8 @@ public enum Rule {
     FINISH_STOP("LES-047", "somebody has told PostgreSQL to stop: ending its sessions, to start it again"),
 
     // The lease comes first
+    YIELD_UNSTABLE_DCS(
+            "LES-056", "released the leader lease: my link to the DCS keeps failing, and a standby has a stable link"),
     CONFIRM_LEASE("D-172", "confirming the leader lock"),
     RELEASE_PROMISED("D-003", "released leader key, a leader without the DCS was promised that I do not lead"),
 
@@ -201,6 +203,9 @@ public enum Rule {
             "LES-046", "demoting self because PostgreSQL or its disk is not well and another member can take over"),
     AILING_STANDBY("LES-046", "not racing because PostgreSQL or its disk is not well"),
     HOLDS_BACK("LES-056", "not racing because PostgreSQL crashed too often here, another member can lead"),
+    HOLDS_BACK_UNSTABLE_DCS(
+            "LES-056",
+            "not racing because my link to the DCS keeps failing, and a standby with a stable link can lead"),
     NOFAILOVER("D-146", "following a different leader because I am not allowed to promote"),
     IDENTITY_UNKNOWN("D-071", "waiting for the primary to initialize the cluster in the DCS"),
     CANDIDATE_FIRST("D-163", "waiting for the failover candidate to become leader"),

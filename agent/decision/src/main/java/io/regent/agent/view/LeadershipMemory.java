@@ -20,6 +20,7 @@ import java.util.Optional;
  *     nanoseconds of the monotonic clock
  * @param leaseUnusedSince since when this member has the lease and accepts no writes, without a stop that is under way, in nanoseconds of the
  *     monotonic clock
+ * @param dcsFailures when the DCS did not answer
  */
 @Inlined
 public record LeadershipMemory(
@@ -32,7 +33,8 @@ public record LeadershipMemory(
         Optional<Long> leaderlessSince,
         Optional<Long> promotionAwaitedSince,
         Optional<Long> successorAwaitedSince,
-        Optional<Long> leaseUnusedSince) {
+        Optional<Long> leaseUnusedSince,
+        DcsFailures dcsFailures) {
 
     /** Nothing is known yet. */
     public static final LeadershipMemory NEW = new LeadershipMemory(
@@ -45,5 +47,6 @@ public record LeadershipMemory(
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            DcsFailures.NONE);
 }

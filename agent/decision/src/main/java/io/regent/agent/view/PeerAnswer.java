@@ -19,6 +19,7 @@ public sealed interface PeerAnswer {
      * @param timeline absent when it does not know
      * @param watchdogFailed whether it must not become leader for want of a watchdog
      * @param replayed how far a standby has replayed; absent when it does not say
+     * @param dcsStable whether it says that its link to the DCS has not failed lately
      */
     record Reached(
             boolean accepting,
@@ -26,13 +27,14 @@ public sealed interface PeerAnswer {
             Optional<Timeline> timeline,
             Tags tags,
             boolean watchdogFailed,
-            Optional<Lsn> replayed)
+            Optional<Lsn> replayed,
+            boolean dcsStable)
             implements PeerAnswer {
 
         /** Of a member that does not say how far it has replayed. */
         public Reached(
                 boolean accepting, Lsn position, Optional<Timeline> timeline, Tags tags, boolean watchdogFailed) {
-            this(accepting, position, timeline, tags, watchdogFailed, Optional.empty());
+            this(accepting, position, timeline, tags, watchdogFailed, Optional.empty(), false);
         }
 
         /** Its replay lag, when that is too large for a switchover. */
@@ -54,7 +56,7 @@ public sealed interface PeerAnswer {
         Reached withoutFailover() {
             var forbidden = new LinkedHashMap<>(tags.values());
             forbidden.put("nofailover", true);
-            return new Reached(accepting, position, timeline, new Tags(forbidden), watchdogFailed, replayed);
+            return new Reached(accepting, position, timeline, new Tags(forbidden), watchdogFailed, replayed, dcsStable);
         }
 
         /**

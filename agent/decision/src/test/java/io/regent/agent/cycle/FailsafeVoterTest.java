@@ -95,6 +95,29 @@ class FailsafeVoterTest {
     }
 
     @Test
+    void a_former_leader_votes_at_once_after_its_release() {
+        voter.saw(seenBy("pg-2").whileLeaseIsClaimed().view().cluster(), TTL, now);
+        settleAs(seenBy("pg-2").asPrimary().whileLeaseIsMine());
+
+        voter.releases();
+        assertThat(voter.answer(leader("pg-1"))).isEqualTo(YES);
+        settleAs(seenBy("pg-2").asPrimary().whileLeaseIsMine());
+
+        assertThat(voter.answer(leader("pg-1"))).isEqualTo(YES);
+        assertThat(voter.race()).isFalse();
+    }
+
+    @Test
+    void a_read_that_is_older_than_loop_wait_refuses_no_leader() {
+        settleAs(standby());
+        voter.saw(seenBy("pg-2").whileLeaseIsHeldBy("pg-3").view().cluster(), TTL, now);
+
+        pass(Duration.ofSeconds(10));
+
+        assertThat(voter.answer(leader("pg-1"))).isEqualTo(YES);
+    }
+
+    @Test
     void who_was_just_seen_as_the_holder_says_no() {
         settleAs(standby());
         voter.saw(seenBy("pg-2").whileLeaseIsClaimed().view().cluster(), TTL, now);

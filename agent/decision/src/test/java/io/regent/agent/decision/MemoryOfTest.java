@@ -1,6 +1,7 @@
 package io.regent.agent.decision;
 
 import io.regent.agent.view.Crashes;
+import io.regent.agent.view.DcsFailures;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.FailedWork;
 import io.regent.agent.view.FailsafeMemory;
@@ -70,6 +71,7 @@ public final class MemoryOfTest {
     public boolean beganFree;
     public SortedMap<String, String> underWay = new TreeMap<>();
 
+    public DcsFailures dcsFailures = DcsFailures.NONE;
     public Crashes crashes = Crashes.NONE;
     public boolean paused;
     public final SortedMap<String, Long> slotsSeen = new TreeMap<>();
@@ -90,7 +92,8 @@ public final class MemoryOfTest {
                         leaderlessFor.map(ago -> Views.NOW - ago.toNanos()),
                         promotionAwaitedFor.map(ago -> Views.NOW - ago.toNanos()),
                         successorAwaitedFor.map(ago -> Views.NOW - ago.toNanos()),
-                        leaseUnusedFor.map(ago -> Views.NOW - ago.toNanos())),
+                        leaseUnusedFor.map(ago -> Views.NOW - ago.toNanos()),
+                        dcsFailures),
                 new ServerMemory(
                         role,
                         mayRunAsPrimary.orElse(role.filter(Role.PRIMARY::equals).isPresent()),

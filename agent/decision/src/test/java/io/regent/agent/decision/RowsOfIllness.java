@@ -2,11 +2,14 @@ package io.regent.agent.decision;
 
 import io.regent.agent.decision.Situations.Word;
 import io.regent.agent.view.Crashes;
+import io.regent.agent.view.DcsFailures;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.DiskSpace;
+import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.WriteTrial;
+import io.regent.dcs.Tags;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
@@ -16,6 +19,7 @@ import io.regent.postgres.VolumeSpace;
 import io.regent.settings.FencingSettings;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +53,11 @@ final class RowsOfIllness {
                 Situations.some(Situations.leases(), "Mine"),
                 fullDisks(),
                 Situations.some(Situations.peers(), "not asked", "silent", "equal"));
+        table.add(
+                "The link to the DCS keeps failing: lease, what else is known",
+                Situations.NOTHING,
+                Situations.some(Situations.leases(), "Claimed", "Vacant"),
+                unstableLinks());
         table.add(
                 "A standby does not stream: what else is known", views -> views.whileLeaseIsHeldBy("pg-1"), updates());
     }
@@ -176,5 +185,34 @@ final class RowsOfIllness {
                 hungFor,
                 true,
                 Optional.empty());
+    }
+
+    private static Map<String, Word> unstableLinks() {
+        var links = new LinkedHashMap<String, Word>();
+        links.put("not asked", views -> outages(views, 4));
+        links.put("stable standby", views -> outages(views, 4).withPeer("pg-1", stable("0/3000000")));
+        links.put("within the budget", views -> outages(views, 3).withPeer("pg-1", stable("0/3000000")));
+        links.put("standby lacks WAL", views -> outages(views, 4).withPeer("pg-1", stable("0/2FFFF00")));
+        links.put("failed for all", views -> outages(views, 4).withPeer("pg-1", 3, "0/3000000"));
+        links.put(
+                "paused",
+                views -> outages(views, 4).withPeer("pg-1", stable("0/3000000")).paused());
+        links.put(
+                "promoting",
+                views -> outages(views, 4).withPeer("pg-1", stable("0/3000000")).busyWith(Task.PROMOTE));
+        links.put(
+                "primary",
+                views -> outages(views, 4).withPeer("pg-1", stable("0/3000000")).asPrimary());
+        return links;
+    }
+
+    private static Views outages(Views views, int count) {
+        return views.asStandby()
+                .remembering(past -> past.dcsFailures =
+                        new DcsFailures(Optional.of(Views.NOW), false, Collections.nCopies(count, Views.NOW)));
+    }
+
+    private static PeerAnswer stable(String lsn) {
+        return Altered.with((PeerAnswer.Reached) Servers.peer(3, lsn, Tags.NONE), "dcsStable", true);
     }
 }

@@ -310,6 +310,7 @@ public final class Servers {
                 Optional.of(new Timeline(3)),
                 tags,
                 false,
-                Optional.of(Lsn.parse(replayed)));
+                Optional.of(Lsn.parse(replayed)),
+                false);
     }
 }

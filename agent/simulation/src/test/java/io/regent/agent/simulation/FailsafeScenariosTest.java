@@ -252,6 +252,63 @@ class FailsafeScenariosTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(
+            value = Kind.class,
+            names = {"FULL_STORE", "HANG_SERVER"})
+    void a_leader_outlasts_a_second_fault_that_goes_on_when_the_dcs_returns(Kind second) {
+        play(stage -> {
+            pauseOf(stage, leader(stage));
+            stage.runFor(MINUTES);
+            SimulatedNode leader = leader(stage);
+            long stops = leader.server().primaryStops();
+            stage.happen(CUT_FROM_STORE, leader.name(), MINUTES);
+            stage.runFor(MINUTES.minus(TTL));
+            assertThat(stage.leader()).isEmpty();
+
+            stage.happen(second, leader.name(), TTL.multipliedBy(2));
+            stage.runFor(MINUTES);
+
+            assertThat(leader.server().primaryStops()).describedAs(stage::story).isEqualTo(stops);
+            assertThat(stage.leader()).contains(leader);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = Kind.class,
+            names = {"STORE_DOWN", "CUT_FROM_STORE"})
+    void a_leader_outlasts_a_full_dcs_that_then_fails(Kind outage) {
+        play(stage -> {
+            SimulatedNode leader = leader(stage);
+            stage.happen(Kind.FULL_STORE, leader.name(), OUTAGE);
+            stage.happen(outage, leader.name(), MINUTES);
+
+            assertThat(stage.runUntil(() -> !leader.canCommit(), OUTAGE.plus(MINUTES)))
+                    .describedAs(stage::story)
+                    .isFalse();
+            assertThat(stage.leader()).contains(leader);
+        });
+    }
+
+    @Test
+    void a_former_leader_that_has_not_read_the_dcs_since_its_release_consents() {
+        play(stage -> {
+            SimulatedNode former = leader(stage);
+            stage.happen(SWITCHOVER, former.name(), TTL);
+            assertThat(stage.runUntil(() -> stage.leader().isEmpty(), TTL)).isTrue();
+            stage.happen(CUT_FROM_STORE, former.name(), MINUTES);
+            assertThat(stage.runUntil(() -> writer(stage).isPresent(), TTL)).isTrue();
+            SimulatedNode next = leader(stage);
+
+            stage.happen(STORE_DOWN, next.name(), MINUTES);
+
+            assertThat(stage.runUntil(() -> !next.canCommit(), MINUTES.plus(TTL)))
+                    .describedAs(stage::story)
+                    .isFalse();
+        });
+    }
+
     /** For how long nobody can write while the leader hands over. */
     private static Duration pauseOf(Stage stage, SimulatedNode leader) {
         stage.happen(SWITCHOVER, leader.name(), TTL);

@@ -147,6 +147,28 @@ class HandOverScenariosTest {
         }
     }
 
+    @Test
+    void a_dcs_that_fills_up_after_the_successor_was_named_leaves_the_leader_in_place() {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            stage.happen(SWITCHOVER, first.name(), TTL);
+            BooleanSupplier named = () -> stage.world()
+                    .cluster()
+                    .failover()
+                    .flatMap(request -> request.value().endOfLog())
+                    .isPresent();
+            assertThat(stage.runUntil(named, MINUTES)).isTrue();
+
+            stage.happen(FULL_STORE, first.name(), MINUTES.multipliedBy(2));
+
+            assertThat(stage.runUntil(first::canCommit, TTL))
+                    .describedAs(stage::story)
+                    .isTrue();
+            assertThat(stage.runUntil(() -> !first.canCommit(), MINUTES.multipliedBy(3)))
+                    .isFalse();
+        });
+    }
+
     /** Nobody can take the lease then, not even the former leader; nothing but free space is needed to go on. */
     @Test
     void a_dcs_that_fills_up_right_after_the_release_delays_the_switchover_and_loses_nothing() {

@@ -90,6 +90,10 @@ final class SilentRules {
                 Rule.NOT_SYNC,
                 Rule.TOO_FEW_VOTES);
         because("a full disk ends the server here; it keeps running in FullDiskScenariosTest", Rule.YIELD_DISK_FULL);
+        because(
+                "a link to the DCS fails too seldom here (UnstableDcsLinkScenariosTest)",
+                Rule.YIELD_UNSTABLE_DCS,
+                Rule.HOLDS_BACK_UNSTABLE_DCS);
         because("the cluster has no logical slots", Rule.COPY_SLOTS);
         because("the simulated store has always room to forget (RowsOfRequests)", Rule.SUCCESSOR_KEPT);
         because("operators write times that can be read (SwitchoverRequestTest)", Rule.REQUEST_UNREADABLE);

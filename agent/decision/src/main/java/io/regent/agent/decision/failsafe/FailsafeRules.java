@@ -34,18 +34,21 @@ public final class FailsafeRules {
         };
     }
 
-    /** A missing or unreadable list, or one without this member, is as good as no mode at all. */
     private static boolean applies(View view) {
-        boolean stillLeads = view.memory()
+        return view.lease() instanceof Lease.Unanswered && !view.isWithoutData() && stillLeads(view);
+    }
+
+    /**
+     * Whether this member's lease, or the members' consent, has not ended, so that nobody else has led since. A missing or unreadable list, or one
+     * without this member, is as good as no mode at all.
+     */
+    public static boolean stillLeads(View view) {
+        boolean confirmed = view.memory()
                 .leadership()
                 .confirmedUntil()
                 .filter(until -> !until.passedAt(view.now()))
                 .isPresent();
-        return view.settings().failsafe()
-                && view.lease() instanceof Lease.Unanswered
-                && !view.isWithoutData()
-                && stillLeads
-                && FailsafeMembers.isListed(view);
+        return view.settings().failsafe() && confirmed && FailsafeMembers.isListed(view);
     }
 
     /**

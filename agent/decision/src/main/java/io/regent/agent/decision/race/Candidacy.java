@@ -11,6 +11,7 @@ import io.regent.agent.decision.server.StandbyLeader;
 import io.regent.agent.decision.server.UnhealthyServer;
 import io.regent.agent.decision.sync.SyncEntitlement;
 import io.regent.agent.decision.takeover.NamedSuccessor;
+import io.regent.agent.decision.takeover.UnstableDcsLink;
 import io.regent.agent.decision.takeover.WatchdogArming;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
@@ -202,6 +203,7 @@ public final class Candidacy {
         return Stream.of(
                         when(NewerHistory.exists(view), Rule.BEHIND_TIMELINE),
                         when(CrashLoop.holdsBack(view), Rule.HOLDS_BACK),
+                        when(UnstableDcsLink.holdsBack(view), Rule.HOLDS_BACK_UNSTABLE_DCS),
                         when(lags, Rule.LAGGING))
                 .flatMap(Optional::stream);
     }

@@ -5,6 +5,7 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.failsafe.FailsafeMembers;
+import io.regent.agent.decision.failsafe.FailsafeRules;
 import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.decision.members.NewerHistory;
 import io.regent.agent.decision.server.StandbyLeader;
@@ -44,7 +45,8 @@ public final class LeaderRace {
                         ? asPrimary(view, NewerHistory.isLonger(view, facts.position()))
                         : StandbyLeader.whileNobodyLeads(
                                 view, facts, RaceBackoff.decide(view, facts).or(() -> Candidacy.decide(view, facts)));
-            case Unresponsive server -> isCurrentPrimary(view, server) ? asPrimary(view, false) : withoutAnswer(view);
+            case Unresponsive server ->
+                isCurrentPrimary(view, server) || outlastedTheDcs(view) ? asPrimary(view, false) : withoutAnswer(view);
             case NoData _, UnreadableData _, HalfDone _, Stopped _, Starting _ -> Decisions.nothing();
         };
     }
@@ -66,6 +68,11 @@ public final class LeaderRace {
                 && (view.paused()
                         || ledLast
                         || !NewerHistory.isLonger(view, new WalPosition(control.timeline(), control.checkpoint())));
+    }
+
+    /** In failsafe mode the leader key expires while the primary leads on. Nobody else has written WAL since, so no query has to show its position. */
+    private static boolean outlastedTheDcs(View view) {
+        return view.isPrimary() && !view.paused() && FailsafeRules.stillLeads(view);
     }
 
     private static Optional<Decision> withoutAnswer(View view) {

@@ -15,6 +15,7 @@ import io.regent.agent.decision.server.RetryAfterFailure;
 import io.regent.agent.decision.server.UnhealthyServer;
 import io.regent.agent.decision.server.UnusedLease;
 import io.regent.agent.decision.server.WhileStarting;
+import io.regent.agent.decision.takeover.UnstableDcsLink;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class Decider {
             AgentShutdown::decide,
             WithoutDcs::decide,
             UnhealthyServer::withoutRenewing,
+            UnstableDcsLink::withoutRenewing,
             Decider::confirmLease,
             InitialisingCluster::decide,
             HungPostmaster::decide,

@@ -15,6 +15,7 @@ import io.regent.agent.decision.slots.SlotUse;
 import io.regent.agent.decision.sync.SyncRelease;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
+import io.regent.agent.decision.takeover.UnstableDcsLink;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.BackgroundWork.Impossible;
 import io.regent.agent.view.BackgroundWork.NotReady;
@@ -64,7 +65,8 @@ public final class NextMemory {
                         leaderlessSince(view),
                         promotionAwaitedSince(view, decision),
                         successorAwaitedSince(view, decision),
-                        UnusedLease.since(view)),
+                        UnusedLease.since(view),
+                        UnstableDcsLink.counted(view)),
                 new ServerMemory(
                         lastRole(view, decision),
                         mayRunAsPrimary(view, decision),

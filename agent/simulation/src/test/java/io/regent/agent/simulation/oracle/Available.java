@@ -9,6 +9,7 @@ import io.regent.dcs.Versioned;
 import io.regent.postgres.Role;
 import io.regent.postgres.wal.WalPosition;
 import io.regent.settings.ClusterSettings;
+import io.regent.settings.FencingSettings;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
@@ -93,8 +94,7 @@ final class Available implements Oracle {
         boolean newLeader = leader.filter(holder::equals).isEmpty();
         leader = Optional.of(holder);
         if (holder.renewals() != renewals && faults.of(holder).contains(Impairment.DCS_UNREACHABLE)) {
-            // A link that works now and then fails again after each renewal that gets through.
-            allow(failover(timing));
+            allowForUnstableLink(world, holder, settings, timing);
         }
         renewals = holder.renewals();
         for (SimulatedNode node : world.nodes()) {
@@ -131,6 +131,22 @@ final class Available implements Oracle {
 
     private static WalPosition position(SimulatedNode node) {
         return node.server().data().orElseThrow().wal().position();
+    }
+
+    /** A link that works now and then fails again after each renewal that gets through, until the budget is spent and a standby's link is stable. */
+    private void allowForUnstableLink(World world, SimulatedNode holder, ClusterSettings settings, LeaseTiming timing) {
+        FencingSettings.CrashBudget budget = settings.regent().fencing().crashes();
+        Duration window = budget.window().plus(failover(timing));
+        boolean stableStandby = eligibleStandby(world)
+                .filter(node -> !node.equals(holder))
+                .filter(node -> faults.total(window, node, Impairment.DCS_UNREACHABLE, Impairment.DCS_FULL)
+                        .isZero())
+                .isPresent();
+        boolean spent = budget.allowed() > 0
+                && faults.outage().compareTo(failover(timing).multipliedBy(budget.allowed() + 1L)) > 0;
+        if (!spent || !stableStandby) {
+            allow(failover(timing));
+        }
     }
 
     private void allow(Duration bound) {

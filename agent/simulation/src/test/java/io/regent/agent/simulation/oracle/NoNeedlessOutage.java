@@ -1,7 +1,6 @@
 package io.regent.agent.simulation.oracle;
 
 import static io.regent.agent.simulation.world.Impairment.AGENT_DOWN;
-import static io.regent.agent.simulation.world.Impairment.DCS_FULL;
 import static io.regent.agent.simulation.world.Impairment.DCS_UNREACHABLE;
 import static io.regent.agent.simulation.world.Impairment.DISK_HUNG;
 import static io.regent.agent.simulation.world.Impairment.DISK_UNUSABLE;
@@ -9,7 +8,6 @@ import static io.regent.agent.simulation.world.Impairment.HOST_DOWN;
 import static io.regent.agent.simulation.world.Impairment.OPERATOR_REQUEST;
 import static io.regent.agent.simulation.world.Impairment.PEER_UNREACHABLE;
 import static io.regent.agent.simulation.world.Impairment.POSTMASTER_HUNG;
-import static io.regent.agent.simulation.world.Impairment.QUERIES_HANG;
 
 import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -69,13 +67,12 @@ final class NoNeedlessOutage implements Oracle {
 
         /**
          * The last attempt of a request to the DCS is sent after two thirds of {@code retry_timeout}. Failsafe mode covers a DCS outage
-         * only if all members can consent, and the primary can acquire its expired lease afterwards.
+         * only if all members can consent.
          */
         private boolean leaseWasAtRisk() {
             Duration tolerated = node.timing().retryTimeout().dividedBy(2);
             boolean failsafeCovers = settings.failsafe()
-                    && !aMemberMissedThePromotion()
-                    && !had(node, DCS_FULL, QUERIES_HANG, POSTMASTER_HUNG, DISK_HUNG)
+                    && !aMemberMayHoldTheLease()
                     && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
             return !failsafeCovers && lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE);
         }
@@ -86,10 +83,12 @@ final class NoNeedlessOutage implements Oracle {
             return faults.total(lookBack().plus(waited), node, OPERATOR_REQUEST).isPositive();
         }
 
-        /** A former leader that has not read the DCS since refuses its consent. */
-        private boolean aMemberMissedThePromotion() {
+        /** A member that has missed the promotion must refuse its consent while a stale read or its own request may give it the lease. */
+        private boolean aMemberMayHoldTheLease() {
             return world.nodes().stream()
                     .filter(member -> !member.equals(node))
+                    .filter(member -> member.storeAccess()
+                            .wasInDoubtSince(world.now() - lookBack().toNanos()))
                     .flatMap(member -> faults.within(lookBack(), member).stream())
                     .anyMatch(episode -> episode.impairment() == DCS_UNREACHABLE
                             && episode.from() < node.server().writingSince());

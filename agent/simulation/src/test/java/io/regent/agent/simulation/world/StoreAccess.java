@@ -21,10 +21,20 @@ public final class StoreAccess {
     private final Map<Limit, Integer> limits = new EnumMap<>(Limit.class);
 
     private long delayedUntil;
+    private long inDoubtAt = Long.MIN_VALUE;
 
     /** A slow link holds a packet back until then, even if the link recovers earlier. */
     void delayUntil(long time) {
         delayedUntil = Math.max(delayedUntil, time);
+    }
+
+    void leavesInDoubt(long time) {
+        inDoubtAt = time;
+    }
+
+    /** Whether the node has since had a stale read, or waited for the answer to a request for the lease, and so could not know who holds it. */
+    public boolean wasInDoubtSince(long time) {
+        return inDoubtAt >= time;
     }
 
     boolean isDelayedAt(long time) {

@@ -63,9 +63,13 @@ final class StoreLink implements DcsStore {
 
     @Override
     public LeaseAnswer acquire(MemberName candidate, Duration ttl) {
+        node.storeAccess().leavesInDoubt(world.now());
         return call(() -> connection.acquire(candidate, ttl))
                 .filter(answer -> !(answer instanceof LeaseAnswer.Unanswered))
-                .orElseGet(() -> new LeaseAnswer.Unanswered(SILENCE));
+                .orElseGet(() -> {
+                    node.storeAccess().leavesInDoubt(world.now());
+                    return new LeaseAnswer.Unanswered(SILENCE);
+                });
     }
 
     @Override
@@ -85,6 +89,7 @@ final class StoreLink implements DcsStore {
     @Override
     public ReadAnswer read() {
         if (node.storeAccess().is(Limit.MINORITY) && lastRead.isPresent()) {
+            node.storeAccess().leavesInDoubt(world.now());
             process.sleep(latency());
             return lastRead.orElseThrow();
         }

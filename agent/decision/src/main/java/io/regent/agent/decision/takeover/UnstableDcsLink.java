@@ -1,0 +1,114 @@
+package io.regent.agent.decision.takeover;
+
+import io.regent.agent.decision.Action;
+import io.regent.agent.decision.Decision;
+import io.regent.agent.decision.Decisions;
+import io.regent.agent.decision.Rule;
+import io.regent.agent.decision.members.KnownMembers;
+import io.regent.agent.decision.sync.SyncEntitlement;
+import io.regent.agent.view.BackgroundWork;
+import io.regent.agent.view.DcsFailures;
+import io.regent.agent.view.DcsView;
+import io.regent.agent.view.Lease;
+import io.regent.agent.view.Peers;
+import io.regent.agent.view.View;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ServerFacts;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A leader whose link to the DCS keeps failing is demoted at each failure, and promoted again whenever a renewal gets through. Over the crash budget
+ * it leaves the leader lease to a standby whose link has not failed. It does so while it is demoted anyway, so no primary is stopped for that.
+ *
+ * <p>A member whose link has failed within {@code crash_window} is no successor. So the lease does not go round in circles, and stays where it is when
+ * the DCS has failed for all members.
+ */
+public final class UnstableDcsLink {
+
+    private UnstableDcsLink() {}
+
+    /** Comes before the renewal, which may reach the DCS and extend the lease even if its answer is lost. Empty when the lease is kept. */
+    public static Optional<Decision> withoutRenewing(View view) {
+        boolean concerns = view.lease() instanceof Lease.Claimed
+                && view.postgres() instanceof PostgresState.Running
+                && !view.isPrimary()
+                && !(view.work() instanceof BackgroundWork.Running)
+                && isOverBudget(view);
+        if (!concerns) {
+            return Decisions.nothing();
+        }
+        if (view.peers() instanceof Peers.NotAsked) {
+            return Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
+        }
+        return hasSuccessor(view)
+                ? Takeover.onceWritable(
+                        view, new Decision(new Action.ReleaseLease(Optional.empty()), Rule.YIELD_UNSTABLE_DCS))
+                : Decisions.nothing();
+    }
+
+    /** Whether this member leaves the race to others, after the peers were asked. It races when none of them has won for {@code ttl}. */
+    public static boolean holdsBack(View view) {
+        return isOverBudget(view)
+                && view.leaderless().compareTo(view.settings().unhurried().ttl()) < 0
+                && hasSuccessor(view);
+    }
+
+    /** What this member tells the leader: whether the DCS has answered it in every HA cycle within {@code crash_window}. */
+    public static boolean isStable(View view) {
+        return !isFailing(view)
+                && failures(view).dcsFailedAt().filter(at -> isRecent(view, at)).isEmpty();
+    }
+
+    /** What is known of the failures after an HA cycle. Failed cycles in a row are one outage, unless a read succeeds in between. */
+    public static DcsFailures counted(View view) {
+        DcsFailures before = failures(view);
+        boolean failing = isFailing(view);
+        boolean newOutage = failing
+                && !view.leads()
+                && view.cluster().isLedBy(view.me())
+                && (!before.dcsFailing() || view.dcs() instanceof DcsView.Seen);
+        return new DcsFailures(
+                failing ? Optional.of(view.now()) : before.dcsFailedAt(),
+                failing && !view.leads(),
+                Stream.concat(recentOutages(view), newOutage ? Stream.of(view.now()) : Stream.empty())
+                        .toList());
+    }
+
+    /** An operator's pause or request goes first. */
+    private static boolean isOverBudget(View view) {
+        int allowed = view.settings().fencing().crashes().allowed();
+        return allowed > 0
+                && recentOutages(view).count() > allowed
+                && !view.paused()
+                && !view.isStandbyCluster()
+                && view.failover().isEmpty();
+    }
+
+    /** It must have all local WAL: no commit is lost then, and it does not stand back for this member in the race. */
+    private static boolean hasSuccessor(View view) {
+        return view.peers() instanceof Peers.Asked asked
+                && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                && Takeover.possible(view) == Takeover.YES
+                && Takeover.fit(view, asked, Optional.empty()).stream()
+                        .filter(member -> SyncEntitlement.mayBeNext(view, member))
+                        .flatMap(member -> asked.of(member).stream())
+                        .anyMatch(peer -> peer.dcsStable() && peer.compareTo(facts.position()) >= 0);
+    }
+
+    private static boolean isFailing(View view) {
+        return view.dcs() instanceof DcsView.Silent || view.lease() instanceof Lease.Unanswered;
+    }
+
+    private static Stream<Long> recentOutages(View view) {
+        return failures(view).dcsOutagesAt().stream().filter(at -> isRecent(view, at));
+    }
+
+    private static boolean isRecent(View view, long at) {
+        return view.now() - at < view.settings().fencing().crashes().window().toNanos();
+    }
+
+    private static DcsFailures failures(View view) {
+        return view.memory().leadership().dcsFailures();
+    }
+}

@@ -692,12 +692,14 @@ components:
               free_bytes: {type: integer}
               size_bytes: {type: integer}
               full_in_seconds: {type: integer}
+              free_inodes: {type: integer, description: Absent on a file system without inode counts}
+              inodes: {type: integer}
         writes_blocked:
           type: object
           description: Why clients of the cluster cannot commit, as far as this member knows
           required: [cause, detail]
           properties:
-            cause: {enum: [no_leader, dcs_unreachable, primary_unreachable, primary_stopped, not_promoted, disk_full, disk_hung, postmaster_hung, sync_standby]}
+            cause: {enum: [no_leader, dcs_unreachable, primary_unreachable, primary_stopped, not_promoted, disk_full, disk_hung, postmaster_hung, sync_standby, read_only]}
             detail: {type: string}
         stuck: {type: string, description: Why a standby does not get on}
         problem: {type: string, description: What went wrong with the server or its settings}

@@ -80,6 +80,15 @@ groups:
           description: "`regentctl list` says for which one. Bring it back, or do without it: regentctl edit-config -s synchronous_mode=false"
           manual: monitoring.md#regentcommitswait
 
+      - alert: RegentConnectionsExhausted
+        expr: regent_connections >= regent_connections_limit
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.name }} of {{ $labels.scope }} refuses new connections: {{ $value }} slots of max_connections are in use"
+          description: "Open sessions still work. Find them in pg_stat_activity, and end idle ones or shrink the applications' pools."
+          manual: monitoring.md#regentconnectionsexhausted
+
       - alert: RegentSlotKeepsLog
         # 20 GB; less than the free space of the disk
         expr: regent_slot_retained_bytes > 20e9
@@ -91,15 +100,16 @@ groups:
           manual: monitoring.md#regentslotkeepslog
 
       - alert: RegentDiskSpaceLow
-        # under 5 % free, or under 25 % and full within 4 hours
+        # under 5 % of the bytes or inodes free, or under 25 % and full within 4 hours
         expr: >-
           regent_volume_free_bytes / regent_volume_size_bytes < 0.05
           or (regent_volume_free_bytes / regent_volume_size_bytes < 0.25 and regent_volume_full_in_seconds < 4 * 3600)
+          or regent_volume_free_inodes / regent_volume_inodes < 0.05
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.volume }} volume of {{ $labels.name }} of {{ $labels.scope }} has {{ $value | humanizePercentage }} free"
-          description: "Free or add space. `regentctl doctor` shows the time until it is full, and what retains WAL."
+          description: "Free or add space or inodes. `regentctl doctor` shows which is short, the time until it is full, and what retains WAL."
           manual: monitoring.md#regentdiskspacelow
 
       - alert: RegentArchiveFails

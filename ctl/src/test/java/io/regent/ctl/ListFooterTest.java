@@ -52,6 +52,15 @@ class ListFooterTest {
     }
 
     @Test
+    void exhausted_connections_are_reported_but_block_no_writes() {
+        var cli = new Cli().put("leader", "a");
+        cli.put("members/a", "{\"state\":\"running\",\"role\":\"primary\",\"connections_problem\":\"no slot\"}");
+
+        assertThat(cli.run("list", "demo").output()).endsWith("+\n a: no slot\n");
+        assertThat(cli.onScreen(120).run("list", "demo").output()).contains("CRITICAL: a: no slot");
+    }
+
+    @Test
     void slots_that_keep_much_of_the_log_are_told_below_the_extended_list() {
         var cli = new Cli().put("leader", "a");
         cli.put("members/a", "{\"role\":\"primary\"}");

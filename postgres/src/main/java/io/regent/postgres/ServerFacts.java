@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param upstream where {@code primary_conninfo} and {@code primary_slot_name} point now; empty without either
  * @param archiveFails whether the log could not be archived when that was last tried; on a standby of a standby cluster, whether WAL from
  *     before its start still waits for the archive
+ * @param clients empty when that was not asked
  */
 public record ServerFacts(
         Role role,
@@ -33,7 +34,8 @@ public record ServerFacts(
         List<WalSender> senders,
         List<ReplicationSlot> slots,
         List<PendingRestart> pendingRestart,
-        boolean archiveFails) {
+        boolean archiveFails,
+        Optional<ClientAccess> clients) {
 
     private static final int FOLLOWS_BY_RELOAD = 130000;
 
@@ -41,6 +43,57 @@ public record ServerFacts(
         senders = List.copyOf(senders);
         slots = List.copyOf(slots);
         pendingRestart = List.copyOf(pendingRestart);
+    }
+
+    /** A server of whose clients nothing is known. */
+    public ServerFacts(
+            Role role,
+            SystemIdentifier system,
+            int version,
+            OffsetDateTime postmasterStart,
+            Timeline timeline,
+            Lsn flushed,
+            Optional<ReplayProgress> replay,
+            Optional<Upstream> upstream,
+            SyncFacts sync,
+            List<WalSender> senders,
+            List<ReplicationSlot> slots,
+            List<PendingRestart> pendingRestart,
+            boolean archiveFails) {
+        this(
+                role,
+                system,
+                version,
+                postmasterStart,
+                timeline,
+                flushed,
+                replay,
+                upstream,
+                sync,
+                senders,
+                slots,
+                pendingRestart,
+                archiveFails,
+                Optional.empty());
+    }
+
+    /** The same server with what is known of its clients. */
+    public ServerFacts with(ClientAccess known) {
+        return new ServerFacts(
+                role,
+                system,
+                version,
+                postmasterStart,
+                timeline,
+                flushed,
+                replay,
+                upstream,
+                sync,
+                senders,
+                slots,
+                pendingRestart,
+                archiveFails,
+                Optional.of(known));
     }
 
     /** The same server with what is known of its synchronous replication. */
@@ -58,7 +111,8 @@ public record ServerFacts(
                 senders,
                 slots,
                 pendingRestart,
-                archiveFails);
+                archiveFails,
+                clients);
     }
 
     /** The same server with what is known of its WAL archiving. */
@@ -76,7 +130,8 @@ public record ServerFacts(
                 senders,
                 slots,
                 pendingRestart,
-                fails);
+                fails,
+                clients);
     }
 
     /** The same standby, whose log was found to end there. */
@@ -94,7 +149,8 @@ public record ServerFacts(
                 senders,
                 slots,
                 pendingRestart,
-                archiveFails);
+                archiveFails,
+                clients);
     }
 
     /** Whether the position is the end of the log, and not only how far a standby has replayed it. */

@@ -11,8 +11,13 @@ import java.util.Optional;
  * @param volume {@link #DATA}, {@link #WAL}, or {@code tablespace} and its OID; several may be on one file system
  * @param freeBytes what PostgreSQL's user may use, which excludes the blocks reserved for root
  * @param fullIn at the rate of the last minutes; empty while free space does not shrink
+ * @param inodes empty on a file system that does not count them
  */
-public record VolumeSpace(String volume, long freeBytes, long sizeBytes, Optional<Duration> fullIn) {
+public record VolumeSpace(
+        String volume, long freeBytes, long sizeBytes, Optional<Duration> fullIn, Optional<Inodes> inodes) {
+
+    /** Each file takes one, however small it is. */
+    public record Inodes(long free, long total) {}
 
     public static final String DATA = "data";
     public static final String WAL = "wal";
@@ -22,12 +27,27 @@ public record VolumeSpace(String volume, long freeBytes, long sizeBytes, Optiona
 
     /** One measurement, without a trend. */
     public VolumeSpace(String volume, long freeBytes, long sizeBytes) {
-        this(volume, freeBytes, sizeBytes, Optional.empty());
+        this(volume, freeBytes, sizeBytes, Optional.empty(), Optional.empty());
     }
 
-    /** Whether writes that need space fail. */
+    /** The same volume with its inode counts. */
+    public VolumeSpace with(Inodes counted) {
+        return new VolumeSpace(volume, freeBytes, sizeBytes, fullIn, Optional.of(counted));
+    }
+
+    /** The same volume with a trend. */
+    public VolumeSpace withFullIn(Optional<Duration> time) {
+        return new VolumeSpace(volume, freeBytes, sizeBytes, time, inodes);
+    }
+
+    /** Whether fewer than so many files can be created. */
+    public boolean hasFewerInodesThan(long needed) {
+        return inodes.filter(counted -> counted.free() < needed).isPresent();
+    }
+
+    /** Whether writes that need space or a new file fail. */
     public boolean isFull() {
-        return freeBytes < FULL_BELOW;
+        return freeBytes < FULL_BELOW || hasFewerInodesThan(1);
     }
 
     /** As JSON has it, below the volume's name. */
@@ -36,6 +56,10 @@ public record VolumeSpace(String volume, long freeBytes, long sizeBytes, Optiona
         fields.put("free_bytes", freeBytes);
         fields.put("size_bytes", sizeBytes);
         fullIn.ifPresent(time -> fields.put("full_in_seconds", time.toSeconds()));
+        inodes.ifPresent(counted -> {
+            fields.put("free_inodes", counted.free());
+            fields.put("inodes", counted.total());
+        });
         return fields;
     }
 }

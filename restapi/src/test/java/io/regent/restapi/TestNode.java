@@ -16,6 +16,7 @@ import io.regent.dcs.SyncState;
 import io.regent.dcs.Tags;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WritesBlocked;
+import io.regent.postgres.ClientAccess;
 import io.regent.postgres.CommitLevel;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.ReplayProgress;
@@ -273,6 +274,11 @@ public final class TestNode {
                 List.of(slots),
                 known.pendingRestart(),
                 false));
+    }
+
+    /** The server allows its clients this. */
+    public TestNode serving(ClientAccess clients) {
+        return with(facts.orElseThrow().with(clients));
     }
 
     /** So many clients wait for a synchronous standby. */

@@ -34,7 +34,12 @@ final class DiskRules {
     private static boolean isLow(VolumeSpace space) {
         boolean filling =
                 space.fullIn().filter(time -> time.compareTo(SOON) < 0).isPresent();
-        return space.freeBytes() < space.sizeBytes() * (filling ? LOW_WHILE_FILLING : LOW);
+        return space.freeBytes() < space.sizeBytes() * (filling ? LOW_WHILE_FILLING : LOW)
+                || scarceInodes(space).isPresent();
+    }
+
+    private static Optional<VolumeSpace.Inodes> scarceInodes(VolumeSpace space) {
+        return space.inodes().filter(inodes -> inodes.free() < inodes.total() * LOW);
     }
 
     private static Optional<Finding> finding(Check check, Observations seen, Predicate<VolumeSpace> applies) {
@@ -42,10 +47,10 @@ final class DiskRules {
         seen.members()
                 .forEach((member, status) -> status.seen().map(DiskRules::volumes).orElse(List.of()).stream()
                         .filter(applies)
-                        .forEach(space -> evidence.add(words(member, space))));
+                        .forEach(space -> evidence.addAll(words(member, space))));
         var remedy = new RemedyStep(
                 "free or add space, and never delete files in pg_wal; on that host, in the data directory",
-                "df -h . pg_wal/ && du -sh -- *");
+                "df -h . pg_wal/ && df -i . pg_wal/ && du -sh -- *");
         return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, List.of(remedy)));
     }
 
@@ -63,10 +68,22 @@ final class DiskRules {
                 fields.bytes("size_bytes", 0),
                 Optional.of(fields.seconds("full_in_seconds", -1))
                         .filter(seconds -> seconds >= 0)
-                        .map(Duration::ofSeconds));
+                        .map(Duration::ofSeconds),
+                fields.text("free_inodes")
+                        .flatMap(free -> fields.text("inodes")
+                                .map(total -> new VolumeSpace.Inodes(Long.parseLong(free), Long.parseLong(total)))));
     }
 
-    private static String words(MemberName member, VolumeSpace space) {
+    private static List<String> words(MemberName member, VolumeSpace space) {
+        String bytes = bytesInWords(member, space);
+        return scarceInodes(space)
+                .map(inodes -> "the %s volume of %s has %d of %d inodes free"
+                        .formatted(space.volume(), member, inodes.free(), inodes.total()))
+                .map(inodes -> List.of(inodes, bytes))
+                .orElse(List.of(bytes));
+    }
+
+    private static String bytesInWords(MemberName member, VolumeSpace space) {
         return "the %s volume of %s has %s of %s free%s"
                 .formatted(
                         space.volume(),

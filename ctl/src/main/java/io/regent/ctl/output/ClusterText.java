@@ -148,7 +148,11 @@ public final class ClusterText {
                                 .filter(why -> member.isRunning())
                                 .map(why -> "%s is stuck: %s".formatted(member.name(), why))
                                 .stream(),
-                        Stream.of(member.problem(), member.pgbouncerProblem(), member.vipProblem())
+                        Stream.of(
+                                        member.problem(),
+                                        member.connectionsProblem(),
+                                        member.pgbouncerProblem(),
+                                        member.vipProblem())
                                 .flatMap(Optional::stream)
                                 .map(what -> "%s: %s".formatted(member.name(), onOneLine(what)))))
                 .map(line -> " " + line + "\n")

@@ -97,7 +97,8 @@ class DiagnosisTest {
                         Check.DISK_SPACE_LOW,
                         ill -> ill.storing(
                                 PG_2,
-                                new VolumeSpace("wal", 20L << 30, 100L << 30, Optional.of(Duration.ofMinutes(90)))),
+                                new VolumeSpace("wal", 20L << 30, 100L << 30)
+                                        .withFullIn(Optional.of(Duration.ofMinutes(90)))),
                         "the wal volume of pg-2 has 20 GB of 100 GB free, and will be full in about 90 min",
                         "df -h"),
                 new Ill(
@@ -111,11 +112,35 @@ class DiagnosisTest {
                         "pg-1: Virtual IP 10.0.0.100/24 cannot be set on eth0",
                         "ip address"),
                 new Ill(
+                        Check.DISK_FULL,
+                        ill -> ill.storing(
+                                PG_1,
+                                new VolumeSpace("data", 1L << 39, 1L << 40).with(new VolumeSpace.Inodes(0, 5000))),
+                        "the data volume of pg-1 has 0 of 5000 inodes free",
+                        "df -i"),
+                new Ill(
+                        Check.DISK_SPACE_LOW,
+                        ill -> ill.storing(
+                                PG_2,
+                                new VolumeSpace("wal", 1L << 39, 1L << 40).with(new VolumeSpace.Inodes(200, 5000))),
+                        "the wal volume of pg-2 has 200 of 5000 inodes free",
+                        "df -i"),
+                new Ill(
                         Check.COMMITS_WAIT,
                         ill -> ill.member(PG_1, "commits_wait", true)
                                 .member(PG_1, "problem", "commits wait: pg-2 does not stream; 2 sessions wait"),
                         "pg-1: commits wait: pg-2 does not stream; 2 sessions wait",
                         "regentctl -c /etc/regent/regent.yml list"),
+                new Ill(
+                        Check.READ_ONLY,
+                        ill -> ill.member(PG_1, "writes_blocked", Map.of("cause", "read_only", "detail", "it is on")),
+                        "it is on",
+                        "edit-config demo -p default_transaction_read_only=off"),
+                new Ill(
+                        Check.CONNECTIONS_EXHAUSTED,
+                        ill -> ill.member(PG_2, "connections_problem", "all 27 slots are in use"),
+                        "pg-2: all 27 slots are in use",
+                        "pg_stat_activity"),
                 new Ill(
                         Check.RESTORE_OPEN,
                         ill -> ill.shared("pause", true)

@@ -116,6 +116,11 @@ public record Member(MemberName name, Map<String, Object> data) {
         return vipProblem().filter(_ -> isTrue("cannot_hold_vip"));
     }
 
+    /** Why its server refuses new connections of applications: they have used up {@code max_connections}. */
+    public Optional<String> connectionsProblem() {
+        return text("connections_problem");
+    }
+
     /** Whether it leads, and its clients wait for standbys that do not confirm their commits. */
     public boolean commitsWait() {
         return isTrue("commits_wait");

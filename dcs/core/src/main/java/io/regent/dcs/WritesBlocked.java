@@ -31,7 +31,8 @@ public record WritesBlocked(Cause cause, String detail) {
         DISK_FULL,
         DISK_HUNG,
         POSTMASTER_HUNG,
-        SYNC_STANDBY;
+        SYNC_STANDBY,
+        READ_ONLY;
 
         /** As JSON and the metrics' label have it. */
         public String word() {

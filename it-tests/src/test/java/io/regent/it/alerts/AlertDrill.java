@@ -20,8 +20,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +148,9 @@ public final class AlertDrill {
         parameter("synchronous_standby_names", "\"\"");
 
         awaitSilence();
+        turnClientsAway(leader);
+
+        awaitSilence();
         fires("RegentStandbyStuck", () -> {
             execute(leader, "ALTER ROLE replicator NOLOGIN");
             execute(leader, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
@@ -212,6 +217,37 @@ public final class AlertDrill {
             execute(standby, "SELECT pg_promote()");
         });
         fires("RegentCertificateEnds", () -> certify(standby, 5));
+    }
+
+    /** Neither fault moves the leader lease. */
+    private void turnClientsAway(Node leader) throws Exception {
+        fires("RegentWritesBlocked", () -> parameter("default_transaction_read_only", "\"on\""));
+        awaitListed("Writes are blocked (read_only): default_transaction_read_only is on");
+        parameter("default_transaction_read_only", "\"off\"");
+        awaitSilence();
+
+        var sessions = new ArrayList<Connection>();
+        String limit =
+                "SELECT current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int";
+        fires("RegentConnectionsExhausted", () -> {
+            int slots = Integer.parseInt(Sql.query(leader, limit).getFirst());
+            // the agent's monitoring session has the last one
+            while (sessions.size() < slots - 1) {
+                sessions.add(Sql.connect(leader));
+            }
+        });
+        awaitListed(leader + ": PostgreSQL refuses new connections");
+        for (Connection session : sessions) {
+            session.close();
+        }
+        assertThat(cluster.awaitLeader()).isEqualTo(leader);
+    }
+
+    private void awaitListed(String report) {
+        WaitFor.until(
+                "list to report: " + report,
+                PATIENCE,
+                () -> cluster.ctl("list").output().contains(report));
     }
 
     /** The agent measures whatever a link in {@code pg_tblspc} points to. Mounting the small volume needs root. */

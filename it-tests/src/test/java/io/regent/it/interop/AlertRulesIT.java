@@ -53,6 +53,16 @@ class AlertRulesIT {
                     NOBODY,
                     2,
                     Map.of(blocked("pg-2", "primary_unreachable"), "1" + LATER)),
+            new Fault(
+                    "no connection slot is free",
+                    "RegentConnectionsExhausted",
+                    2,
+                    Map.of("regent_connections" + PG_1, "97" + LATER)),
+            new Fault(
+                    "a volume has few inodes left",
+                    "RegentDiskSpaceLow",
+                    7,
+                    Map.of(volume("free_inodes"), "4" + LATER, volume("inodes"), "100" + LATER)),
             new Fault("a volume is nearly full", "RegentDiskSpaceLow", 7, Map.of(volume("free_bytes"), "4" + LATER)),
             new Fault(
                     "a volume fills quickly",
@@ -243,6 +253,8 @@ class AlertRulesIT {
         series.put("patroni_xlog_received_location" + PG_2, "1000000+1000000" + LATER);
         series.put("regent_leader" + PG_1, "1" + LATER);
         series.put(blocked("pg-1", "disk_full"), "0" + LATER);
+        series.put("regent_connections" + PG_1, "96" + LATER);
+        series.put("regent_connections_limit" + PG_1, "97" + LATER);
         series.put(volume("free_bytes"), "20" + LATER);
         series.put(volume("size_bytes"), "100" + LATER);
         series.put(slot("pg-1"), "1000" + LATER);

@@ -41,6 +41,8 @@ class FullPrimaryDiskIT {
         cluster.startAgents();
         commit(cluster, "CREATE TABLE orders AS SELECT 0 AS id");
 
+        runOutOfInodes(cluster, primary, volume);
+
         Shell.run("dd", "if=/dev/zero", "of=" + volume.resolve("ballast"), "bs=1M");
 
         assertThatThrownBy(() -> commit(cluster, INSERT)).hasMessageContaining("No space left on device");
@@ -65,6 +67,24 @@ class FullPrimaryDiskIT {
         assertThat(primary.logText()).as("the first attempt succeeds").doesNotContain("starting as the primary again");
         WaitFor.until(
                 "list to stop reporting it",
+                PATIENCE,
+                () -> !cluster.ctl("list").output().contains("Writes are blocked"));
+    }
+
+    /** Bytes are left, and no file can be created. The volume gets its inodes back afterwards. */
+    private static void runOutOfInodes(ProcessCluster cluster, Node primary, Path volume) throws IOException {
+        Shell.run("mount", "-o", "remount,nr_inodes=3000", volume.toString()).orFail();
+        Path ballast = Files.createDirectory(volume.resolve("files"));
+        String report =
+                "Writes are blocked (disk_full): the data volume of %s has run out of inodes".formatted(primary);
+        WaitFor.until("list to report the inodes", PATIENCE, () -> {
+            // takes again what PostgreSQL has freed meanwhile
+            Shell.run("sh", "-c", "cd \"$0\" && seq 3000 | xargs touch", ballast.toString());
+            return cluster.ctl("list").output().contains(report);
+        });
+        Shell.run("mount", "-o", "remount,nr_inodes=100000", volume.toString()).orFail();
+        WaitFor.until(
+                "list to stop reporting the inodes",
                 PATIENCE,
                 () -> !cluster.ctl("list").output().contains("Writes are blocked"));
     }

@@ -83,7 +83,7 @@ public final class Monitor {
         }
         SqlSession open = session.filter(SqlSession::isOpen).orElse(null);
         if (open == null) {
-            open = Sessions.local(settings, Optional.of(statementLimit.apply(settings)));
+            open = Sessions.monitoring(settings, statementLimit.apply(settings));
             session = Optional.of(open);
         }
         return open;

@@ -82,6 +82,7 @@ final class MonitoringQuery {
                                        replay_lsn::text] ORDER BY pid)
                   FROM pg_stat_replication) AS senders,
                (%s) AS slots,
+               %s,
                (SELECT array_agg(ARRAY[name, setting, unit, vartype, current_setting(name),
                                        CASE WHEN pending_restart AND source <> 'command line'
                                             THEN COALESCE((SELECT f.setting FROM pg_file_settings f
@@ -98,7 +99,7 @@ final class MonitoringQuery {
           LEFT JOIN (SELECT count(*) AS sessions, min(query_start) AS since
                        FROM pg_stat_activity
                       WHERE current_setting('synchronous_standby_names') <> '' AND wait_event = 'SyncRep') queue ON true
-        """.formatted(SlotRows.QUERY, HELD);
+        """.formatted(SlotRows.QUERY, ClientAccessColumns.TEXT, HELD);
 
     private static final int USUAL_PORT = 5432;
 
@@ -149,7 +150,8 @@ final class MonitoringQuery {
                 senders(row),
                 SlotRows.read(row.getArray("slots")),
                 pending(row, wanted),
-                row.getBoolean("archive_fails"));
+                row.getBoolean("archive_fails"),
+                Optional.of(ClientAccessColumns.read(row)));
     }
 
     private static Optional<SyncFacts.Queue> queue(ResultSet row) throws SQLException {

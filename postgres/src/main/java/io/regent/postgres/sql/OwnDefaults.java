@@ -29,8 +29,13 @@ final class OwnDefaults {
      * @param statementLimit how long a statement may take; empty for no limit
      */
     static String atLogin(Optional<Duration> statementLimit) {
+        return forReading(statementLimit) + " -c default_transaction_read_only=off";
+    }
+
+    /** The same for a session that writes nothing. It keeps the {@code default_transaction_read_only} that clients get. */
+    static String forReading(Optional<Duration> statementLimit) {
         return ("-c search_path=pg_catalog -c synchronous_commit=local -c statement_timeout=%d -c lock_timeout=0"
-                        + " -c idle_in_transaction_session_timeout=0 -c default_transaction_read_only=off"
+                        + " -c idle_in_transaction_session_timeout=0"
                         + " -c default_transaction_isolation=read\\ committed -c standard_conforming_strings=on -c role=none")
                 .formatted(statementLimit.map(Duration::toMillis).orElse(0L));
     }

@@ -88,6 +88,19 @@ public final class Sessions {
                 superuser -> local(settings, endpoint, database, properties(superuser, statementLimit)));
     }
 
+    /** A local session for the monitoring query, which has to see whether the server makes transactions read-only. */
+    static SqlSession monitoring(PostgresSettings settings, Duration statementLimit) throws SQLException {
+        LocalEndpoint endpoint = LocalEndpoint.of(settings);
+        return withEither(
+                settings.authentication().superuser(),
+                List.of(endpoint.address(settings.useUnixSocket())),
+                superuser -> {
+                    Properties properties = properties(superuser, Optional.of(statementLimit));
+                    properties.setProperty("options", OwnDefaults.forReading(Optional.of(statementLimit)));
+                    return local(settings, endpoint, settings.database(), properties);
+                });
+    }
+
     private static SqlSession local(
             PostgresSettings settings, LocalEndpoint endpoint, String database, Properties properties)
             throws SQLException {

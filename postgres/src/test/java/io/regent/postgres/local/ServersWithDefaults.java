@@ -1,9 +1,11 @@
 package io.regent.postgres.local;
 
 import static io.regent.postgres.local.Watching.await;
+import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.postgres.BootstrapPlan;
+import io.regent.postgres.ClientAccess;
 import io.regent.postgres.ClonePlan;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
@@ -18,8 +20,11 @@ import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +60,8 @@ final class ServersWithDefaults {
             servers.areMadeAndSeen();
             servers.sendAStandbyAllOfTheLogBeforeTheyStop();
             servers.letTheAgentWorkForAsLongAsItNeeds();
+            servers.reportReadOnlyWhenItHoldsForAllApplications();
+            servers.reportExhaustedConnectionsWhenAnApplicationIsRefused();
             servers.knowTheAgentWhateverItsRoleIsMadeTo();
             servers.letTheAgentInWhereTheLoginOfOthersIsBroken();
             System.out.println("ALL IS WELL");
@@ -133,6 +140,58 @@ final class ServersWithDefaults {
             statement.execute("CREATE TABLE public.written (text text)");
             run(LONGER);
             sqlSession.connection().commit();
+        }
+    }
+
+    private void reportReadOnlyWhenItHoldsForAllApplications() throws SQLException {
+        awaitReadOnly(true);
+        run("CREATE ROLE app LOGIN PASSWORD 'app'");
+        run("ALTER ROLE app SET default_transaction_read_only = off");
+        awaitReadOnly(false);
+        run("ALTER ROLE app SET default_transaction_read_only = on");
+        run("ALTER ROLE postgres SET default_transaction_read_only = off");
+        a.endSessions();
+        awaitReadOnly(true);
+        run("ALTER SYSTEM SET default_transaction_read_only = off");
+        run("SELECT pg_reload_conf()");
+        awaitReadOnly(false);
+        run("ALTER ROLE ALL SET default_transaction_read_only = true");
+        awaitReadOnly(true);
+        run("ALTER ROLE ALL RESET ALL; ALTER ROLE postgres RESET ALL");
+        a.endSessions();
+        awaitReadOnly(false);
+        run("ALTER SYSTEM RESET default_transaction_read_only");
+        run("SELECT pg_reload_conf()");
+        awaitReadOnly(true);
+    }
+
+    private void awaitReadOnly(boolean expected) {
+        await(a, facts -> facts.clients().orElseThrow().readOnly() == expected);
+    }
+
+    /** The standby's WAL sender takes one of the slots before PostgreSQL 12. */
+    private void reportExhaustedConnectionsWhenAnApplicationIsRefused() throws SQLException {
+        if (new DataDirectory(settingsOfA.dataDir()).majorVersion() >= 14) {
+            run("ALTER ROLE app SET idle_session_timeout = 0");
+        }
+        String url = "jdbc:postgresql://127.0.0.1:%d/postgres"
+                .formatted(settingsOfA.listen().port());
+        var sessions = new ArrayList<Connection>();
+        // a session that has just been closed may hold its slot for a moment
+        until(() -> {
+            try {
+                sessions.add(DriverManager.getConnection(url, "app", "app"));
+                return false;
+            } catch (SQLException e) {
+                assertThat(e.getSQLState()).as(e.getMessage()).isEqualTo("53300");
+                ClientAccess seen = await(a, _ -> true).clients().orElseThrow();
+                return seen.connections() == seen.connectionLimit();
+            }
+        });
+        sessions.removeLast().close();
+        await(a, facts -> !facts.clients().orElseThrow().refusesConnections());
+        for (Connection session : sessions) {
+            session.close();
         }
     }
 

@@ -5,6 +5,7 @@ import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.WritesBlocked;
+import io.regent.postgres.ClientAccess;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SyncFacts;
@@ -73,6 +74,7 @@ public final class Metrics {
         metrics.lag(agent.history());
         metrics.waitingCommits();
         metrics.blockedWrites();
+        metrics.facts.flatMap(ServerFacts::clients).ifPresent(metrics::connections);
         metrics.volumes();
         metrics.addresses(agent.addresses());
         metrics.addressProblem();
@@ -333,14 +335,28 @@ public final class Metrics {
                 causes);
     }
 
+    private void connections(ClientAccess clients) {
+        text.gauge("regent_connections", "Slots of max_connections that are in use.", clients.connections());
+        text.gauge(
+                "regent_connections_limit",
+                "max_connections without the reserved slots; at this number applications cannot connect.",
+                clients.connectionLimit());
+    }
+
     private void volumes() {
         var free = new LinkedHashMap<String, Long>();
         var size = new LinkedHashMap<String, Long>();
         var fullIn = new LinkedHashMap<String, Long>();
+        var freeInodes = new LinkedHashMap<String, Long>();
+        var inodes = new LinkedHashMap<String, Long>();
         for (VolumeSpace space : status.volumes()) {
             free.put(space.volume(), space.freeBytes());
             size.put(space.volume(), space.sizeBytes());
             space.fullIn().ifPresent(time -> fullIn.put(space.volume(), time.toSeconds()));
+            space.inodes().ifPresent(counted -> {
+                freeInodes.put(space.volume(), counted.free());
+                inodes.put(space.volume(), counted.total());
+            });
         }
         text.gauges(
                 "regent_volume_free_bytes", "Free space on the volumes for data, WAL and tablespaces.", "volume", free);
@@ -350,6 +366,8 @@ public final class Metrics {
                 "Time until a volume is full at the rate of the last 15 minutes; no sample while its free space does not shrink.",
                 "volume",
                 fullIn);
+        text.gauges("regent_volume_free_inodes", "Free inodes on the volumes that count them.", "volume", freeInodes);
+        text.gauges("regent_volume_inodes", "All inodes of these volumes.", "volume", inodes);
     }
 
     private void addresses(Map<String, String> held) {

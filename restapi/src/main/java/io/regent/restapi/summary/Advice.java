@@ -41,6 +41,12 @@ public record Advice(String scope, Optional<Integer> group) {
                 command("edit-config") + " -s synchronous_mode=false");
     }
 
+    Next allowWrites() {
+        return new Next(
+                "Unless that is intended, reset it where it was set: with ALTER SYSTEM, with ALTER ROLE ALL, or with",
+                command("edit-config") + " -p default_transaction_read_only=off");
+    }
+
     Next freeSpace() {
         return new Next(
                 "Free or add space, and never delete files in pg_wal. Check for slots and archiving that retain WAL:",

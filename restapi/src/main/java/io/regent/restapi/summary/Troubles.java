@@ -113,6 +113,7 @@ public final class Troubles {
                         new Next(
                                 "Check its host. A standby is promoted when the leader lease expires, if the DCS is available."));
             case DISK_FULL -> new Trouble(CRITICAL, what, advice.freeSpace());
+            case READ_ONLY -> new Trouble(CRITICAL, what, advice.allowWrites());
             case SYNC_STANDBY -> new Trouble(CRITICAL, what, advice.synchronousStandby());
             case PRIMARY_STOPPED, NOT_PROMOTED, DISK_HUNG, POSTMASTER_HUNG ->
                 new Trouble(CRITICAL, what, advice.explain());
@@ -189,6 +190,14 @@ public final class Troubles {
                             .formatted(name, member.state().orElseThrow()),
                     look));
         }
+        member.connectionsProblem()
+                .ifPresent(
+                        what -> troubles.add(
+                                new Trouble(
+                                        severity,
+                                        "%s: %s".formatted(name, what),
+                                        new Next(
+                                                "Find the sessions in pg_stat_activity, and end idle ones or shrink the applications' pools."))));
         member.vipProblem()
                 .ifPresent(what -> troubles.add(new Trouble(
                         severity,

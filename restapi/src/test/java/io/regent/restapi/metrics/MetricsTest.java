@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
+import io.regent.postgres.ClientAccess;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.VolumeSpace;
@@ -117,7 +118,9 @@ class MetricsTest {
                 .blocked(new WritesBlocked(WritesBlocked.Cause.DISK_FULL, "the data volume of pg-1 is full"))
                 .storingOn(
                         new VolumeSpace("data", 0, 900),
-                        new VolumeSpace("wal", 70, 100, Optional.of(Duration.ofMinutes(2))));
+                        new VolumeSpace("wal", 70, 100)
+                                .withFullIn(Optional.of(Duration.ofMinutes(2)))
+                                .with(new VolumeSpace.Inodes(5, 8)));
 
         assertThat(text(node).replace("scope=\"demo\",name=\"pg-1\",", "").lines())
                 .contains(
@@ -125,6 +128,8 @@ class MetricsTest {
                         "regent_writes_blocked{cause=\"no_leader\"} 0",
                         "regent_volume_free_bytes{volume=\"data\"} 0",
                         "regent_volume_size_bytes{volume=\"data\"} 900",
+                        "regent_volume_free_inodes{volume=\"wal\"} 5",
+                        "regent_volume_inodes{volume=\"wal\"} 8",
                         "regent_volume_full_in_seconds{volume=\"wal\"} 120")
                 .noneMatch(line -> line.startsWith("regent_volume_full_in_seconds{volume=\"data\""));
     }
@@ -146,6 +151,12 @@ class MetricsTest {
 
         assertThat(lines(TestNode.leader().withCluster(cluster.with(fine)))).contains("regent_pgbouncer_problem 0");
         assertThat(lines(TestNode.leader().withCluster(cluster.with(troubled)))).contains("regent_pgbouncer_problem 1");
+    }
+
+    @Test
+    void connections_are_counted_against_the_slots_that_are_not_reserved() {
+        assertThat(lines(TestNode.leader().serving(new ClientAccess(false, 28, 30, 3))))
+                .contains("regent_connections 28", "regent_connections_limit 27");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.regent.agent.member;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.explanation.BlockedWrites;
+import io.regent.agent.decision.explanation.ClientLimits;
 import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.sync.WaitingCommits;
@@ -88,6 +89,7 @@ public final class MemberRecord {
                 .ifPresent(fault -> record.put(
                         WritesBlocked.PROBED_FIELD,
                         Map.of(fault.name().value(), fault.blocked().fields())));
+        ClientLimits.connectionsProblem(view).ifPresent(problem -> record.put("connections_problem", problem));
         FullDiskSwitchover.spareBytes(view).ifPresent(bytes -> record.put("spare_bytes", bytes));
         if (!ReachableStandbys.toTell(view).isEmpty()) {
             record.put(

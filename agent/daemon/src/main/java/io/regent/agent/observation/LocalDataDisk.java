@@ -54,8 +54,11 @@ public record LocalDataDisk(Supplier<Path> dataDirectory) implements DataDisk {
     private static Optional<VolumeSpace> measure(String volume, File directory) {
         boolean existed = directory.isDirectory();
         long free = directory.getUsableSpace();
+        Optional<VolumeSpace.Inodes> inodes = InodeCounts.of(directory.toPath());
         long size = directory.getTotalSpace();
-        return existed && size > 0 ? Optional.of(new VolumeSpace(volume, free, size)) : Optional.empty();
+        return existed && size > 0
+                ? Optional.of(new VolumeSpace(volume, free, size, Optional.empty(), inodes))
+                : Optional.empty();
     }
 
     private Path log() {

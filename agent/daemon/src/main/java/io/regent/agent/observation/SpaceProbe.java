@@ -92,7 +92,7 @@ public final class SpaceProbe implements AutoCloseable {
                 .map(before -> before - space.freeBytes())
                 .filter(used -> used > 0 && elapsed.compareTo(SHORTEST_TREND) >= 0)
                 .map(used -> Duration.ofSeconds(Math.round((double) space.freeBytes() / used * elapsed.toSeconds())));
-        return new VolumeSpace(space.volume(), space.freeBytes(), space.sizeBytes(), fullIn);
+        return space.withFullIn(fullIn);
     }
 
     private static Optional<Long> free(Sample sample, String volume) {

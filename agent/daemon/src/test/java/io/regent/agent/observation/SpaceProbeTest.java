@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.agent.fake.ManualClock;
 import io.regent.agent.view.DiskSpace;
 import io.regent.postgres.VolumeSpace;
+import io.regent.postgres.VolumeSpace.Inodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,19 @@ class SpaceProbeTest {
         assertThat(new LocalDataDisk(() -> data).volumes())
                 .extracting(VolumeSpace::volume)
                 .containsExactly("data", "wal", "tablespace 16384");
+    }
+
+    @Test
+    void a_file_system_without_inode_counts_is_not_full(@TempDir Path directory) {
+        assertThat(InodeCounts.credible(new Inodes(0, 0), directory)).isEmpty();
+        assertThat(InodeCounts.credible(new Inodes(-1, 900), directory)).isEmpty();
+        assertThat(InodeCounts.credible(new Inodes(0, 900), directory))
+                .as("a file can be created")
+                .isEmpty();
+        assertThat(InodeCounts.credible(new Inodes(0, 900), directory.resolve("removed")))
+                .isEmpty();
+        assertThat(InodeCounts.credible(new Inodes(5, 900), directory)).contains(new Inodes(5, 900));
+        assertThat(directory).isEmptyDirectory();
     }
 
     private DiskSpace measure(int secondsLater, long freeMegabytes) {

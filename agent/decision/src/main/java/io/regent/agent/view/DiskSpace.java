@@ -18,6 +18,13 @@ public record DiskSpace(List<VolumeSpace> volumes, Optional<Duration> fullFor, O
         volumes = List.copyOf(volumes);
     }
 
+    /** The first volume on which fewer than so many files can be created. */
+    public Optional<VolumeSpace> withFewerInodesThan(long needed) {
+        return volumes.stream()
+                .filter(space -> space.hasFewerInodesThan(needed))
+                .findFirst();
+    }
+
     /** The volume with the least free space. */
     public Optional<VolumeSpace> fullest() {
         return volumes.stream().min(Comparator.comparingLong(VolumeSpace::freeBytes));

@@ -11,6 +11,8 @@ public enum Check {
     DCS_SILENT(CRITICAL, "The DCS does not answer"),
     NO_LEADER(CRITICAL, "Nobody leads the cluster"),
     COMMITS_WAIT(CRITICAL, "Clients wait for standbys that do not confirm their commits"),
+    READ_ONLY(CRITICAL, "The primary makes transactions read-only"),
+    CONNECTIONS_EXHAUSTED(CRITICAL, "PostgreSQL has no connection slot left for applications"),
     AGENT_LOGIN_REFUSED(CRITICAL, "PostgreSQL refuses the login of its agent"),
     AGENT_TLS_FAILS(CRITICAL, "TLS verification fails between an agent and its PostgreSQL"),
     DISK_FULL(CRITICAL, "A data, WAL or tablespace volume is full"),

@@ -28,6 +28,9 @@ public final class BlockedWrites {
     /** A server that cannot create a WAL segment removes the partial file and stops, which leaves less than a segment free. */
     private static final long LARGE_WAL_SEGMENT = 64 << 20;
 
+    /** A server that stops removes its PID file and some others, which frees their inodes. */
+    private static final long INODES_FREED_BY_STOP = 32;
+
     /** One connection may time out in a moment of high load. */
     private static final int FAILED_CONNECTIONS = 2;
 
@@ -61,7 +64,8 @@ public final class BlockedWrites {
                 .or(() -> closedServer(view))
                 .or(() -> WaitingCommits.areStuck(view)
                         ? Optional.of(WritesBlocked.awaitingStandby(view.me()))
-                        : Optional.empty());
+                        : Optional.empty())
+                .or(() -> ClientLimits.readOnly(view));
     }
 
     /** For a standby's member key. WAL that still arrives proves that the primary works, whatever has become of its agent. */
@@ -118,6 +122,16 @@ public final class BlockedWrites {
     private static Optional<WritesBlocked> fullDisk(View view) {
         boolean down =
                 view.postgres() instanceof PostgresState.Stopped || view.postgres() instanceof PostgresState.Starting;
+        Optional<WritesBlocked> noInodes = view.vitals()
+                .space()
+                .flatMap(space -> space.withFewerInodesThan(down ? INODES_FREED_BY_STOP : 1))
+                .flatMap(space -> blocked(
+                        Cause.DISK_FULL,
+                        "the %s volume of %s has run out of inodes".formatted(space.volume(), view.me())));
+        return noInodes.or(() -> outOfBytes(view, down));
+    }
+
+    private static Optional<WritesBlocked> outOfBytes(View view, boolean down) {
         return view.vitals()
                 .space()
                 .flatMap(DiskSpace::fullest)

@@ -33,6 +33,8 @@ public final class FullDiskSwitchover {
     /** A standby with less is about to be as full as the primary. */
     private static final long ENOUGH_BYTES = 1L << 30;
 
+    private static final long ENOUGH_INODES = 1000;
+
     /** What filled one disk may fill the next while the first is freed; the leader lease must not go round in circles. */
     private static final Duration HOLD = Duration.ofHours(1);
 
@@ -66,7 +68,7 @@ public final class FullDiskSwitchover {
                 : Decisions.nothing();
     }
 
-    /** For a standby's member key: the free bytes on its fullest volume. Empty when the leader has room, or this member had none lately. */
+    /** For a standby's member key: the free bytes on its fullest volume. Empty when the leader has room, or this member lacks inodes or was full lately. */
     public static Optional<Long> spareBytes(View view) {
         boolean wanted = view.lease() instanceof Lease.Theirs
                 && view.cluster()
@@ -80,6 +82,7 @@ public final class FullDiskSwitchover {
                         && space.lastFullAgo()
                                 .filter(ago -> ago.compareTo(HOLD) < 0)
                                 .isEmpty())
+                .filter(space -> space.withFewerInodesThan(ENOUGH_INODES).isEmpty())
                 .flatMap(DiskSpace::fullest)
                 .map(VolumeSpace::freeBytes);
     }

@@ -3,6 +3,7 @@ package io.regent.agent.decision.explanation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.agent.decision.Views;
+import io.regent.agent.decision.takeover.FullDiskSwitchover;
 import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.LeaderFault;
 import io.regent.agent.view.ServerHealth;
@@ -10,7 +11,9 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.WritesBlocked.Cause;
+import io.regent.postgres.ClientAccess;
 import io.regent.postgres.ControlData;
+import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.wal.Lsn;
@@ -83,6 +86,73 @@ class BlockedWritesTest {
         assertThat(cause(probed)).contains(Cause.DCS_UNREACHABLE);
         assertThat(cause(probed.withMember("pg-1", Map.of("state", "running", "role", "primary", "timeline", 9))))
                 .isEmpty();
+    }
+
+    @Test
+    void a_read_only_default_blocks_writes_on_the_primary_only() {
+        var readOnly = new ClientAccess(true, 1, 30, 3);
+
+        assertThat(cause(allowing(leader(), readOnly))).contains(Cause.READ_ONLY);
+        assertThat(cause(allowing(leader().asStandby(), readOnly))).contains(Cause.NOT_PROMOTED);
+        assertThat(cause(allowing(standby(), readOnly))).isEmpty();
+        assertThat(cause(allowing(leader().with(health(0, 0, 0)), readOnly))).contains(Cause.DISK_FULL);
+    }
+
+    @Test
+    void exhausted_connections_are_a_problem_of_their_own() {
+        Views exhausted = allowing(leader(), new ClientAccess(false, 27, 30, 3));
+
+        assertThat(cause(exhausted)).isEmpty();
+        assertThat(ClientLimits.connectionsProblem(exhausted.view()))
+                .contains(
+                        "PostgreSQL refuses new connections: all 27 slots for applications are in use (max_connections is 30, 3 reserved)");
+        assertThat(ClientLimits.connectionsProblem(
+                        allowing(leader(), new ClientAccess(false, 26, 30, 3)).view()))
+                .isEmpty();
+    }
+
+    @Test
+    void a_volume_without_inodes_is_full_whatever_its_free_bytes() {
+        Views crashed = leader().stopped(ControlData.State.IN_PRODUCTION);
+
+        assertThat(BlockedWrites.faultOfLeader(leader().with(freeInodes(0)).view()))
+                .contains(new WritesBlocked(Cause.DISK_FULL, "the wal volume of pg-2 has run out of inodes"));
+        assertThat(cause(leader().with(freeInodes(3)))).isEmpty();
+        assertThat(cause(crashed.with(freeInodes(3)), MemberState.CRASHED)).contains(Cause.DISK_FULL);
+    }
+
+    @Test
+    void a_standby_with_few_inodes_offers_no_space() {
+        var full = new WritesBlocked(Cause.DISK_FULL, "the data volume of pg-1 is full");
+        Views asked = standby().withMember("pg-1", Map.of(WritesBlocked.FIELD, full.fields()));
+
+        assertThat(FullDiskSwitchover.spareBytes(asked.with(freeInodes(1000)).view()))
+                .contains(ROOM / 2);
+        assertThat(FullDiskSwitchover.spareBytes(asked.with(freeInodes(999)).view()))
+                .isEmpty();
+    }
+
+    /** The data volume has fewer free bytes, and no inode counts. */
+    private static ServerHealth freeInodes(long free) {
+        var volumes = List.of(
+                new VolumeSpace(VolumeSpace.DATA, ROOM / 2, ROOM),
+                new VolumeSpace(VolumeSpace.WAL, ROOM, ROOM).with(new VolumeSpace.Inodes(free, 5000)));
+        return new ServerHealth(
+                Duration.ZERO,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.of(new DiskSpace(volumes, Optional.empty(), Optional.empty())),
+                Optional.empty());
+    }
+
+    private static Views allowing(Views views, ClientAccess access) {
+        var server = (PostgresState.Running) views.view().postgres();
+        return views.with(new PostgresState.Running(server.facts().with(access)));
     }
 
     private static Views leader() {

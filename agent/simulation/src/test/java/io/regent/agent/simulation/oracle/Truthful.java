@@ -214,6 +214,7 @@ final class Truthful implements Oracle {
             case DISK_HUNG -> impairments.contains(DISK_HUNG);
             case POSTMASTER_HUNG -> !Collections.disjoint(impairments, List.of(POSTMASTER_HUNG, QUERIES_HANG));
             case SYNC_STANDBY -> server.commits().waitingSince().isPresent();
+            case READ_ONLY -> false;
         };
     }
 }

@@ -1,0 +1,57 @@
+package io.regent.agent.observation;
+
+import com.sun.jna.Native;
+import io.regent.postgres.VolumeSpace.Inodes;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The inodes of a file system, which the JDK does not report (statvfs(3)). */
+final class InodeCounts {
+
+    /** More than {@code struct statvfs} takes. On 64-bit Linux its first eight fields have 64 bits each. */
+    private static final int FIELDS = 32;
+
+    private static final int F_FILES = 5;
+    private static final int F_FAVAIL = 7;
+
+    /** Base backups and {@code pg_rewind} skip files with this prefix. */
+    private static final String TEMPORARY = "pgsql_tmp";
+
+    static {
+        Native.register(InodeCounts.class, "c");
+    }
+
+    private InodeCounts() {}
+
+    /** Empty when the directory is gone, or its file system has no counts. */
+    static Optional<Inodes> of(Path directory) {
+        var fields = new long[FIELDS];
+        return statvfs(directory.toString(), fields) == 0
+                ? credible(new Inodes(fields[F_FAVAIL], fields[F_FILES]), directory)
+                : Optional.empty();
+    }
+
+    /**
+     * File systems without a limit report a total of 0 (btrfs), a free count of -1, or always a free count of 0. A full volume causes a switchover,
+     * so 0 counts only when creating a file does fail.
+     */
+    static Optional<Inodes> credible(Inodes reported, Path directory) {
+        boolean counted = reported.total() > 0 && reported.free() >= 0;
+        return counted && (reported.free() > 0 || refusesNewFile(directory)) ? Optional.of(reported) : Optional.empty();
+    }
+
+    private static boolean refusesNewFile(Path directory) {
+        try {
+            Files.delete(Files.createTempFile(directory, TEMPORARY, ".regent"));
+            return false;
+        } catch (IOException e) {
+            return !(e instanceof AccessDeniedException || e instanceof NoSuchFileException);
+        }
+    }
+
+    private static native int statvfs(String path, long[] fields);
+}

@@ -1,0 +1,39 @@
+package io.regent.agent.decision.explanation;
+
+import io.regent.agent.view.View;
+import io.regent.dcs.WritesBlocked;
+import io.regent.postgres.ClientAccess;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ServerFacts;
+import java.util.Optional;
+
+/** Settings with which a healthy server turns clients away. They are only reported, because the next primary would have the same ones. */
+public final class ClientLimits {
+
+    private ClientLimits() {}
+
+    /** For any member's key. It does not block writes, because open sessions commit. The text has no count that would change in each HA cycle. */
+    public static Optional<String> connectionsProblem(View view) {
+        return access(view)
+                .filter(ClientAccess::refusesConnections)
+                .map(access ->
+                        "PostgreSQL refuses new connections: all %d slots for applications are in use (max_connections is %d, %d reserved)"
+                                .formatted(
+                                        access.connectionLimit(),
+                                        access.maxConnections(),
+                                        access.reservedConnections()));
+    }
+
+    /** A leader that is still in recovery has another cause to report. */
+    static Optional<WritesBlocked> readOnly(View view) {
+        return access(view)
+                .filter(access -> access.readOnly() && view.isPrimary())
+                .map(_ -> new WritesBlocked(
+                        WritesBlocked.Cause.READ_ONLY,
+                        "default_transaction_read_only is on for all databases of " + view.me()));
+    }
+
+    private static Optional<ClientAccess> access(View view) {
+        return view.postgres() instanceof PostgresState.Running(ServerFacts facts) ? facts.clients() : Optional.empty();
+    }
+}

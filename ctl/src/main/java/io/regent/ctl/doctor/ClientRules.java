@@ -1,0 +1,51 @@
+package io.regent.ctl.doctor;
+
+import static io.regent.ctl.doctor.finding.Check.CONNECTIONS_EXHAUSTED;
+import static io.regent.ctl.doctor.finding.Check.READ_ONLY;
+
+import io.regent.ctl.doctor.finding.Finding;
+import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.ctl.doctor.observation.Observations;
+import io.regent.dcs.WritesBlocked;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** What members report of settings with which a healthy server turns clients away. */
+final class ClientRules {
+
+    static final List<Function<Observations, Optional<Finding>>> RULES =
+            List.of(ClientRules::readOnly, ClientRules::connectionsExhausted);
+
+    private ClientRules() {}
+
+    private static Optional<Finding> readOnly(Observations seen) {
+        return seen.cluster()
+                .seen()
+                .flatMap(WritesBlocked::in)
+                .filter(blocked -> blocked.cause() == WritesBlocked.Cause.READ_ONLY)
+                .map(blocked -> new Finding(
+                        READ_ONLY,
+                        List.of(blocked.detail()),
+                        List.of(
+                                new Remedies(seen).run("edit-config", "-p default_transaction_read_only=off"),
+                                new RemedyStep("or, if it was set with SQL, on the primary", """
+                                        SET default_transaction_read_only = off;
+                                        ALTER ROLE ALL RESET default_transaction_read_only;
+                                        ALTER SYSTEM RESET default_transaction_read_only;
+                                        SELECT pg_reload_conf();"""))));
+    }
+
+    private static Optional<Finding> connectionsExhausted(Observations seen) {
+        List<String> evidence = seen.cluster().seen().stream()
+                .flatMap(cluster -> cluster.members().stream())
+                .flatMap(member -> member.connectionsProblem().map(text -> member.name() + ": " + text).stream())
+                .toList();
+        var remedy = new RemedyStep(
+                "end idle sessions, shrink the applications' pools, or raise max_connections; to see who holds the slots, as a superuser",
+                "SELECT usename, application_name, state, count(*) FROM pg_stat_activity GROUP BY 1, 2, 3;");
+        return evidence.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Finding(CONNECTIONS_EXHAUSTED, evidence, List.of(remedy)));
+    }
+}

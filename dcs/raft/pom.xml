@@ -46,10 +46,6 @@
       <!-- The tests with real members wait for leases to end, which is too slow for every build. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- this is the last store to finish, and all later modules wait for it -->
-          <forkCount>2</forkCount>
-        </configuration>
         <executions>
           <execution>
             <goals>

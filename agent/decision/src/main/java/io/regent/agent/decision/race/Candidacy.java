@@ -236,11 +236,16 @@ public final class Candidacy {
 
     /**
      * A member that has lost the DCS, or whose HA loop hangs, still answers its peers but never acquires the lease. Its member key expires. So do all
-     * keys during a DCS outage, so the lease must have been vacant for {@code ttl}, and this member's own key must be back.
+     * keys during a DCS outage, so the lease must have been vacant, and the DCS reachable, for {@code ttl}.
      */
     private static boolean canRace(View view, MemberName member) {
         Duration patience = view.settings().unhurried().ttl();
-        boolean backFromOutage = view.cluster().member(view.me()).isEmpty();
+        boolean backFromOutage = view.memory()
+                .leadership()
+                .dcsFailures()
+                .dcsFailedAt()
+                .filter(at -> view.now() - at < patience.toNanos())
+                .isPresent();
         return view.cluster().member(member).isPresent() || view.leaderless().compareTo(patience) < 0 || backFromOutage;
     }
 

@@ -149,8 +149,13 @@ final class Release {
         try {
             boolean pointed = isPointed(pooler);
             processes.find(count);
+            boolean seesRecovery = !paused && mayConnectHere(processes);
             if (!ready.join()) {
                 return;
+            }
+            if (seesRecovery) {
+                // an error here is met again by the RELOAD that follows
+                processes.ask("RECONNECT");
             }
             Deadline end = Deadline.after(access.clock().nanos(), note.atMost());
             while (!Thread.interrupted()) {
@@ -202,6 +207,14 @@ final class Release {
             return failure;
         }
         return isPaused(pooler) ? processes.resume() : Optional.empty();
+    }
+
+    /**
+     * Whether the pooler can reach this server before its promotion, as when a primary comes back from a crash. PgBouncer then tells all later
+     * clients {@code in_hot_standby = on}, until its pools are reset. RELOAD does that only for a database whose host has changed.
+     */
+    private boolean mayConnectHere(PoolerProcesses processes) throws InterruptedException {
+        return places(processes).anyMatch(places -> places.isEmpty() || places.contains(primary.text()));
     }
 
     /** Where each process connects to at the moment; nowhere when it does not say. */

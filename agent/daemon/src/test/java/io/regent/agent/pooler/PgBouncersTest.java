@@ -368,7 +368,18 @@ class PgBouncersTest {
     }
 
     @Test
+    void a_pooler_that_was_connected_during_recovery_forgets_that_the_server_was_a_standby() throws IOException {
+        with("hosts: ['127.0.0.1:6432'], on_new_primary: /bin/true");
+        poolers.beforePromotion(seen());
+
+        poolers.afterPromotion();
+
+        Await.until(() -> told().equals(List.of("6432 RECONNECT;", "6432 RELOAD;")));
+    }
+
+    @Test
     void poolers_elsewhere_are_reloaded_after_a_failover() throws IOException {
+        put("databases", AT_NODE_2);
         Script.write(folder.resolve("point"), "#!/bin/sh\necho \"point $*\" >>'%s'\n".formatted(told));
         with("hosts: ['127.0.0.1:6432'], on_new_primary: '%s'".formatted(folder.resolve("point")));
         poolers.beforePromotion(seen());

@@ -102,7 +102,7 @@ final class RuleDetails {
                 .map(at -> "%d s ago, ttl is %d s"
                         .formatted(
                                 Duration.ofNanos(view.now() - at).toSeconds(),
-                                view.settings().ttl().toSeconds()))
+                                view.settings().unhurried().ttl().toSeconds()))
                 .orElse("");
     }
 

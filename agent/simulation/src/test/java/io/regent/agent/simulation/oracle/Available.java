@@ -71,6 +71,9 @@ final class Available implements Oracle {
         if (!waitsForPostgres(holder)) {
             left = left.minus(passed);
         }
+        if (counted.isEmpty() && holder.equals(standby.orElseThrow())) {
+            allowForFailedPromotion(holder);
+        }
         extend(world, holder);
         allowForPreferredMember(world, standby.orElseThrow(), holder.timing());
         return left.isNegative()
@@ -110,6 +113,15 @@ final class Available implements Oracle {
             if (changed && settings.synchronous().mode() != SynchronousSettings.Mode.OFF && !present.isEmpty()) {
                 allow(synchronousStandbyLost(timing));
             }
+        }
+    }
+
+    /** The last leader can take over again. If a fault has ended its promotion, it leaves the race to others for an ordinary ttl. */
+    private void allowForFailedPromotion(SimulatedNode holder) {
+        LeaseTiming timing = holder.timing().unhurried();
+        if (faults.total(timing.ttl(), holder, Impairment.DISK_UNUSABLE, Impairment.SERVER_FAILING)
+                .isPositive()) {
+            allow(failover(timing));
         }
     }
 

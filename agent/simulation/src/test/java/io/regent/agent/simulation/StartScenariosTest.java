@@ -159,11 +159,15 @@ class StartScenariosTest {
         });
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Spec({"LES-054", "HA-204"})
-    void crash_recovery_that_does_not_end_costs_the_lease_at_the_limit_and_not_before() {
+    void crash_recovery_that_does_not_end_costs_the_lease_at_the_limit_and_not_before(boolean cutOff) {
         play(stage -> {
             SimulatedNode primary = leader(stage);
+            if (cutOff) {
+                stage.happen(Kind.CUT_FROM_ALL_BUT_STORE, primary.name(), LONG);
+            }
             primary.server().tempo().slow(Slowness.RECOVERY);
             primary.server().die();
             stage.runUntil(() -> primary.server().phase() == Phase.STARTING, MINUTES);

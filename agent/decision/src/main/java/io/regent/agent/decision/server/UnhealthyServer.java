@@ -89,7 +89,7 @@ public final class UnhealthyServer {
     /** A server that hangs also makes way for a standby that only the DCS knows of. One that is merely overloaded does not. */
     private static Takeover takeover(View view) {
         boolean hangs = isDiskStalled(view) || HungPostmaster.isConfirmed(view);
-        return hangs && !Takeover.unreachedSuccessors(view).isEmpty() ? Takeover.YES : Takeover.possible(view);
+        return hangs ? Takeover.possibleDuringOutage(view) : Takeover.possible(view);
     }
 
     /** Whether the server accepts no writes, and will not, so that the lease can go at once. */

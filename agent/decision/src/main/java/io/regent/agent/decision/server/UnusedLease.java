@@ -41,7 +41,7 @@ public final class UnusedLease {
         if (SyncBeforeGivingUp.concerns(view)) {
             return SyncBeforeGivingUp.decide(view, () -> givenUp(view));
         }
-        return switch (Takeover.possible(view)) {
+        return switch (Takeover.possibleDuringOutage(view)) {
             case UNKNOWN -> Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
             case YES -> givenUp(view);
             case NO -> Decisions.nothing();

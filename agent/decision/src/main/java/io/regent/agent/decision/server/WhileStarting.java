@@ -48,7 +48,7 @@ public final class WhileStarting {
         if (!takesTooLong(view)) {
             return Decisions.waits(Rule.STARTING);
         }
-        return switch (Takeover.possible(view)) {
+        return switch (Takeover.possibleDuringOutage(view)) {
             case UNKNOWN -> Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
             case YES ->
                 Takeover.onceWritable(view, new Decision(new Action.Demote(Demotion.IMMEDIATE), Rule.STARTING_TIMEOUT))

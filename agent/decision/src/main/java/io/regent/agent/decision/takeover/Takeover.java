@@ -52,6 +52,11 @@ public enum Takeover {
                 && (fit.equals(healthy) || fit.stream().anyMatch(member -> SyncEntitlement.mayBeNext(view, member)));
     }
 
+    /** For a leader on which no client can commit: a member that it cannot reach counts too, by its member key. */
+    public static Takeover possibleDuringOutage(View view) {
+        return unreachedSuccessors(view).isEmpty() ? possible(view) : YES;
+    }
+
     /**
      * The members that did not answer this leader and could take over according to their member keys. That is weaker evidence than an answer, so
      * only a leader whose clients cannot commit anyway may act on it. A standby whose server hangs publishes no LSN. One that is cut off reports itself as

@@ -65,7 +65,7 @@ public final class WhileBusy {
     }
 
     private static Optional<Decision> givenUp(View view) {
-        return switch (Takeover.possible(view)) {
+        return switch (Takeover.possibleDuringOutage(view)) {
             case UNKNOWN -> Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_GIVING_UP);
             case YES ->
                 Takeover.onceWritable(view, new Decision(new Action.Demote(Demotion.IMMEDIATE), Rule.START_TOO_SLOW))

@@ -3,7 +3,7 @@ package io.regent.it.torture;
 import java.util.function.DoubleSupplier;
 
 /**
- * When the cause of an outage may last have changed: a fault began or ended, or a primary came up. A promotion ends "no leader", for example,
+ * When the cause of an outage may last have changed: a fault began or ended, or an agent or a primary came up. A promotion ends "no leader", for example,
  * and the new primary then has to detect that its commits wait for a standby.
  */
 final class Changes {

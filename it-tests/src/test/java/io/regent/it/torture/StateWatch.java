@@ -19,6 +19,7 @@ final class StateWatch implements AutoCloseable {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final String NOTHING = "nothing";
     private static final String PRIMARY = "role=primary state=running";
     private static final List<String> TOLD = List.of(
             "role", "state", "timeline", "replication_state", "sync_standby", "quorum_standby", "pause", "problem");
@@ -45,7 +46,7 @@ final class StateWatch implements AutoCloseable {
             if (!state.equals(before)) {
                 log.detail("  %s says: %s".formatted(host, state));
                 latest.put(host, state);
-                if (state.startsWith(PRIMARY) && !before.startsWith(PRIMARY)) {
+                if (before.equals(NOTHING) || (state.startsWith(PRIMARY) && !before.startsWith(PRIMARY))) {
                     changes.note();
                 }
                 before = state;
@@ -66,7 +67,7 @@ final class StateWatch implements AutoCloseable {
                     .map(field -> field + "=" + said.get(field).asText())
                     .collect(Collectors.joining(" "));
         } catch (IOException silence) {
-            return "nothing";
+            return NOTHING;
         } catch (InterruptedException e) {
             throw new IllegalStateException("interrupted", e);
         }

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * The result is only reported.
  *
  * <p>Once per HA cycle it reads {@code GET /health} of the leader, which is answered from memory. It connects to the leader's PostgreSQL only when
- * that shows no running primary. A Patroni leader is not probed, because it queries PostgreSQL for each request.
+ * that shows no running primary. A Patroni leader is probed only in failsafe mode, because it queries PostgreSQL for each request.
  */
 public final class PrimaryProbe implements AutoCloseable {
 
@@ -115,12 +115,14 @@ public final class PrimaryProbe implements AutoCloseable {
 
     private Optional<Member> leader() {
         StatusSnapshot known = status.snapshot();
+        // In failsafe mode the leader's member key may have expired, and then nothing says which agent it runs.
+        boolean failsafe = known.safeguards().failsafeActiveAt(clock.nanos());
         return known.dcs()
                 .lastRead()
                 .filter(_ -> !known.settings().standbyCluster())
                 .flatMap(Cluster::leaderMember)
-                .filter(leader ->
-                        leader.isRegent() && !leader.name().equals(known.node().name()));
+                .filter(leader -> (leader.isRegent() || failsafe)
+                        && !leader.name().equals(known.node().name()));
     }
 
     private Optional<WritesBlocked> blockedWrites(Member leader) {

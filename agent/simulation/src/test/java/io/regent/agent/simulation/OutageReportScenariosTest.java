@@ -106,6 +106,28 @@ class OutageReportScenariosTest {
     }
 
     @Test
+    void standbys_report_the_loss_of_a_primary_that_led_by_their_consent() {
+        play(Wiring.with("failsafe_mode", true), stage -> {
+            stage.runFor(TTL);
+            SimulatedNode primary = leader(stage);
+            List<SimulatedNode> standbys = standbys(stage);
+            stage.happen(Kind.CUT_FROM_STORE, primary.name(), MINUTES);
+            stage.runFor(TTL.multipliedBy(2));
+            assertThat(primary.canCommit()).isTrue();
+            assertThat(standbys).allMatch(node -> reported(node).isEmpty());
+
+            stage.happen(Kind.POWER_CUT, primary.name(), MINUTES);
+
+            assertThat(stage.runUntil(
+                            () -> standbys.stream()
+                                    .allMatch(node -> reported(node).equals(Optional.of(Cause.PRIMARY_UNREACHABLE))),
+                            TWO_CYCLES.plusSeconds(2)))
+                    .as(stage::story)
+                    .isTrue();
+        });
+    }
+
+    @Test
     void standbys_learn_the_cause_from_the_leader_while_the_dcs_is_full() {
         play(LONG_LEASE, stage -> {
             stage.runFor(TTL);

@@ -146,7 +146,9 @@ final class Truthful implements Oracle {
                 && leader.server().accepts()
                 && leader.server().letsIn();
         // In maintenance mode a member that nobody hears from may be running a primary without the lease.
-        boolean allSee = world.nodes().stream().allMatch(this::sees);
+        // An agent that starts on a hung disk cannot find out what its server is.
+        boolean allSee = world.nodes().stream().allMatch(this::sees)
+                && !(impairments.contains(DISK_HUNG) && world.leader().isEmpty());
         return world.settings()
                         .filter(settings -> settings.standbyCluster().isEmpty() && (allSee || !settings.paused()))
                         .isPresent()

@@ -33,6 +33,13 @@ class OutageReportScenariosTest {
         }
     };
 
+    private static final Wiring FAILSAFE = new Wiring() {
+        @Override
+        public boolean failsafeMode() {
+            return true;
+        }
+    };
+
     @ParameterizedTest
     @CsvSource({
         "STOP_AGENT_PROCESS, FREEZE_POSTMASTER, PRIMARY_UNREACHABLE",
@@ -107,7 +114,7 @@ class OutageReportScenariosTest {
 
     @Test
     void standbys_report_the_loss_of_a_primary_that_led_by_their_consent() {
-        play(Wiring.with("failsafe_mode", true), stage -> {
+        play(FAILSAFE, stage -> {
             stage.runFor(TTL);
             SimulatedNode primary = leader(stage);
             List<SimulatedNode> standbys = standbys(stage);

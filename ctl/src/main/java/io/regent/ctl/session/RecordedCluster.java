@@ -32,6 +32,12 @@ public final class RecordedCluster implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
+    /**
+     * The first write also loads the DCS client, which takes over ten seconds on an overloaded host. The DCS has answered a read just before,
+     * and a write that times out leaves the operator in doubt.
+     */
+    private static final Duration WRITE_DEADLINE = Duration.ofSeconds(30);
+
     /** How stores say that they have understood who asks, and do not answer that one. */
     private static final Pattern DENIED = Pattern.compile(
             "(?i)permission denied|authentication failed|insufficient credentials|acl not found|\\b40[13]\\b|closed to us");
@@ -248,7 +254,7 @@ public final class RecordedCluster implements AutoCloseable {
             } catch (InvalidDcsSettings e) {
                 throw new Refusal(e);
             }
-            store.get().deadline(DEADLINE);
+            store.get().deadline(WRITE_DEADLINE);
         }
         return store.get();
     }

@@ -21,6 +21,7 @@
     <module>dcs</module>
     <module>restapi</module>
     <module>ctl</module>
+    <module>ctl/patroni</module>
     <module>it-tests</module>
   </modules>
 
@@ -517,9 +518,8 @@
               <proc>none</proc>
               <compilerArgs combine.self="override"></compilerArgs>
               <annotationProcessorPaths combine.self="override"></annotationProcessorPaths>
-              <testIncludes>
-                <include>io/regent/it/demo/*.java</include>
-              </testIncludes>
+              <!-- the tests, not the main sources -->
+              <skip>true</skip>
             </configuration>
           </plugin>
         </plugins>

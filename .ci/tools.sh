@@ -193,8 +193,8 @@ CLIENT_TOOLS=(haproxy:haproxy prometheus:prometheus patronictl:patroni python3-e
 # is_current FILE: whether it is there, and no source has changed since it was made
 is_current() { [ -e "$1" ] && [ -z "$(find . \( -name target -o -name .git \) -prune -o -newer "$1" -print -quit)" ]; }
 
-# Whether the distribution is there, with the cache that is made last, and nothing that it is made of has changed since: after ./test it is.
-is_built() { [ -r it-tests/target/test.classpath ] && is_current target/regent/lib/regent.aot; }
+# Whether the distribution and the tools are there, each with the file that is made last, and no source has changed since: after ./test they are.
+is_built() { is_current target/regent/lib/regent.aot && is_current it-tests/target/test.classpath; }
 
 # package_with MAVEN-ARGUMENT...: names each module when it is begun; all else goes into the log
 package_with() {
@@ -221,7 +221,7 @@ build_for_demo() {
     programs=it-tests/target/unchecked
     is_current "$UNCHECKED" && [ -r "$programs/test.classpath" ] && return
     # Maven looks for changes in the demonstration's own files only, not in those that javac takes along
-    rm -rf "$programs/test-classes"
+    rm -rf "$programs/classes"
     package_with -P 'demo,!format'
     echo 'Built by ./demo, without checks and caches.' >"$UNCHECKED"
 }
@@ -232,5 +232,5 @@ programs=it-tests/target
 # run_main CLASS ARGUMENT...: becomes a program of it-tests, so that Ctrl-C reaches it and its exit code is ours; within=(COMMAND...) runs it
 run_main() {
     exec "${within[@]}" "$JAVA_HOME/bin/java" -Xmx128m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-        -cp "$programs/test-classes:$(cat "$programs/test.classpath")" "$@"
+        -cp "$programs/classes:$(cat "$programs/test.classpath")" "$@"
 }

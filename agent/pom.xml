@@ -14,5 +14,6 @@
     <module>decision</module>
     <module>daemon</module>
     <module>simulation</module>
+    <module>distribution</module>
   </modules>
 </project>

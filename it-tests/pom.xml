@@ -9,18 +9,23 @@
   </parent>
   <artifactId>regent-it-tests</artifactId>
 
-  <properties>
-    <regent.distribution>${project.basedir}/../target/regent</regent.distribution>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>regent-agent-daemon</artifactId>
+      <artifactId>regent-distribution</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
+    <!-- The harness is main code here. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>compile</scope>
     </dependency>
     <dependency>
-      <groupId>io.regent</groupId>
-      <artifactId>regent-ctl</artifactId>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>compile</scope>
     </dependency>
     <!-- For the order alone: beside the simulation, which computes without a break, real clusters miss their deadlines. -->
     <dependency>
@@ -44,36 +49,31 @@
       <groupId>io.regent</groupId>
       <artifactId>regent-postgres</artifactId>
       <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>regent-dcs-core</artifactId>
       <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>regent-dcs-consul</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>regent-dcs-zookeeper</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>regent-agent-daemon</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's server, without what would change the versions in the distribution. -->
+    <!-- ZooKeeper's server, without what would change the versions of the product's libraries. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -99,42 +99,19 @@
 
   <build>
     <plugins>
-      <!-- This is the last module of the reactor, so everything is there to be put together: target/regent at the top. -->
       <plugin>
-        <artifactId>maven-clean-plugin</artifactId>
+        <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <id>remove-old-distribution</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${regent.distribution}</directory>
-                </fileset>
-              </filesets>
-            </configuration>
+            <id>default-compile</id>
+            <!-- The tools start servers with test classes of other modules, which "mvn compile" does not build. -->
+            <phase>process-test-sources</phase>
           </execution>
         </executions>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>collect-libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeTypes>pom</excludeTypes>
-              <outputDirectory>${regent.distribution}/lib</outputDirectory>
-            </configuration>
-          </execution>
           <execution>
             <id>write-test-class-path</id>
             <phase>package</phase>
@@ -145,61 +122,11 @@
               <includeScope>test</includeScope>
               <excludeTypes>pom</excludeTypes>
               <outputFile>${project.build.directory}/test.classpath</outputFile>
+              <!-- .ci/tools.sh reads from its age whether the tools are built -->
+              <regenerateFile>true</regenerateFile>
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>license-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>list-libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>add-third-party</goal>
-            </goals>
-            <configuration>
-              <includedScopes>compile,runtime</includedScopes>
-              <excludedGroups>io\.regent</excludedGroups>
-              <failOnMissing>true</failOnMissing>
-              <fileTemplate>${project.basedir}/src/main/packages/libraries.ftl</fileTemplate>
-              <outputDirectory>${regent.distribution}/share/notices</outputDirectory>
-              <thirdPartyFilename>libraries.txt</thirdPartyFilename>
-              <licenseMerges>
-                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License Version 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
-                <licenseMerge>MIT|The MIT License</licenseMerge>
-                <licenseMerge>CDDL-1.0 or GPL-2.0 with Classpath-exception-2.0|CDDL + GPLv2 with classpath exception</licenseMerge>
-              </licenseMerges>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>add-launchers</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>${project.basedir}/src/main/dist/assemble</argument>
-                <argument>${regent.distribution}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -228,36 +155,22 @@
   <profiles>
     <profile>
       <id>demo</id>
-      <properties>
-        <license.skipAddThirdParty>true</license.skipAddThirdParty>
-      </properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
-                <id>default-testCompile</id>
+                <id>default-compile</id>
                 <configuration>
+                  <includes>
+                    <include>io/regent/it/demo/*.java</include>
+                  </includes>
                   <!-- javac takes from them what the demonstration uses -->
                   <compileSourceRoots>
-                    <root>${project.basedir}/src/test/java</root>
+                    <root>${project.basedir}/src/main/java</root>
                     <root>${project.basedir}/../postgres/src/test/java</root>
                   </compileSourceRoots>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>add-launchers</id>
-                <configuration>
-                  <arguments combine.children="append">
-                    <argument>--no-caches</argument>
-                  </arguments>
                 </configuration>
               </execution>
             </executions>

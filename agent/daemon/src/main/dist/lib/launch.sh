@@ -51,12 +51,16 @@ speak_utf8() {
     fi
 }
 
-# Sets jar to the path of the one whose manifest brings the others that the program needs.
+# Sets jar to the class path of the named jars, whose manifests bring the others that the program needs.
 find_jar() {
-    for jar in "$home"/lib/"$1"-[0-9]*.jar; do :; done
+    jar=
+    for jar_name in $1; do
+        for jar_file in "$home"/lib/"$jar_name"-[0-9]*.jar; do :; done
+        jar=${jar:+$jar:}$jar_file
+    done
 }
 
-# launch PROGRAM JAR MAIN-CLASS FLAGS ARGUMENT...: becomes Java, so that a signal to this process is a signal to the program.
+# launch PROGRAM JARS MAIN-CLASS FLAGS ARGUMENT...: becomes Java, so that a signal to this process is a signal to the program.
 launch() {
     program=$1 main=$3 flags=$4
     find_jar "$2"
@@ -79,12 +83,12 @@ launch() {
         $flags ${cache:+"-XX:AOTCache=$cache"} ${REGENT_JAVA_OPTS:-} -cp "$jar" "$main" "$@"
 }
 
-# launch_tool NAME MAIN-CLASS ARGUMENT...: a program that lives for a fraction of a second, which is told its name. A young generation that
+# launch_tool NAME JARS MAIN-CLASS ARGUMENT...: a program that lives for a fraction of a second, which is told its name. A young generation that
 # never fills, in few and large pages where the kernel has some; no time spent on shared performance counters; and only what runs very often is
-# compiled. All of them share a cache.
+# compiled. All of them share a cache, which Java accepts when regent-ctl is the first of the jars.
 launch_tool() {
     flags="-Dregent.program=$1 -Xmx64m -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:-UsePerfData -XX:CompileThresholdScaling=10"
-    tool=$2
-    shift 2
-    launch regentctl regent-ctl "$tool" "$flags" "$@"
+    tool_jars=$2 tool=$3
+    shift 3
+    launch regentctl "$tool_jars" "$tool" "$flags" "$@"
 }

@@ -40,8 +40,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Who may import whom: the arrows of the design, which Maven's module graph alone cannot draw. */
 class ArchitectureTest {
 
-    private static final ImportOption PRODUCTION =
-            location -> !location.contains("/test-classes/") && !location.contains("-tests.jar");
+    private static final ImportOption PRODUCTION = location -> !location.contains("/test-classes/")
+            && !location.contains("-tests.jar")
+            && !location.contains("/io/regent/it/");
 
     private static final JavaClasses REGENT =
             new ClassFileImporter().withImportOption(PRODUCTION).importPackages("io.regent");

@@ -55,7 +55,7 @@ class TidyTest {
         if (MARK.matcher(text).find()) {
             findings.add("mark %s: says that it is not finished".formatted(name));
         }
-        if (name.contains("src/test/") && text.contains(SLEEP)) {
+        if ((name.contains("src/test/") || name.startsWith("it-tests/")) && text.contains(SLEEP)) {
             findings.add("sleep %s: a test waits for a condition, not for a time".formatted(name));
         }
         return findings;

@@ -59,7 +59,7 @@ public final class ContainerEngine implements AutoCloseable {
 
             packages=/run/context/target/packages
             mkdir -p $packages /run/java/regent
-            "$project/it-tests/src/main/packages/runtime" /run/java/regent/runtime >&2 || exit
+            "$project/agent/distribution/src/main/packages/runtime" /run/java/regent/runtime >&2 || exit
             tar -cf $packages/regent-test-linux-$(uname -m).tar.gz --exclude='*.aot' -C "$project/target" regent -C /run/java regent/runtime || exit
             podman build -t regent --build-arg BASE=localhost/postgres -f "$project/Containerfile" /run/context >&2 || exit
             rm -r /run/context /run/java

@@ -45,8 +45,8 @@ patroni_barman, go on working, and so does the service patroni with
 Pause the cluster before you install it on a host where Patroni runs.
 
 %install
-"%{project}/it-tests/src/main/packages/stage" "%{distribution}" "%{buildroot}"
-"%{project}/it-tests/src/main/packages/stage-patroni" "%{distribution}" "%{buildroot}" /etc/patroni/patroni.yml
+"%{project}/agent/distribution/src/main/packages/stage" "%{distribution}" "%{buildroot}"
+"%{project}/agent/distribution/src/main/packages/stage-patroni" "%{distribution}" "%{buildroot}" /etc/patroni/patroni.yml
 rm -r %{buildroot}/etc/needrestart
 gzip -9n %{buildroot}/usr/share/man/man*/*
 install -D -m 644 "%{project}/LICENSE" %{buildroot}/usr/share/licenses/regent/LICENSE

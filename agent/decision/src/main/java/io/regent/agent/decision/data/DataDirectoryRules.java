@@ -71,7 +71,7 @@ public final class DataDirectoryRules {
             return Decisions.nothing();
         }
         if (view.paused() && !isUnfinished(view)) {
-            return Decisions.waits(Rule.NO_DATA_PAUSED);
+            return Decisions.waits(postgres instanceof UnreadableData ? Rule.DATA_UNREADABLE : Rule.NO_DATA_PAUSED);
         }
         return switch (postgres) {
             case NoData _ ->

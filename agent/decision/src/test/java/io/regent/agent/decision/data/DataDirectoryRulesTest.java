@@ -81,6 +81,7 @@ class DataDirectoryRulesTest {
 
         isWait(unreadable.whileLeaseIsHeldBy("pg-1"), Rule.DATA_UNREADABLE);
         isWait(unreadable.whileLeaseIsVacant(), Rule.DATA_UNREADABLE);
+        isWait(unreadable.whileLeaseIsVacant().paused(), Rule.DATA_UNREADABLE);
         isWait(unreadable.whileLeaseIsVacant().withInitialization(new Initialization.Absent()), Rule.DATA_UNREADABLE);
         is(
                 unreadable.whileLeaseIsHeldBy("pg-1").asked(new OperatorRequest.Reinitialize(false, false)),

@@ -95,6 +95,11 @@
       </dependency>
       <dependency>
         <groupId>io.regent</groupId>
+        <artifactId>regent-dcs-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
         <artifactId>regent-dcs-core</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -10,6 +10,7 @@
   <packaging>pom</packaging>
 
   <modules>
+    <module>transport</module>
     <module>core</module>
     <module>etcd</module>
     <module>etcd3</module>

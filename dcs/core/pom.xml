@@ -15,8 +15,8 @@
       <artifactId>regent-postgres</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>io.regent</groupId>
+      <artifactId>regent-dcs-transport</artifactId>
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>

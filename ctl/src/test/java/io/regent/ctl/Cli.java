@@ -11,7 +11,7 @@ import io.regent.dcs.StoreDescription;
 import io.regent.dcs.Stores;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.memory.MemoryDcs;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

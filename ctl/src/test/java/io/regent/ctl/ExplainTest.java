@@ -3,7 +3,7 @@ package io.regent.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.LocalDate;

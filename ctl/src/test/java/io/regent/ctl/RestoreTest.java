@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
 import io.regent.ctl.restore.WriteHold;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,6 @@ package io.regent.agent;
 
 import io.regent.agent.logging.Logging;
 import io.regent.dcs.InvalidDcsSettings;
-import io.regent.dcs.tls.InvalidTls;
 import io.regent.restapi.server.ListenFailed;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Checked;
@@ -10,6 +9,7 @@ import io.regent.settings.InvalidSettings;
 import io.regent.settings.LogSettings;
 import io.regent.settings.RegentVersion;
 import io.regent.settings.WitnessSettings;
+import io.regent.transport.tls.InvalidTls;
 import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.nio.file.Files;

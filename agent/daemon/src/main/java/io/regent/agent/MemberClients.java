@@ -1,13 +1,13 @@
 package io.regent.agent;
 
 import io.regent.agent.configuration.LiveSettings;
-import io.regent.dcs.tls.InvalidTls;
 import io.regent.restapi.client.ClientAccess;
 import io.regent.restapi.client.ClientTls;
 import io.regent.restapi.client.MemberClient;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.settings.CtlSettings;
+import io.regent.transport.tls.InvalidTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.regent.ctl.output;
 
-import io.regent.dcs.wire.Json;
 import io.regent.postgres.sql.OperatorSession.JsonValue;
 import io.regent.postgres.sql.OperatorSession.Result.Rows;
 import io.regent.settings.yaml.Spelling;
+import io.regent.transport.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.ctl.output;
 
 import io.regent.dcs.MemberName;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.regent.ctl.rollout;
 
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -2,11 +2,11 @@ package io.regent.ctl.session;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
-import io.regent.dcs.wire.Json;
 import io.regent.restapi.client.MemberClient;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.RestAnswer;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

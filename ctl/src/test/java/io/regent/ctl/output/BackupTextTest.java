@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.ClusterReader;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.regent.it.rollout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.dcs.wire.Json;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.PostgresBinaries;
@@ -14,6 +13,7 @@ import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.regent.it.interop;
 
-import io.regent.dcs.wire.Json;
 import io.regent.it.harness.Shell;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.Spec;
-import io.regent.dcs.wire.Json;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
@@ -13,6 +12,7 @@ import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

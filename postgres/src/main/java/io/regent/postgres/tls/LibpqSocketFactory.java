@@ -3,9 +3,11 @@ package io.regent.postgres.tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import javax.net.ssl.SSLContext;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.postgresql.ssl.WrappedFactory;
 
@@ -19,7 +21,7 @@ import org.postgresql.ssl.WrappedFactory;
 public final class LibpqSocketFactory extends WrappedFactory {
 
     /** Present when the certificate must name the host; its value is another name that will do as well, or empty. */
-    static final String VERIFIED_ALIAS = "regentVerifiedAlias";
+    private static final String VERIFIED_ALIAS = "regentVerifiedAlias";
 
     private final Properties connection;
 
@@ -44,10 +46,20 @@ public final class LibpqSocketFactory extends WrappedFactory {
     /** The files are read here and not before, because here the driver passes on what is wrong with them. */
     @Override
     public Socket createSocket(Socket socket, String host, int port, boolean autoClose) throws IOException {
+        String alias = connection.getProperty(VERIFIED_ALIAS);
+        List<String> hosts = alias == null
+                ? List.of()
+                : Stream.of(host, alias)
+                        .filter(name -> !name.isEmpty())
+                        .distinct()
+                        .toList();
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(ClientCertificate.of(connection), ServerTrust.of(connection, host), null);
-            factory = context.getSocketFactory();
+            factory = ServiceLoader.load(SessionTls.class, SessionTls.class.getClassLoader())
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new IOException("the library regent-dcs-transport is missing from the class path"))
+                    .context(connection, hosts)
+                    .getSocketFactory();
         } catch (GeneralSecurityException e) {
             throw new SSLException("the files of TLS cannot be used: " + e.getMessage(), e);
         } catch (IOException e) {

@@ -1,4 +1,4 @@
-/** TLS of the agent's own sessions, by the rules of libpq. */
+/** Where the TLS of the agent's own sessions plugs into the driver. */
 @NullMarked
 package io.regent.postgres.tls;
 

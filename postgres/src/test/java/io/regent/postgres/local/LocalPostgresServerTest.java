@@ -183,15 +183,8 @@ class LocalPostgresServerTest {
         return versions.stream();
     }
 
-    @Test
-    @Spec({"CFG-081", "CFG-083", "CFG-084", "CFG-086", "CFG-097", "CFG-104", "IF-008"})
-    void everybody_logs_in_with_certificates_and_leaves_no_secret_behind() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
-        lives(SecuredServers.class, PostgresVersions.present().lastKey());
-    }
-
     /** What it said. */
-    private static String lives(Class<?> story, int version) throws Exception {
+    static String lives(Class<?> story, int version) throws Exception {
         return lives(story, version, List.of());
     }
 

@@ -1,14 +1,15 @@
 package io.regent.restapi.access;
 
-import io.regent.dcs.tls.Authorities;
-import io.regent.dcs.tls.CipherList;
-import io.regent.dcs.tls.Identity;
-import io.regent.dcs.tls.InvalidTls;
-import io.regent.dcs.tls.PemFile;
 import io.regent.settings.Fault;
 import io.regent.settings.RestApiSettings;
 import io.regent.settings.RestApiSettings.Tls;
 import io.regent.settings.RestApiSettings.VerifyClient;
+import io.regent.transport.tls.Authorities;
+import io.regent.transport.tls.CipherList;
+import io.regent.transport.tls.Identity;
+import io.regent.transport.tls.InvalidTls;
+import io.regent.transport.tls.PemFile;
+import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -84,11 +85,9 @@ public record Encryption(
     /** For the JDK's TLS. */
     public SSLContext context() {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    identity.keyManagers(),
-                    authorities.isEmpty() ? new TrustManager[0] : Authorities.trusting(authorities),
-                    null);
+            SSLContext context = TlsContexts.of(
+                    Optional.of(identity),
+                    authorities.isEmpty() ? new TrustManager[0] : Authorities.trusting(authorities));
             context.getServerSessionContext().setSessionCacheSize(SESSIONS_KEPT);
             return context;
         } catch (GeneralSecurityException | IOException e) {

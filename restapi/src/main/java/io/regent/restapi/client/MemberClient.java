@@ -1,9 +1,8 @@
 package io.regent.restapi.client;
 
-import io.regent.dcs.HostPort;
-import io.regent.dcs.net.Dialer;
-import io.regent.dcs.tls.InvalidTls;
 import io.regent.settings.BasicCredentials;
+import io.regent.transport.net.Dialer;
+import io.regent.transport.tls.InvalidTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -47,10 +46,7 @@ public final class MemberClient implements MemberApi {
     public boolean accepts(String apiUrl, Duration promptly, Duration timeout) {
         try {
             MemberAddress member = MemberAddress.of(apiUrl);
-            return Dialer.isAccepted(
-                    new HostPort(member.host(), member.port()),
-                    promptly,
-                    TimeLeft.of(timeout).deadline());
+            return Dialer.isAccepted(member.host(), member.port(), promptly, timeout);
         } catch (IllegalArgumentException | IOException e) {
             return false;
         }

@@ -1,8 +1,7 @@
 package io.regent.restapi.client;
 
-import io.regent.dcs.HostPort;
-import io.regent.dcs.net.Dialer;
-import io.regent.dcs.tls.InvalidTls;
+import io.regent.transport.net.Dialer;
+import io.regent.transport.tls.InvalidTls;
 import java.io.IOException;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,8 @@ final class MemberConnector {
     }
 
     Socket connect(MemberAddress memberAddress, TimeLeft left) throws IOException {
-        Socket plain = Dialer.connect(new HostPort(memberAddress.host(), memberAddress.port()), left.deadline());
+        Socket plain = Dialer.connect(
+                memberAddress.host(), memberAddress.port(), left.deadline().leftAt(System.nanoTime()));
         return memberAddress.secure() ? tls().over(plain, memberAddress, left) : plain;
     }
 

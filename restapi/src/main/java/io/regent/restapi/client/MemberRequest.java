@@ -1,6 +1,6 @@
 package io.regent.restapi.client;
 
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;

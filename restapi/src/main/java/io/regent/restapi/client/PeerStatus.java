@@ -1,9 +1,9 @@
 package io.regent.restapi.client;
 
 import io.regent.dcs.Tags;
-import io.regent.dcs.wire.Json;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.transport.json.Json;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

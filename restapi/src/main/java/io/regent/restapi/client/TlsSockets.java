@@ -1,10 +1,10 @@
 package io.regent.restapi.client;
 
-import io.regent.dcs.tls.Authorities;
-import io.regent.dcs.tls.Identity;
-import io.regent.dcs.tls.InvalidTls;
-import io.regent.dcs.tls.PemFile;
-import io.regent.dcs.tls.TrustingEverybody;
+import io.regent.transport.tls.Authorities;
+import io.regent.transport.tls.Identity;
+import io.regent.transport.tls.InvalidTls;
+import io.regent.transport.tls.PemFile;
+import io.regent.transport.tls.TrustingEverybody;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.regent.restapi.operations;
 
 import io.regent.dcs.MemberName;
-import io.regent.dcs.wire.Json;
 import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.NodeIdentity;
@@ -11,6 +10,7 @@ import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.status.EventsDocument;
 import io.regent.restapi.summary.Headline;
 import io.regent.restapi.summary.LeadReport;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,8 +1,8 @@
 package io.regent.restapi.server;
 
-import io.regent.dcs.tls.InvalidTls;
 import io.regent.restapi.access.Encryption;
 import io.regent.settings.RestApiSettings.Tls;
+import io.regent.transport.tls.InvalidTls;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.regent.restapi.server;
 
 import io.regent.dcs.wire.ConfigText;
-import io.regent.dcs.wire.Json;
-import io.regent.dcs.wire.JsonMeasure;
 import io.regent.restapi.operations.ApiReply;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
 import io.regent.restapi.operations.ApiReply.Sentence;
+import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonMeasure;
 import io.undertow.io.Receiver;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;

@@ -1,13 +1,13 @@
 package io.regent.restapi.server;
 
 import io.regent.dcs.MonotonicClock;
-import io.regent.dcs.tls.InvalidTls;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.Operations;
 import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.access.Encryption;
 import io.regent.settings.RestApiSettings;
 import io.regent.settings.values.HostAndPort;
+import io.regent.transport.tls.InvalidTls;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

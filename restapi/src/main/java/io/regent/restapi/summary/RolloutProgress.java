@@ -2,7 +2,7 @@ package io.regent.restapi.summary;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

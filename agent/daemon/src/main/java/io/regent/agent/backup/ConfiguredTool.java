@@ -2,7 +2,6 @@ package io.regent.agent.backup;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
-import io.regent.dcs.wire.Json;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.backup.BackupDirectory;
 import io.regent.postgres.backup.BackupTool;
@@ -13,6 +12,7 @@ import io.regent.postgres.backup.PgBackRest;
 import io.regent.postgres.backup.ToolHost;
 import io.regent.postgres.backup.WalG;
 import io.regent.settings.BackupToolSettings;
+import io.regent.transport.json.Json;
 import java.util.Optional;
 import java.util.stream.Stream;
 

@@ -3,7 +3,7 @@ package io.regent.agent.journal;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.view.View;
 import io.regent.dcs.DynamicConfig;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.agent.journal;
 
-import io.regent.dcs.wire.Json;
 import io.regent.restapi.DecisionEntry;
+import io.regent.transport.json.Json;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Deque;

@@ -2,8 +2,8 @@ package io.regent.agent.logging;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
-import io.regent.dcs.wire.Json;
 import io.regent.settings.LogSettings;
+import io.regent.transport.json.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,12 +1,12 @@
 package io.regent.agent.operation;
 
-import io.regent.dcs.wire.Json;
 import io.regent.postgres.server.Program;
 import io.regent.restapi.Errand;
 import io.regent.restapi.ErrandAnswer;
 import io.regent.restapi.ErrandAnswer.Failed;
 import io.regent.restapi.ErrandAnswer.Report;
 import io.regent.restapi.ErrandAnswer.Said;
+import io.regent.transport.json.Json;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

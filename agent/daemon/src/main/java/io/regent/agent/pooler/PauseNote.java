@@ -1,7 +1,7 @@
 package io.regent.agent.pooler;
 
-import io.regent.dcs.wire.Json;
 import io.regent.settings.values.HostAndPort;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -2,7 +2,6 @@ package io.regent.agent.fake;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.dcs.DynamicConfig;
-import io.regent.dcs.wire.Json;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
@@ -17,6 +16,7 @@ import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
 import io.regent.settings.AgentSettings;
+import io.regent.transport.json.Json;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.List;

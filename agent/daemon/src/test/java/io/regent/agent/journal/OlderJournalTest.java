@@ -2,7 +2,7 @@ package io.regent.agent.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

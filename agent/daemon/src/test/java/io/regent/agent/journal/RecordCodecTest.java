@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.view.Inlined;
 import io.regent.agent.view.View;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

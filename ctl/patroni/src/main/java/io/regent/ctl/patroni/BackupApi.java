@@ -1,7 +1,7 @@
 package io.regent.ctl.patroni;
 
-import io.regent.dcs.adapter.HttpCall;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.http.HttpCall;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpResponse;

@@ -1,7 +1,7 @@
 package io.regent.ctl.patroni;
 
-import io.regent.dcs.wire.Json;
 import io.regent.postgres.wal.Lsn;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.HelpText;
 import io.regent.ctl.usage.Misuse;
 import io.regent.ctl.usage.Syntax;
-import io.regent.dcs.tls.InvalidTls;
+import io.regent.transport.tls.InvalidTls;
 import java.io.IOException;
 import java.net.URI;
 import java.security.GeneralSecurityException;

@@ -1,8 +1,8 @@
 package io.regent.ctl.patroni;
 
-import io.regent.dcs.tls.Authorities;
-import io.regent.dcs.tls.InvalidTls;
-import io.regent.dcs.tls.PemFile;
+import io.regent.transport.tls.Authorities;
+import io.regent.transport.tls.InvalidTls;
+import io.regent.transport.tls.PemFile;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

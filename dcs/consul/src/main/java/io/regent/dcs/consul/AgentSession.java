@@ -2,11 +2,11 @@ package io.regent.dcs.consul;
 
 import io.regent.dcs.MemberName;
 import io.regent.dcs.adapter.Budget;
-import io.regent.dcs.adapter.HttpCall;
 import io.regent.dcs.adapter.HttpReply;
 import io.regent.dcs.adapter.LiveSession;
 import io.regent.dcs.adapter.StoreUnavailable;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.http.HttpCall;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

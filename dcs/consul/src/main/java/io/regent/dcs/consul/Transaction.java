@@ -2,7 +2,7 @@ package io.regent.dcs.consul;
 
 import io.regent.dcs.Precondition;
 import io.regent.dcs.adapter.LiveSession;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -7,7 +7,7 @@ import io.regent.Spec;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.adapter.StoreSection;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

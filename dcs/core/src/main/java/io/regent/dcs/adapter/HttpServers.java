@@ -1,7 +1,9 @@
 package io.regent.dcs.adapter;
 
 import io.regent.dcs.HostPort;
-import io.regent.dcs.net.Dialer;
+import io.regent.transport.http.HttpCall;
+import io.regent.transport.net.Dialer;
+import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -175,7 +177,7 @@ public final class HttpServers implements AutoCloseable {
             return server;
         }
         HostPort named = HostPort.ofUrl(server.toString()).orElseThrow(() -> new IOException("no address of a server"));
-        String address = Dialer.lookUp(named.host(), Budget.of(atMost).end())[0].getHostAddress();
+        String address = Dialer.lookUp(named.host(), atMost)[0].getHostAddress();
         return URI.create(server.getScheme() + "://" + new HostPort(address, named.port()).text());
     }
 
@@ -275,7 +277,7 @@ public final class HttpServers implements AutoCloseable {
             if (!isLate || cause.equals(NO_TIME)) {
                 cause = described(server, failure);
             }
-            refusals = !served && StoreTls.isRefusal(failure) ? refusals + 1 : 0;
+            refusals = !served && TlsContexts.isRefusal(failure) ? refusals + 1 : 0;
             inDoubt |= !isUnreached(failure);
         }
 

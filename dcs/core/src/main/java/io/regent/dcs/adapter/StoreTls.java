@@ -4,22 +4,17 @@ import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.StoreSetting;
 import io.regent.dcs.StoreSetting.Kind;
 import io.regent.dcs.StoreSetting.Trait;
-import io.regent.dcs.tls.Authorities;
-import io.regent.dcs.tls.Identity;
-import io.regent.dcs.tls.InvalidTls;
-import io.regent.dcs.tls.PemFile;
-import io.regent.dcs.tls.TrustingEverybody;
+import io.regent.transport.tls.Identity;
+import io.regent.transport.tls.InvalidTls;
+import io.regent.transport.tls.PemFile;
+import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How to speak TLS to a store.
@@ -78,9 +73,10 @@ public record StoreTls(
      */
     public SSLContext context() {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keyManagers(), trustManagers(), null);
-            return context;
+            return TlsContexts.client(
+                    certificate.map(this::identity),
+                    verified,
+                    authorities.map(file -> new PemFile(section + ".cacert", file)));
         } catch (InvalidTls e) {
             throw new InvalidDcsSettings(e.setting(), e.problem());
         } catch (GeneralSecurityException | IOException e) {
@@ -88,32 +84,9 @@ public record StoreTls(
         }
     }
 
-    /** Whether a connection failed because one side does not accept the other's certificate, or its way to speak TLS. */
-    public static boolean isRefusal(@Nullable Throwable failure) {
-        Throwable cause = failure;
-        while (cause != null && !(cause instanceof SSLHandshakeException)) {
-            cause = cause.getCause();
-        }
-        return cause != null;
-    }
-
-    private TrustManager @Nullable [] trustManagers() throws GeneralSecurityException, IOException {
-        if (!verified) {
-            return new TrustManager[] {new TrustingEverybody()};
-        }
-        return authorities.isPresent()
-                ? Authorities.trusting(new PemFile(section + ".cacert", authorities.get()).certificates())
-                : null;
-    }
-
-    private KeyManager @Nullable [] keyManagers() throws GeneralSecurityException, IOException {
-        return certificate.isEmpty()
-                ? null
-                : Identity.read(
-                                new PemFile(section + ".cert", certificate.get()),
-                                new PemFile(section + ".key", key.orElse(certificate.get())),
-                                keyPassword)
-                        .keyManagers();
+    private Identity identity(Path file) {
+        return Identity.read(
+                new PemFile(section + ".cert", file), new PemFile(section + ".key", key.orElse(file)), keyPassword);
     }
 
     /** Never shows the password. */

@@ -8,6 +8,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.Status;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.wal.SystemIdentifier;
+import io.regent.transport.json.Json;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

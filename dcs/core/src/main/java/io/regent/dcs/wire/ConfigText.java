@@ -1,6 +1,8 @@
 package io.regent.dcs.wire;
 
 import io.regent.dcs.DynamicConfig;
+import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonMeasure;
 import java.util.Optional;
 
 /**

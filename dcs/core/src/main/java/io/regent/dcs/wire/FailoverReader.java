@@ -4,6 +4,7 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
+import io.regent.transport.json.Json;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;

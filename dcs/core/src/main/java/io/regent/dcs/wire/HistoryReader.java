@@ -4,6 +4,7 @@ import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.transport.json.Json;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,7 @@ package io.regent.dcs.wire;
 
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.transport.json.Json;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

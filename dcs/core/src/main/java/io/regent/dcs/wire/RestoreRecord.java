@@ -5,6 +5,7 @@ import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.wal.Timeline;
+import io.regent.transport.json.Json;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;

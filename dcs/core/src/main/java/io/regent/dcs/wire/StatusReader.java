@@ -2,6 +2,7 @@ package io.regent.dcs.wire;
 
 import io.regent.dcs.Status;
 import io.regent.postgres.wal.Lsn;
+import io.regent.transport.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

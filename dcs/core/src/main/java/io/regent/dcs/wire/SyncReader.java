@@ -2,6 +2,7 @@ package io.regent.dcs.wire;
 
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
+import io.regent.transport.json.Json;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;

@@ -8,6 +8,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
 import io.regent.postgres.wal.WalPosition;
+import io.regent.transport.json.Json;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.regent.dcs.etcd;
 
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.adapter.HttpReply;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.Map;
 import java.util.Optional;
 

@@ -13,13 +13,13 @@ import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.RequestRefused;
 import io.regent.dcs.adapter.ServerRotation;
-import io.regent.dcs.adapter.StoreTls;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.dcs.adapter.etcd.Discovery;
 import io.regent.dcs.adapter.etcd.Endpoints;
 import io.regent.dcs.adapter.etcd.EtcdCredentials;
 import io.regent.dcs.adapter.etcd.EtcdSettings;
 import io.regent.dcs.adapter.etcd.Locator;
+import io.regent.transport.tls.TlsContexts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -279,7 +279,7 @@ final class Etcd3Client implements AutoCloseable {
     /** Whether the endpoint would say the same again. */
     private boolean isFinal(Status status) {
         boolean isNoEtcd = status.getCode() == Status.Code.UNIMPLEMENTED && !isNoGrpc(status);
-        return Login.isRefusal(status) || (!served && (isNoEtcd || StoreTls.isRefusal(status.getCause())));
+        return Login.isRefusal(status) || (!served && (isNoEtcd || TlsContexts.isRefusal(status.getCause())));
     }
 
     /** Whether etcd has understood the request, and has not carried it out. */

@@ -2,7 +2,7 @@ package io.regent.dcs.etcd3;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.StoreTls;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,11 +1,11 @@
 package io.regent.dcs.kubernetes;
 
 import io.regent.dcs.adapter.Budget;
-import io.regent.dcs.adapter.HttpCall;
 import io.regent.dcs.adapter.HttpReply;
 import io.regent.dcs.adapter.HttpServers;
 import io.regent.dcs.adapter.StoreUnavailable;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.http.HttpCall;
+import io.regent.transport.json.Json;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

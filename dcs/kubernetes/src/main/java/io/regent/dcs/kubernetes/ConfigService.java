@@ -1,9 +1,9 @@
 package io.regent.dcs.kubernetes;
 
 import io.regent.dcs.adapter.Budget;
-import io.regent.dcs.adapter.HttpCall;
 import io.regent.dcs.adapter.StoreUnavailable;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.http.HttpCall;
+import io.regent.transport.json.Json;
 import java.util.Map;
 
 /** A service without an address, so that the control plane does not clear the Endpoints of its name away. */

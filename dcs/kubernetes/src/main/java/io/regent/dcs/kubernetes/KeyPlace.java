@@ -1,7 +1,7 @@
 package io.regent.dcs.kubernetes;
 
 import io.regent.dcs.ClusterKey;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,10 @@
 package io.regent.dcs.kubernetes;
 
 import io.regent.dcs.InvalidDcsSettings;
-import io.regent.dcs.tls.Authorities;
-import io.regent.dcs.tls.Identity;
-import io.regent.dcs.tls.InvalidTls;
-import io.regent.dcs.tls.PemFile;
-import io.regent.dcs.tls.TrustingEverybody;
+import io.regent.transport.tls.Identity;
+import io.regent.transport.tls.InvalidTls;
+import io.regent.transport.tls.PemFile;
+import io.regent.transport.tls.TlsContexts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -22,10 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -125,9 +121,11 @@ record KubeConfig(Path file, Map<?, ?> document) {
 
     private SSLContext tls(Map<?, ?> cluster, Map<?, ?> user) {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys(user), authorities(cluster), null);
-            return context;
+            boolean verified = text(cluster, "insecure-skip-tls-verify")
+                    .filter("true"::equals)
+                    .isEmpty();
+            return TlsContexts.client(
+                    identity(user), verified, verified ? pem(cluster, "certificate-authority") : Optional.empty());
         } catch (InvalidTls e) {
             throw new InvalidDcsSettings(e.setting(), e.problem());
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
@@ -135,20 +133,10 @@ record KubeConfig(Path file, Map<?, ?> document) {
         }
     }
 
-    private TrustManager @Nullable [] authorities(Map<?, ?> cluster) throws GeneralSecurityException, IOException {
-        if (text(cluster, "insecure-skip-tls-verify").filter("true"::equals).isPresent()) {
-            return new TrustManager[] {new TrustingEverybody()};
-        }
-        Optional<PemFile> authorities = pem(cluster, "certificate-authority");
-        return authorities.isPresent() ? Authorities.trusting(authorities.get().certificates()) : null;
-    }
-
-    private KeyManager @Nullable [] keys(Map<?, ?> user) throws GeneralSecurityException, IOException {
-        Optional<PemFile> certificate = pem(user, "client-certificate");
+    private Optional<Identity> identity(Map<?, ?> user) {
         Optional<PemFile> key = pem(user, "client-key");
-        return certificate.isPresent() && key.isPresent()
-                ? Identity.read(certificate.get(), key.get(), Optional.empty()).keyManagers()
-                : null;
+        return pem(user, "client-certificate")
+                .flatMap(certificate -> key.map(found -> Identity.read(certificate, found, Optional.empty())));
     }
 
     /** In a file of its own, or in this one. */

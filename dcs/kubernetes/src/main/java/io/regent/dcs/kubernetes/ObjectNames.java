@@ -2,7 +2,7 @@ package io.regent.dcs.kubernetes;
 
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
-import io.regent.dcs.adapter.HttpCall;
+import io.regent.transport.http.HttpCall;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

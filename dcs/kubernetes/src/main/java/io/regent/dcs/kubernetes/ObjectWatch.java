@@ -3,7 +3,7 @@ package io.regent.dcs.kubernetes;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.dcs.adapter.Watch;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

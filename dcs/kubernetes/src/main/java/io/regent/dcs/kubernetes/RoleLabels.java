@@ -4,7 +4,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

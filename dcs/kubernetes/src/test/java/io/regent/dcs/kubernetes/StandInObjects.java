@@ -1,6 +1,6 @@
 package io.regent.dcs.kubernetes;
 
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -3,14 +3,14 @@ package io.regent.dcs.zookeeper;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.StoreTls;
-import io.regent.dcs.net.Dialer;
+import io.regent.transport.net.Dialer;
+import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /** The servers of ZooKeeper, and how to speak to one of them. */
@@ -18,7 +18,6 @@ final class Ensemble implements AutoCloseable {
 
     private final ServerList servers;
     private final Optional<SSLContext> tls;
-    private final boolean verified;
     private volatile Map<String, String> credentials;
     private final NewestChange newestChange = new NewestChange();
 
@@ -30,7 +29,6 @@ final class Ensemble implements AutoCloseable {
     Ensemble(ZooKeeperSettings settings, ServerList servers) {
         this.servers = servers;
         this.tls = settings.tls().map(StoreTls::context);
-        this.verified = settings.tls().filter(StoreTls::verified).isPresent();
         this.credentials = settings.credentials();
     }
 
@@ -51,7 +49,7 @@ final class Ensemble implements AutoCloseable {
 
     /** Begins the session at a server, or goes on with it there. */
     Connection join(HostPort server, ZooKeeperSession zooKeeperSession, Budget budget) throws IOException {
-        Socket plain = Dialer.connect(server, budget.end());
+        Socket plain = Dialer.connect(server.host(), server.port(), budget.left());
         Socket socket = tls.isPresent() ? secured(plain, tls.get(), server, budget) : plain;
         return new Connection(socket, zooKeeperSession, credentials, newestChange, budget);
     }
@@ -62,14 +60,9 @@ final class Ensemble implements AutoCloseable {
         servers.close();
     }
 
-    private Socket secured(Socket plain, SSLContext context, HostPort server, Budget budget) throws IOException {
-        var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, server.host(), server.port(), true);
+    private static Socket secured(Socket plain, SSLContext context, HostPort server, Budget budget) throws IOException {
+        SSLSocket socket = TlsContexts.over(plain, context, server.host());
         try {
-            if (verified) {
-                SSLParameters parameters = socket.getSSLParameters();
-                parameters.setEndpointIdentificationAlgorithm("HTTPS");
-                socket.setSSLParameters(parameters);
-            }
             socket.setSoTimeout((int) Math.max(1, budget.left().toMillis()));
             socket.startHandshake();
             return socket;

@@ -2,11 +2,11 @@ package io.regent.dcs.adapter.etcd;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
-import io.regent.dcs.adapter.HttpCall;
 import io.regent.dcs.adapter.HttpServers;
 import io.regent.dcs.adapter.StoreTls;
 import io.regent.dcs.adapter.StoreUnavailable;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.http.HttpCall;
+import io.regent.transport.json.Json;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

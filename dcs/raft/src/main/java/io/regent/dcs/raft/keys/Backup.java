@@ -1,7 +1,7 @@
 package io.regent.dcs.raft.keys;
 
 import io.regent.dcs.ClusterKey;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.regent.dcs.raft.keys;
 
 import io.regent.dcs.Precondition;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

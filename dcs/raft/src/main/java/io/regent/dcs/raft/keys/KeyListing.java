@@ -2,7 +2,7 @@ package io.regent.dcs.raft.keys;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.regent.dcs.raft.keys;
 
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.regent.dcs.raft.link;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
-import io.regent.dcs.net.Dialer;
+import io.regent.transport.net.Dialer;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -66,7 +66,7 @@ public final class MemberConnections implements AutoCloseable {
 
     private MemberConnection open(HostPort member, Budget budget) throws IOException {
         Duration patience = budget.left();
-        Socket socket = Dialer.connect(member, budget.end());
+        Socket socket = Dialer.connect(member.host(), member.port(), budget.left());
         open.add(socket);
         try (var _ = connectionTimeouts.closing(socket, budget.left())) {
             if (closed) {

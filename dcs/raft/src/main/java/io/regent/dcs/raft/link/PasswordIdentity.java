@@ -1,8 +1,8 @@
 package io.regent.dcs.raft.link;
 
-import io.regent.dcs.tls.Identity;
+import io.regent.transport.pem.Der;
+import io.regent.transport.tls.Identity;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -25,7 +25,6 @@ final class PasswordIdentity {
 
     private static final int KEY_BITS = 256;
 
-    private static final int SEQUENCE = 0x30;
     private static final byte[] ED25519 = HexFormat.of().parseHex("300506032b6570");
     private static final byte[] NAME = HexFormat.of().parseHex("3011310f300d06035504030c06726567656e74");
     private static final byte[] VERSION_3_NUMBER_1 = HexFormat.of().parseHex("a003020102020101");
@@ -48,12 +47,12 @@ final class PasswordIdentity {
 
     /** The least that RFC 5280 calls a certificate: signed by itself, valid from 2020 to 9999. */
     private static byte[] certificate(KeyPair pair) throws GeneralSecurityException {
-        byte[] validity = der(
-                SEQUENCE,
-                der(0x17, "200101000000Z".getBytes(StandardCharsets.US_ASCII)),
-                der(0x18, "99991231235959Z".getBytes(StandardCharsets.US_ASCII)));
-        byte[] content = der(
-                SEQUENCE,
+        byte[] validity = Der.encoded(
+                Der.SEQUENCE,
+                Der.encoded(0x17, "200101000000Z".getBytes(StandardCharsets.US_ASCII)),
+                Der.encoded(0x18, "99991231235959Z".getBytes(StandardCharsets.US_ASCII)));
+        byte[] content = Der.encoded(
+                Der.SEQUENCE,
                 VERSION_3_NUMBER_1,
                 ED25519,
                 NAME,
@@ -63,22 +62,7 @@ final class PasswordIdentity {
         Signature signature = Signature.getInstance("Ed25519");
         signature.initSign(pair.getPrivate());
         signature.update(content);
-        return der(SEQUENCE, content, ED25519, der(0x03, new byte[] {0}, signature.sign()));
-    }
-
-    private static byte[] der(int tag, byte[]... parts) {
-        var content = new ByteArrayOutputStream();
-        for (byte[] part : parts) {
-            content.writeBytes(part);
-        }
-        var element = new ByteArrayOutputStream();
-        element.write(tag);
-        if (content.size() > 0x7f) {
-            element.write(0x81);
-        }
-        element.write(content.size());
-        element.writeBytes(content.toByteArray());
-        return element.toByteArray();
+        return Der.encoded(Der.SEQUENCE, content, ED25519, Der.encoded(0x03, new byte[] {0}, signature.sign()));
     }
 
     /** Gives the derived bytes where a key generator wants random ones. */

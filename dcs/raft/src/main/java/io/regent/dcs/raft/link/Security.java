@@ -2,8 +2,8 @@ package io.regent.dcs.raft.link;
 
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.adapter.StoreTls;
-import io.regent.dcs.tls.Authorities;
-import io.regent.dcs.tls.Identity;
+import io.regent.transport.tls.Authorities;
+import io.regent.transport.tls.Identity;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;

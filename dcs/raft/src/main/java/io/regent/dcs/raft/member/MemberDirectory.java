@@ -7,7 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.regent.dcs.raft.member;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.link.Addresses;
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.regent.dcs.raft.member;
 
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;

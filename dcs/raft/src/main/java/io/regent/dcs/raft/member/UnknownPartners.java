@@ -1,6 +1,6 @@
 package io.regent.dcs.raft.member;
 
-import io.regent.dcs.wire.Json;
+import io.regent.transport.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,5 +1,0 @@
-/** Certificates, keys and ciphers as files and settings name them, for both ends of a connection. */
-@NullMarked
-package io.regent.dcs.tls;
-
-import org.jspecify.annotations.NullMarked;

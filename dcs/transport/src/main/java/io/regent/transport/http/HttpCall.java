@@ -1,0 +1,50 @@
+package io.regent.transport.http;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A request over HTTP.
+ *
+ * @param path with the query, relative to a server's address, encoded; begins with a slash
+ * @param body JSON unless its type says else
+ * @param type of the body, when the server must be told
+ * @param headers beside those of every request
+ */
+public record HttpCall(
+        String method, String path, Optional<String> body, Optional<String> type, Map<String, String> headers) {
+
+    /** A text as it stands in a path or a query. Slashes stay. */
+    public static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%2F", "/");
+    }
+
+    public static HttpCall get(String path) {
+        return new HttpCall("GET", path, Optional.empty(), Optional.empty(), Map.of());
+    }
+
+    public static HttpCall delete(String path) {
+        return new HttpCall("DELETE", path, Optional.empty(), Optional.empty(), Map.of());
+    }
+
+    public static HttpCall post(String path, String body) {
+        return new HttpCall("POST", path, Optional.of(body), Optional.of("application/json"), Map.of());
+    }
+
+    public static HttpCall patch(String path, String body, String type) {
+        return new HttpCall("PATCH", path, Optional.of(body), Optional.of(type), Map.of());
+    }
+
+    public static HttpCall put(String path, String body) {
+        return new HttpCall("PUT", path, Optional.of(body), Optional.empty(), Map.of());
+    }
+
+    /** The same with these headers. */
+    public HttpCall with(Map<String, String> more) {
+        return new HttpCall(method, path, body, type, Map.copyOf(more));
+    }
+}

@@ -1,0 +1,74 @@
+package io.regent.transport.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import java.io.IOException;
+
+/**
+ * What a JSON text would take when it is read, without reading it: a text of {@code [0],[0],…} takes thirty times its own length.
+ *
+ * @param memory in bytes, the text itself not counted; rather too much than too little
+ * @param depth how deep its values are nested
+ */
+public record JsonMeasure(long memory, int depth) {
+
+    private static final int REFERENCE = 8;
+    private static final int NUMBER = 24;
+    private static final int TEXT = 48;
+    private static final int ARRAY = 104;
+    private static final int OBJECT = 176;
+    private static final int ENTRY = 48;
+
+    /** Measures a text in UTF-8, up to its end or the first thing that is no JSON. */
+    public static JsonMeasure of(byte[] text) {
+        try (JsonParser parser = Json.parser(text)) {
+            return of(parser);
+        } catch (IOException e) {
+            return new JsonMeasure(0, 0);
+        }
+    }
+
+    /** The same of a text in characters. */
+    public static JsonMeasure of(String text) {
+        try (JsonParser parser = Json.parser(text)) {
+            return of(parser);
+        } catch (IOException e) {
+            return new JsonMeasure(0, 0);
+        }
+    }
+
+    private static JsonMeasure of(JsonParser parser) throws IOException {
+        long memory = 0;
+        int depth = 0;
+        int deepest = 0;
+        boolean justBegun = false;
+        try {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                boolean ends = token.isStructEnd();
+                // An empty one takes nothing, there is one for all.
+                if (justBegun && !ends) {
+                    memory += token == JsonToken.FIELD_NAME ? OBJECT : ARRAY;
+                }
+                justBegun = token.isStructStart();
+                depth += justBegun ? 1 : ends ? -1 : 0;
+                deepest = Math.max(deepest, depth);
+                memory += ends ? 0 : REFERENCE + itself(parser, token);
+            }
+        } catch (StreamConstraintsException e) {
+            return new JsonMeasure(memory, Math.max(deepest, depth + 1));
+        } catch (IOException e) {
+            return new JsonMeasure(memory, deepest);
+        }
+        return new JsonMeasure(memory, deepest);
+    }
+
+    private static long itself(JsonParser parser, JsonToken token) throws IOException {
+        return switch (token) {
+            case FIELD_NAME -> ENTRY + TEXT + parser.getTextLength();
+            case VALUE_STRING -> TEXT + parser.getTextLength();
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> NUMBER + parser.getTextLength();
+            default -> 0;
+        };
+    }
+}

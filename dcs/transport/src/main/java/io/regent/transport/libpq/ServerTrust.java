@@ -1,0 +1,119 @@
+package io.regent.transport.libpq;
+
+import io.regent.transport.pem.PemBlock;
+import io.regent.transport.tls.TrustingEverybody;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CRL;
+import java.security.cert.CertStore;
+import java.security.cert.CertificateFactory;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.CertPathTrustManagerParameters;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Which servers are believed: {@code sslrootcert}, {@code sslcrl} and {@code sslcrldir}, as far as {@code sslmode} asks for it. The name in the
+ * certificate is compared by {@link ServerName}.
+ */
+final class ServerTrust {
+
+    /** The word for the authorities that the machine trusts anyway. */
+    private static final String OF_THE_SYSTEM = "system";
+
+    private ServerTrust() {}
+
+    /**
+     * With {@code require} a server has to prove itself when there is a file of authorities; with weaker words it never has to, for a
+     * connection without TLS would do as well.
+     */
+    static TrustManager[] of(Properties connection, List<String> hosts) throws IOException, GeneralSecurityException {
+        String mode = connection.getProperty("sslmode", "prefer");
+        TlsFile authorities = TlsFile.of(connection, "sslrootcert", "root.crt");
+        boolean system = authorities.path().toString().equals(OF_THE_SYSTEM);
+        boolean proves = mode.startsWith("verify-") || (mode.equals("require") && (system || authorities.exists()));
+        if (!proves) {
+            return new TrustManager[] {new TrustingEverybody()};
+        }
+        var parameters =
+                new PKIXBuilderParameters(system ? ofTheSystem() : anchors(authorities), new X509CertSelector());
+        List<TlsFile> lists = revocationLists(connection);
+        parameters.setRevocationEnabled(!lists.isEmpty());
+        parameters.addCertStore(
+                CertStore.getInstance("Collection", new CollectionCertStoreParameters(revocations(lists))));
+        var factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(new CertPathTrustManagerParameters(parameters));
+        return hosts.isEmpty()
+                ? factory.getTrustManagers()
+                : new TrustManager[] {new ServerName((X509TrustManager) factory.getTrustManagers()[0], hosts)};
+    }
+
+    private static Set<TrustAnchor> ofTheSystem() throws GeneralSecurityException {
+        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init((KeyStore) null);
+        var anchors = new HashSet<TrustAnchor>();
+        for (TrustManager manager : factory.getTrustManagers()) {
+            if (manager instanceof X509TrustManager known) {
+                Arrays.stream(known.getAcceptedIssuers())
+                        .map(issuer -> new TrustAnchor(issuer, null))
+                        .forEach(anchors::add);
+            }
+        }
+        return anchors;
+    }
+
+    private static Set<TrustAnchor> anchors(TlsFile authorities) throws IOException, GeneralSecurityException {
+        return authorities.certificates().stream()
+                .map(issuer -> new TrustAnchor((X509Certificate) issuer, null))
+                .collect(Collectors.toSet());
+    }
+
+    /** The usual file counts only when the connection names neither a file nor a directory. A file need not be there. */
+    private static List<TlsFile> revocationLists(Properties connection) throws IOException {
+        var files = new ArrayList<TlsFile>();
+        String directory = connection.getProperty("sslcrldir", "");
+        TlsFile file = TlsFile.of(connection, "sslcrl", "root.crl");
+        if (file.exists() && (directory.isEmpty() || connection.getProperty("sslcrl") != null)) {
+            files.add(file);
+        }
+        if (!directory.isEmpty()) {
+            try (var entries = Files.newDirectoryStream(Path.of(directory), Files::isRegularFile)) {
+                entries.forEach(entry -> files.add(new TlsFile("sslcrldir", entry)));
+            } catch (IOException e) {
+                throw new IOException("sslcrldir: %s cannot be read: %s".formatted(directory, e), e);
+            }
+            if (files.isEmpty()) {
+                throw new IOException("sslcrldir: %s is not allowed, it must be a directory with revocation lists"
+                        .formatted(directory));
+            }
+        }
+        return files;
+    }
+
+    private static List<CRL> revocations(List<TlsFile> files) throws IOException, GeneralSecurityException {
+        var factory = CertificateFactory.getInstance("X.509");
+        var lists = new ArrayList<CRL>();
+        for (TlsFile file : files) {
+            for (PemBlock block : file.all("CRL")) {
+                lists.add(factory.generateCRL(new ByteArrayInputStream(block.content())));
+            }
+        }
+        return lists;
+    }
+}

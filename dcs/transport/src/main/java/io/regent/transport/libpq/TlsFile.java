@@ -1,0 +1,57 @@
+package io.regent.transport.libpq;
+
+import io.regent.transport.pem.PemBlock;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Properties;
+
+/**
+ * A file with certificates or keys.
+ *
+ * @param word of libpq, which names it
+ */
+record TlsFile(String word, Path path) {
+
+    private static final Path USUAL_FOLDER = Path.of(System.getProperty("user.home"), ".postgresql");
+
+    /** The file that the connection names, or the usual one. */
+    static TlsFile of(Properties connection, String word, String usual) {
+        String named = connection.getProperty(word, "");
+        return new TlsFile(word, named.isEmpty() ? USUAL_FOLDER.resolve(usual) : Path.of(named));
+    }
+
+    boolean exists() {
+        return Files.exists(path);
+    }
+
+    List<Certificate> certificates() throws IOException, CertificateException {
+        return PemBlock.certificates(all("CERTIFICATE"));
+    }
+
+    /**
+     * What is in it.
+     *
+     * @param kind how the first line of each of them ends
+     * @throws IOException when it cannot be read, or there is nothing of that kind in it
+     */
+    List<PemBlock> all(String kind) throws IOException {
+        List<PemBlock> found;
+        try {
+            found = PemBlock.in(Files.readString(path, StandardCharsets.ISO_8859_1)).stream()
+                    .filter(block -> block.kind().endsWith(kind))
+                    .toList();
+        } catch (IOException e) {
+            throw new IOException("%s: %s cannot be read: %s".formatted(word, path, e), e);
+        }
+        if (found.isEmpty()) {
+            throw new IOException(
+                    "%s: %s is not allowed, it must be a file with 'BEGIN %s'".formatted(word, path, kind));
+        }
+        return found;
+    }
+}

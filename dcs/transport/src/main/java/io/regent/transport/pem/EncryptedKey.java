@@ -1,0 +1,96 @@
+package io.regent.transport.pem;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.spec.InvalidKeySpecException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * An {@code ENCRYPTED PRIVATE KEY} (RFC 8018). Java reads its second scheme, PBES2, with AES only, and OpenSSL takes triple DES unless it is
+ * told otherwise.
+ */
+final class EncryptedKey {
+
+    private static final String PBES2 = "2a864886f70d01050d";
+    private static final String PBKDF2 = "2a864886f70d01050c";
+
+    /** A cipher by its name in Java, and the bits of its key. */
+    private record Scheme(String cipher, int bits) {}
+
+    private static final Map<String, Scheme> SCHEMES = Map.of(
+            "2a864886f70d0307", new Scheme("DESede", 192),
+            "608648016503040102", new Scheme("AES", 128),
+            "608648016503040116", new Scheme("AES", 192),
+            "60864801650304012a", new Scheme("AES", 256));
+
+    private static final Map<String, String> HASHES = Map.of(
+            "2a864886f70d0207", "SHA1",
+            "2a864886f70d0208", "SHA224",
+            "2a864886f70d0209", "SHA256",
+            "2a864886f70d020a", "SHA384",
+            "2a864886f70d020b", "SHA512");
+
+    private EncryptedKey() {}
+
+    /** The key in the form of PKCS#8. */
+    static byte[] decrypted(byte[] key, String password) throws IOException, GeneralSecurityException {
+        Der whole = Der.of(key);
+        Der algorithm = whole.part(0);
+        return algorithm.part(0).name().equals(PBES2)
+                ? decrypted(algorithm.part(1), whole.part(1).content(), password)
+                : inFirstScheme(key, password);
+    }
+
+    private static byte[] decrypted(Der parameters, byte[] secret, String password) throws GeneralSecurityException {
+        Der derivation = parameters.part(0);
+        Der encryption = parameters.part(1);
+        Scheme scheme = known(SCHEMES, encryption.part(0), "cipher");
+        if (!derivation.part(0).name().equals(PBKDF2)) {
+            throw new InvalidKeySpecException(
+                    "its password is hashed by another function than PBKDF2, such as scrypt; openssl pkcs8 -topk8 writes a key that can be read");
+        }
+        List<Der> hashing = derivation.part(1).parts();
+        Optional<Der> function =
+                hashing.stream().filter(part -> part.is(Der.SEQUENCE)).findFirst();
+        String hash = function.isPresent() ? known(HASHES, function.get().part(0), "hash") : "SHA1";
+        var chosen = new PBEKeySpec(
+                password.toCharArray(),
+                hashing.get(0).content(),
+                new BigInteger(hashing.get(1).content()).intValueExact(),
+                scheme.bits());
+        byte[] derived = SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash)
+                .generateSecret(chosen)
+                .getEncoded();
+        Cipher cipher = Cipher.getInstance(scheme.cipher() + "/CBC/PKCS5Padding");
+        cipher.init(
+                Cipher.DECRYPT_MODE,
+                new SecretKeySpec(derived, scheme.cipher()),
+                new IvParameterSpec(encryption.part(1).content()));
+        return cipher.doFinal(secret);
+    }
+
+    private static <T> T known(Map<String, T> table, Der name, String what) throws InvalidKeySpecException {
+        T found = table.get(name.name());
+        if (found == null) {
+            throw new InvalidKeySpecException("it is encrypted with a %s that is not known".formatted(what));
+        }
+        return found;
+    }
+
+    /** What OpenSSL writes when it is asked for {@code -v1}. */
+    private static byte[] inFirstScheme(byte[] key, String password) throws IOException, GeneralSecurityException {
+        var info = new EncryptedPrivateKeyInfo(key);
+        var secret =
+                SecretKeyFactory.getInstance(info.getAlgName()).generateSecret(new PBEKeySpec(password.toCharArray()));
+        return info.getKeySpec(secret).getEncoded();
+    }
+}

@@ -1,0 +1,54 @@
+package io.regent.transport.pem;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.List;
+import java.util.Optional;
+
+/** Private keys in all forms that OpenSSL writes. */
+public final class PrivateKeys {
+
+    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
+
+    private PrivateKeys() {}
+
+    /**
+     * Reads a key.
+     *
+     * @param block whose kind ends with {@code PRIVATE KEY}
+     * @param password of an encrypted one
+     * @throws GeneralSecurityException when it is of another form, or the password is wrong
+     */
+    public static PrivateKey read(PemBlock block, Optional<String> password)
+            throws IOException, GeneralSecurityException {
+        return switch (block.kind()) {
+            case "PRIVATE KEY" -> key(new PKCS8EncodedKeySpec(block.content()));
+            case "ENCRYPTED PRIVATE KEY" ->
+                key(new PKCS8EncodedKeySpec(EncryptedKey.decrypted(block.content(), password.orElse(""))));
+            default -> key(new PKCS8EncodedKeySpec(TraditionalKey.of(block, password.orElse(""))));
+        };
+    }
+
+    private static PrivateKey key(PKCS8EncodedKeySpec spec) throws GeneralSecurityException {
+        for (String algorithm : ALGORITHMS) {
+            Optional<PrivateKey> key = key(algorithm, spec);
+            if (key.isPresent()) {
+                return key.get();
+            }
+        }
+        throw new InvalidKeySpecException("it is of none of the kinds " + ALGORITHMS);
+    }
+
+    private static Optional<PrivateKey> key(String algorithm, PKCS8EncodedKeySpec spec)
+            throws GeneralSecurityException {
+        try {
+            return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(spec));
+        } catch (InvalidKeySpecException e) {
+            return Optional.empty();
+        }
+    }
+}

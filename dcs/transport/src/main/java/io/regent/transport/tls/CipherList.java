@@ -1,0 +1,77 @@
+package io.regent.transport.tls;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A list of ciphers as OpenSSL reads it (its manual, {@code ciphers(1)}): names and groups, {@code +} between words that must all
+ * hold, {@code !} and {@code -} before what must not be there, {@code +} before what comes last. The suites of TLS 1.3 are always
+ * there. Words that OpenSSL or Java does not know select nothing.
+ */
+public final class CipherList {
+
+    private CipherList() {}
+
+    /**
+     * The suites that the list selects, best first.
+     *
+     * @param available the names of all suites that may be used
+     * @throws InvalidTls when it selects none
+     */
+    public static List<String> select(String setting, String list, List<String> available) {
+        List<CipherSuite> known = available.stream()
+                .flatMap(name -> CipherSuite.of(name).stream())
+                .toList();
+        var selected = new LinkedHashSet<CipherSuite>();
+        var banned = new LinkedHashSet<CipherSuite>();
+        for (String item : list.split("[:, ]+", -1)) {
+            String words = item.replaceFirst("^[!+-]", "");
+            Set<CipherSuite> meant =
+                    new LinkedHashSet<>(known.stream().filter(hasAll(words)).toList());
+            switch (item.isEmpty() ? ' ' : item.charAt(0)) {
+                case '!' -> {
+                    banned.addAll(meant);
+                    selected.removeAll(meant);
+                }
+                case '-' -> selected.removeAll(meant);
+                case '+' -> {
+                    meant.retainAll(selected);
+                    selected.removeAll(meant);
+                    selected.addAll(meant);
+                }
+                case '@' -> sort(item, selected);
+                default ->
+                    meant.stream().filter(suite -> !banned.contains(suite)).forEach(selected::add);
+            }
+        }
+        if (selected.isEmpty()) {
+            throw new InvalidTls(
+                    setting,
+                    "'%s' is not allowed, it must select at least one cipher that Java has, such as ECDHE-RSA-AES256-GCM-SHA384 or HIGH"
+                            .formatted(list));
+        }
+        return Stream.concat(
+                        available.stream().filter(name -> !name.contains("_WITH_")),
+                        selected.stream().map(CipherSuite::name))
+                .toList();
+    }
+
+    private static Predicate<CipherSuite> hasAll(String words) {
+        return suite -> suite.words().containsAll(Arrays.asList(words.split("\\+")));
+    }
+
+    private static void sort(String order, Set<CipherSuite> selected) {
+        if (order.equals("@STRENGTH")) {
+            var sorted = new ArrayList<>(selected);
+            sorted.sort(Comparator.comparingInt(CipherSuite::bits).reversed());
+            selected.clear();
+            selected.addAll(sorted);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.regent.transport.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+
+/**
+ * Who one end of a connection is.
+ *
+ * @param chain its certificate, and those that lead to an authority
+ */
+public record Identity(List<Certificate> chain, PrivateKey key) {
+
+    private static final char[] NO_PASSWORD = new char[0];
+    private static final byte[] PROBE = {1, 2, 3};
+    private static final PSSParameterSpec PSS =
+            new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, PSSParameterSpec.TRAILER_FIELD_BC);
+
+    public Identity {
+        chain = List.copyOf(chain);
+    }
+
+    /**
+     * Reads the files.
+     *
+     * @param key may be the same file
+     * @throws InvalidTls when one cannot be used, or they do not belong together
+     */
+    public static Identity read(PemFile certificate, PemFile key, Optional<String> password) {
+        var identity = new Identity(certificate.certificates(), key.key(password));
+        if (!identity.isWhole()) {
+            throw new InvalidTls(
+                    key.setting(),
+                    "the key in %s does not belong to the certificate in %s".formatted(key.path(), certificate.path()));
+        }
+        return identity;
+    }
+
+    /** For the JDK's TLS. */
+    public KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
+        KeyStore store = Authorities.emptyStore();
+        store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(Certificate[]::new));
+        var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, NO_PASSWORD);
+        return factory.getKeyManagers();
+    }
+
+    /** What the key signs, the certificate must confirm. */
+    private boolean isWhole() {
+        PublicKey confirming = chain.getFirst().getPublicKey();
+        try {
+            Signature signature = Signature.getInstance(
+                    switch (key.getAlgorithm()) {
+                        case "RSA" -> "SHA256withRSA";
+                        case "EC" -> "SHA256withECDSA";
+                        case String other -> other;
+                    });
+            if (key.getAlgorithm().equals("RSASSA-PSS")) {
+                signature.setParameter(PSS);
+            }
+            signature.initSign(key);
+            signature.update(PROBE);
+            byte[] signed = signature.sign();
+            signature.initVerify(confirming);
+            signature.update(PROBE);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    /** Never shows the key. */
+    @Override
+    public String toString() {
+        return "Identity[" + chain.size() + " certificates]";
+    }
+}

@@ -1,0 +1,77 @@
+package io.regent.transport.tls;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the JDK's TLS contexts from certificates and keys, and client sockets from those. */
+public final class TlsContexts {
+
+    /** A host name without a dot, which Java does not send as SNI by itself. */
+    private static final Pattern SINGLE_LABEL = Pattern.compile("[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
+
+    private TlsContexts() {}
+
+    /**
+     * A context for either end of a connection.
+     *
+     * @param own the certificate that the other end is shown
+     * @param trust null for the authorities that Java trusts
+     */
+    public static SSLContext of(Optional<Identity> own, TrustManager @Nullable [] trust)
+            throws GeneralSecurityException, IOException {
+        KeyManager[] keys = own.isPresent() ? own.get().keyManagers() : null;
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys, trust, null);
+        return context;
+    }
+
+    /**
+     * A context for a client.
+     *
+     * @param verified whether the server's certificate and name are checked at all
+     * @param authorities those that Java trusts when absent
+     * @throws InvalidTls when their file cannot be used
+     */
+    public static SSLContext client(Optional<Identity> own, boolean verified, Optional<PemFile> authorities)
+            throws GeneralSecurityException, IOException {
+        if (!verified) {
+            return of(own, new TrustManager[] {new TrustingEverybody()});
+        }
+        return of(
+                own,
+                authorities.isPresent() ? Authorities.trusting(authorities.get().certificates()) : null);
+    }
+
+    /**
+     * Layers TLS over a connection; the handshake is left to the caller. Closing the result closes the connection.
+     *
+     * @param name that the server's certificate must have, unless the context verifies nothing
+     */
+    public static SSLSocket over(Socket plain, SSLContext context, String name) throws IOException {
+        var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, name, plain.getPort(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        if (SINGLE_LABEL.matcher(name).matches()) {
+            parameters.setServerNames(List.of(new SNIHostName(name)));
+        }
+        socket.setSSLParameters(parameters);
+        return socket;
+    }
+
+    /** Whether a connection failed because one side does not accept the other's certificate, or its way to speak TLS. */
+    public static boolean isRefusal(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof SSLHandshakeException || isRefusal(failure.getCause()));
+    }
+}

@@ -16,10 +16,6 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>regent-agent-settings</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.regent</groupId>
       <artifactId>regent-postgres</artifactId>
     </dependency>
     <dependency>

@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>regent-restapi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>regent-watchdog</artifactId>
     </dependency>
     <dependency>

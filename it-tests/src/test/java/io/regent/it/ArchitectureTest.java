@@ -113,6 +113,8 @@ class ArchitectureTest {
                         "io.regent.dcs",
                         "io.regent.postgres",
                         "io.regent.postgres.wal",
+                        "io.regent.restapi",
+                        "io.regent.restapi.client",
                         "io.regent.watchdog"),
                 arrow(
                         "io.regent.restapi..",
@@ -120,7 +122,6 @@ class ArchitectureTest {
                         "io.regent.dcs",
                         "io.regent.dcs.[backup|wire]",
                         "io.regent.transport..",
-                        "io.regent.settings..",
                         "io.regent.postgres",
                         "io.regent.postgres.restore.plan",
                         "io.regent.postgres.wal"),

@@ -1,8 +1,7 @@
 package io.regent.restapi;
 
-import io.regent.settings.BasicCredentials;
-import io.regent.settings.RestApiSettings;
-import io.regent.settings.RestApiSettings.VerifyClient;
+import io.regent.restapi.RestApiSettings.VerifyClient;
+import io.regent.restapi.client.BasicCredentials;
 import java.util.List;
 import java.util.Optional;
 

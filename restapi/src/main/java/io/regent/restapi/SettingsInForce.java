@@ -1,6 +1,6 @@
 package io.regent.restapi;
 
-import io.regent.settings.SynchronousSettings.Mode;
+import io.regent.dcs.SynchronousMode;
 import java.time.Duration;
 
 /**
@@ -13,7 +13,7 @@ import java.time.Duration;
 public record SettingsInForce(
         boolean paused,
         boolean standbyCluster,
-        Mode synchronous,
+        SynchronousMode synchronous,
         boolean failsafeMode,
         Duration loopWait,
         long maximumLagOnFailover) {}

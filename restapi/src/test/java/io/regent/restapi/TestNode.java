@@ -13,6 +13,7 @@ import io.regent.dcs.MemberState;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WritesBlocked;
@@ -32,7 +33,6 @@ import io.regent.postgres.WorkProgress;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -68,7 +68,7 @@ public final class TestNode {
     private Deadline aliveUntil = Deadline.after(NOW, Duration.ofSeconds(20));
     private Deadline knownUntil = Deadline.after(NOW, Duration.ofSeconds(20));
     private Optional<Cluster> cluster = Optional.of(cluster(OTHER, List.of()));
-    private SettingsInForce settings = settings(false, false, Mode.OFF);
+    private SettingsInForce settings = settings(false, false, SynchronousMode.OFF);
     private Optional<Quorum> quorum = Optional.empty();
     private Safeguards safeguards = Safeguards.NONE;
     private Optional<ScheduledRestart> scheduledRestart = Optional.empty();
@@ -231,7 +231,7 @@ public final class TestNode {
     }
 
     /** Sync mode, with the given members in the {@code sync} key. */
-    public TestNode synchronous(Mode mode, MemberName... standbys) {
+    public TestNode synchronous(SynchronousMode mode, MemberName... standbys) {
         settings = settings(settings.paused(), settings.standbyCluster(), mode);
         cluster = Optional.of(cluster(cluster.flatMap(Cluster::leader).orElse(OTHER), List.of(standbys)));
         return this;
@@ -336,7 +336,7 @@ public final class TestNode {
                 false);
     }
 
-    private static SettingsInForce settings(boolean paused, boolean standbyCluster, Mode mode) {
+    private static SettingsInForce settings(boolean paused, boolean standbyCluster, SynchronousMode mode) {
         return new SettingsInForce(paused, standbyCluster, mode, false, Duration.ofSeconds(10), 1_048_576);
     }
 

@@ -1,17 +1,16 @@
 package io.regent.restapi;
 
-import io.regent.settings.BasicCredentials;
-import io.regent.settings.RestApiSettings;
-import io.regent.settings.RestApiSettings.ServerTokens;
-import io.regent.settings.RestApiSettings.Tls;
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
+import io.regent.restapi.RestApiSettings.ServerTokens;
+import io.regent.restapi.RestApiSettings.Tls;
+import io.regent.restapi.client.BasicCredentials;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Settings of a server on a port that the system chooses, of which a test names what matters to it. */
 public record TestSettings(
-        HostAndPort listen,
+        HostPort listen,
         Optional<Tls> tls,
         Optional<BasicCredentials> login,
         List<String> allowlist,
@@ -25,7 +24,7 @@ public record TestSettings(
     private static final int LONG_QUEUE = 512;
 
     public static final TestSettings PLAIN = new TestSettings(
-            new HostAndPort("127.0.0.1", 0),
+            new HostPort("127.0.0.1", 0),
             Optional.empty(),
             Optional.empty(),
             List.of(),
@@ -37,7 +36,7 @@ public record TestSettings(
 
     public TestSettings at(String host, int port) {
         return new TestSettings(
-                new HostAndPort(host, port), tls, login, allowlist, membersAllowed, headers, places, tokens, console);
+                new HostPort(host, port), tls, login, allowlist, membersAllowed, headers, places, tokens, console);
     }
 
     public TestSettings with(Tls other) {

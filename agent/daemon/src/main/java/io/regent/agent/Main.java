@@ -2,12 +2,12 @@ package io.regent.agent;
 
 import io.regent.agent.logging.Logging;
 import io.regent.dcs.InvalidDcsSettings;
+import io.regent.dcs.RegentVersion;
 import io.regent.restapi.server.ListenFailed;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Checked;
 import io.regent.settings.InvalidSettings;
 import io.regent.settings.LogSettings;
-import io.regent.settings.RegentVersion;
 import io.regent.settings.WitnessSettings;
 import io.regent.transport.tls.InvalidTls;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package io.regent.agent;
 
+import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.sync.SyncTarget;
 import io.regent.postgres.Authentication;
-import io.regent.restapi.access.Encryption;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Fault;
 import io.regent.settings.LogFile;
@@ -65,7 +65,7 @@ final class StartUpChecks {
         var faults = new ArrayList<Fault>();
         log(file.log()).ifPresent(faults::add);
         watchdog(file.watchdog(), System.getProperty("os.name", "")).ifPresent(faults::add);
-        Encryption.fault(file.restapi()).ifPresent(faults::add);
+        LiveSettings.tlsFault(file.restapi()).ifPresent(faults::add);
         embeddedStore(file).ifPresent(faults::add);
         if (file.name().value().equals(SyncTarget.PLACEHOLDER)) {
             faults.add(fault(

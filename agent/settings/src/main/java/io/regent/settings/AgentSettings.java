@@ -4,6 +4,7 @@ import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
+import io.regent.restapi.RestApiSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -113,7 +114,7 @@ public record AgentSettings(
                         root.text("namespace").orElse(DEFAULT_NAMESPACE),
                         root.requiredText("scope", "the name of the cluster")),
                 DcsSection.required(root),
-                RestApiSettings.from(root.section("restapi")),
+                RestApiSection.from(root.section("restapi")),
                 PostgresqlSettings.from(postgresql),
                 BootstrapSettings.from(root),
                 TagSettings.from(root),

@@ -2,7 +2,7 @@ package io.regent.settings;
 
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
-import io.regent.settings.values.HostAndPort;
+import io.regent.settings.values.ListenAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -137,7 +137,7 @@ public record CtlConfiguration(
         return Stream.of("connect_address", "listen")
                 .flatMap(key -> restapi.value(key).stream())
                 .flatMap(address ->
-                        HostAndPort.parse(address.toString().replace("*", "localhost"), OptionalInt.empty()).stream())
+                        ListenAddress.parseOne(address.toString().replace("*", "localhost"), OptionalInt.empty()).stream())
                 .findFirst()
                 .map(address -> scheme + address + "/patroni");
     }

@@ -1,5 +1,6 @@
 package io.regent.settings;
 
+import io.regent.restapi.client.BasicCredentials;
 import java.util.Optional;
 
 /**
@@ -22,9 +23,9 @@ public record CtlSettings(
 
     /** The section {@code ctl}, where {@code restapi} says what it leaves open. */
     static CtlSettings from(Section ctl, Section restapi) {
-        Optional<BasicCredentials> own = BasicCredentials.from(ctl.section("authentication"));
+        Optional<BasicCredentials> own = RestApiSection.credentials(ctl.section("authentication"));
         var settings = new CtlSettings(
-                own.or(() -> BasicCredentials.from(restapi.section("authentication"))),
+                own.or(() -> RestApiSection.credentials(restapi.section("authentication"))),
                 ctl.flag("insecure", false),
                 ctl.text("cacert").or(() -> restapi.text("cafile")),
                 ctl.text("certfile"),

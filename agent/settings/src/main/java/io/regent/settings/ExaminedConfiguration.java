@@ -1,7 +1,8 @@
 package io.regent.settings;
 
+import io.regent.dcs.HostPort;
 import io.regent.settings.UnsupportedSetting.Severity;
-import io.regent.settings.values.HostAndPort;
+import io.regent.settings.values.ListenAddress;
 import io.regent.settings.values.Quantity;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ public record ExaminedConfiguration(RawConfiguration configuration, AgentSetting
     }
 
     /** It must be given, and other members must not look for this one on themselves. */
-    private static void address(Section section, HostAndPort address) {
+    private static void address(Section section, HostPort address) {
         String setting = section.at("connect_address");
         String allowed = "host:port as other members reach it";
         if (section.problems().isFaulty(setting)) {
@@ -84,8 +85,8 @@ public record ExaminedConfiguration(RawConfiguration configuration, AgentSetting
         }
         if (!section.has("connect_address")) {
             section.problems().missing(setting, allowed);
-        } else if (!address.isReachable()) {
-            section.problems().notAllowed(setting, address, allowed + ", not one of " + HostAndPort.LOCAL);
+        } else if (!ListenAddress.isReachable(address)) {
+            section.problems().notAllowed(setting, address, allowed + ", not one of " + ListenAddress.LOCAL);
         }
     }
 

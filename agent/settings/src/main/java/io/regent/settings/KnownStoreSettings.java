@@ -4,7 +4,7 @@ import io.regent.dcs.DcsBackend;
 import io.regent.dcs.StoreDescription;
 import io.regent.dcs.StoreDescription.Objection;
 import io.regent.dcs.StoreSetting;
-import io.regent.settings.values.HostAndPort;
+import io.regent.settings.values.ListenAddress;
 import io.regent.settings.values.Quantity;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +82,7 @@ final class KnownStoreSettings {
                         : Stream.of(value.toString().split(",")))
                 .map(address -> address.replaceAll("['\"]", "").strip())
                 .filter(address -> !address.isEmpty())
-                .filter(address -> HostAndPort.parse(address, OptionalInt.of(1)).isEmpty())
+                .filter(address -> ListenAddress.parseOne(address, OptionalInt.of(1)).isEmpty())
                 .forEach(address -> section.problems()
                         .notAllowed(section.at(key), address, "host:port with a port from 1 to 65535"));
     }

@@ -1,6 +1,7 @@
 package io.regent.settings;
 
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
+import io.regent.settings.values.ListenAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
  * @param strict whether a switchover is refused when a pooler does not answer
  */
 public record PgbouncerSettings(
-        List<HostAndPort> hosts,
+        List<HostPort> hosts,
         int port,
         String username,
         Optional<String> password,
@@ -76,8 +77,8 @@ public record PgbouncerSettings(
         return Optional.of(settings);
     }
 
-    private static Optional<HostAndPort> console(Section section, String host, int port) {
-        Optional<HostAndPort> address = HostAndPort.parse(host, OptionalInt.of(port));
+    private static Optional<HostPort> console(Section section, String host, int port) {
+        Optional<HostPort> address = ListenAddress.parseOne(host, OptionalInt.of(port));
         if (address.isEmpty()) {
             section.problems()
                     .notAllowed(section.at("hosts"), host, "a host, or a host with a port such as 10.0.0.7:6432");

@@ -1,7 +1,7 @@
 package io.regent.settings;
 
+import io.regent.dcs.HostPort;
 import io.regent.postgres.Authentication;
-import io.regent.settings.values.HostAndPort;
 import io.regent.settings.values.ListenAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +28,8 @@ import java.util.function.Predicate;
  */
 public record PostgresqlSettings(
         ListenAddress listen,
-        HostAndPort connectAddress,
-        Optional<HostAndPort> proxyAddress,
+        HostPort connectAddress,
+        Optional<HostPort> proxyAddress,
         Path dataDir,
         Path configDir,
         String configBaseName,
@@ -57,7 +57,7 @@ public record PostgresqlSettings(
 
     private static final Path HOME = Path.of(System.getProperty("user.home"));
     private static final int DEFAULT_PORT = 5432;
-    private static final HostAndPort UNKNOWN = new HostAndPort("*", DEFAULT_PORT);
+    private static final HostPort UNKNOWN = new HostPort("*", DEFAULT_PORT);
     private static final List<String> PROGRAMS =
             List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup", "postgres", "pg_isready", "pg_rewind");
 
@@ -115,10 +115,10 @@ public record PostgresqlSettings(
     }
 
     /** Where the server listens, if nothing else is said and others find it there. */
-    private static HostAndPort connectAddress(Section section, ListenAddress listen) {
-        Optional<HostAndPort> reachable = listen.hosts().stream()
-                .map(host -> new HostAndPort(host, listen.port()))
-                .filter(HostAndPort::isReachable)
+    private static HostPort connectAddress(Section section, ListenAddress listen) {
+        Optional<HostPort> reachable = listen.hosts().stream()
+                .map(host -> new HostPort(host, listen.port()))
+                .filter(ListenAddress::isReachable)
                 .findFirst();
         if (!section.has("connect_address") && reachable.isPresent()) {
             return reachable.get();

@@ -1,7 +1,8 @@
 package io.regent.settings;
 
 import io.regent.dcs.BooleanText;
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
+import io.regent.settings.values.ListenAddress;
 import io.regent.settings.values.Quantity;
 import io.regent.settings.values.ScalarText;
 import java.nio.file.InvalidPathException;
@@ -176,17 +177,17 @@ final class Section {
                 number(key, value -> Quantity.integer(value, "s"), otherwise.toSeconds(), minimum, longest, units));
     }
 
-    HostAndPort address(String key, OptionalInt defaultPort, HostAndPort otherwise) {
-        return address(key, text -> HostAndPort.parse(text, defaultPort), otherwise);
+    HostPort address(String key, OptionalInt defaultPort, HostPort otherwise) {
+        return address(key, text -> ListenAddress.parseOne(text, defaultPort), otherwise);
     }
 
-    HostAndPort listen(String key, HostAndPort otherwise) {
-        return address(key, HostAndPort::parseListen, otherwise);
+    HostPort listen(String key, HostPort otherwise) {
+        return address(key, ListenAddress::parseListen, otherwise);
     }
 
-    private HostAndPort address(String key, Function<String, Optional<HostAndPort>> reading, HostAndPort otherwise) {
+    private HostPort address(String key, Function<String, Optional<HostPort>> reading, HostPort otherwise) {
         Optional<String> text = text(key);
-        Optional<HostAndPort> address = text.flatMap(reading);
+        Optional<HostPort> address = text.flatMap(reading);
         if (text.isPresent() && address.isEmpty()) {
             problems.notAllowed(at(key), text.get(), "host:port with a port from 1 to 65535");
         }

@@ -2,7 +2,6 @@ package io.regent.settings;
 
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.HostPort;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,9 +23,6 @@ public record StandbyClusterSettings(
         Optional<String> archiveCleanupCommand,
         Optional<String> recoveryMinApplyDelay) {
 
-    private static final int POSTGRES = 5432;
-    private static final int LAST_PORT = 65535;
-
     public StandbyClusterSettings {
         hosts = List.copyOf(hosts);
         createReplicaMethods = List.copyOf(createReplicaMethods);
@@ -43,7 +39,7 @@ public record StandbyClusterSettings(
     static Optional<StandbyClusterSettings> from(Section document) {
         Section section = document.section("standby_cluster");
         var settings = new StandbyClusterSettings(
-                hosts(section),
+                HostPort.ofLists(section.text("host"), section.text("port"), (port, allowed) -> section.problems().notAllowed(section.at("port"), port, allowed)),
                 section.text("primary_slot_name"),
                 section.lines("create_replica_methods")
                         .or(() -> section.lines("create_replica_method"))
@@ -53,32 +49,5 @@ public record StandbyClusterSettings(
                 section.text("recovery_min_apply_delay"));
         section.reportUnknown();
         return settings.hosts.isEmpty() && settings.restoreCommand.isEmpty() ? Optional.empty() : Optional.of(settings);
-    }
-
-    /** Hosts and ports are lists with commas, as in a connection string of libpq; one port stands for all hosts. */
-    private static List<HostPort> hosts(Section section) {
-        Optional<String> host = section.text("host").filter(text -> !text.isBlank());
-        Optional<String> port = section.text("port").filter(text -> !text.isBlank());
-        if (host.isEmpty() && port.isEmpty()) {
-            return List.of();
-        }
-        List<String> names = List.of(host.orElse("localhost").split(",", -1));
-        List<String> ports = List.of(port.orElse(String.valueOf(POSTGRES)).split(",", -1));
-        if (ports.size() != 1 && ports.size() != names.size()) {
-            section.problems()
-                    .notAllowed(section.at("port"), port.orElse(""), "one port, or as many as there are hosts");
-            return List.of();
-        }
-        var hosts = new ArrayList<HostPort>();
-        for (int i = 0; i < names.size(); i++) {
-            String text = ports.get(ports.size() == 1 ? 0 : i).strip();
-            int number = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
-            if (number < 1 || number > LAST_PORT) {
-                section.problems().notAllowed(section.at("port"), text, "a port from 1 to 65535");
-            } else {
-                hosts.add(new HostPort(names.get(i).strip(), number));
-            }
-        }
-        return hosts;
     }
 }

@@ -1,6 +1,6 @@
 package io.regent.settings;
 
-import io.regent.dcs.BooleanText;
+import io.regent.dcs.SynchronousMode;
 import java.util.Optional;
 
 /**
@@ -11,22 +11,12 @@ import java.util.Optional;
  * @param nodeCount {@code synchronous_node_count}, 1 or more
  * @param maximumLag {@code maximum_lag_on_syncnode} in bytes; zero or less for no limit
  */
-public record SynchronousSettings(Mode mode, boolean strict, int nodeCount, long maximumLag) {
-
-    /** What an acknowledged commit waits for. */
-    public enum Mode {
-        /** For nothing but the leader's own disk. */
-        OFF,
-        /** For the named standbys. */
-        ON,
-        /** For so many of the named standbys. */
-        QUORUM
-    }
+public record SynchronousSettings(SynchronousMode mode, boolean strict, int nodeCount, long maximumLag) {
 
     private static final long NO_LIMIT = -1;
 
     /** Nobody waits for a standby. */
-    public static final SynchronousSettings NONE = new SynchronousSettings(Mode.OFF, false, 1, NO_LIMIT);
+    public static final SynchronousSettings NONE = new SynchronousSettings(SynchronousMode.OFF, false, 1, NO_LIMIT);
 
     private static final int MOST_NODES = 1000;
 
@@ -38,20 +28,13 @@ public record SynchronousSettings(Mode mode, boolean strict, int nodeCount, long
                 document.bytes("maximum_lag_on_syncnode", NO_LIMIT, Section.NO_MINIMUM));
     }
 
-    private static Mode mode(Section document) {
+    private static SynchronousMode mode(Section document) {
         Optional<Object> value = document.value("synchronous_mode");
-        Optional<Mode> mode = value.flatMap(SynchronousSettings::mode);
+        Optional<SynchronousMode> mode = value.flatMap(SynchronousMode::parse);
         if (value.isPresent() && mode.isEmpty()) {
             document.problems()
                     .notAllowed(document.at("synchronous_mode"), value.get(), "a boolean (on or off), or quorum");
         }
-        return mode.orElse(Mode.OFF);
-    }
-
-    /** What a value of {@code synchronous_mode} means; empty when it is none. */
-    static Optional<Mode> mode(Object value) {
-        return value.toString().strip().equalsIgnoreCase("quorum")
-                ? Optional.of(Mode.QUORUM)
-                : BooleanText.parse(value).map(on -> on ? Mode.ON : Mode.OFF);
+        return mode.orElse(SynchronousMode.OFF);
     }
 }

@@ -1,7 +1,7 @@
 package io.regent.settings;
 
+import io.regent.dcs.HostPort;
 import io.regent.settings.values.HostAddress;
-import io.regent.settings.values.HostAndPort;
 import io.regent.settings.values.ListenAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ public record VipSettings(Optional<AddressSet> leader, Optional<AddressSet> repl
     }
 
     /** Other members would look for this one wherever the address is. */
-    private static void own(Section root, String setting, HostAndPort connect, List<HostAddress> shared) {
+    private static void own(Section root, String setting, HostPort connect, List<HostAddress> shared) {
         boolean moves = literal(connect.host())
                 .filter(host -> shared.stream().map(HostAddress::address).anyMatch(host::equals))
                 .isPresent();

@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.Spec;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
 import io.regent.postgres.Authentication;
 import io.regent.postgres.Credentials;
-import io.regent.settings.RestApiSettings.ServerTokens;
-import io.regent.settings.values.HostAndPort;
+import io.regent.restapi.RestApiSettings;
+import io.regent.restapi.RestApiSettings.ServerTokens;
+import io.regent.restapi.client.BasicCredentials;
 import io.regent.settings.values.ListenAddress;
 import io.regent.watchdog.WatchdogPlan;
 import java.nio.file.Path;
@@ -36,8 +38,8 @@ class AgentSettingsTest {
         assertThat(settings.path()).isEqualTo(new ClusterPath("/service", "demo"));
         assertThat(settings.restapi())
                 .isEqualTo(new RestApiSettings(
-                        new HostAndPort("*", 8008),
-                        new HostAndPort("10.0.0.11", 8008),
+                        new HostPort("*", 8008),
+                        new HostPort("10.0.0.11", 8008),
                         Optional.empty(),
                         List.of(),
                         false,
@@ -51,7 +53,7 @@ class AgentSettingsTest {
         assertThat(settings.postgresql())
                 .isEqualTo(new PostgresqlSettings(
                         new ListenAddress(List.of("*"), 5432),
-                        new HostAndPort("10.0.0.11", 5432),
+                        new HostPort("10.0.0.11", 5432),
                         Optional.empty(),
                         Path.of("/data/demo"),
                         Path.of("/data/demo"),
@@ -106,8 +108,8 @@ class AgentSettingsTest {
 
         assertThat(settings("namespace: db/clusters/").path().prefix()).isEqualTo("/db/clusters/demo/");
         assertThat(postgresql.listen()).isEqualTo(new ListenAddress(List.of("127.0.0.1", "::1"), 6432));
-        assertThat(postgresql.connectAddress()).isEqualTo(new HostAndPort("fe80::1", 6432));
-        assertThat(postgresql.proxyAddress()).contains(new HostAndPort("10.0.0.11", 6433));
+        assertThat(postgresql.connectAddress()).isEqualTo(new HostPort("fe80::1", 6432));
+        assertThat(postgresql.proxyAddress()).contains(new HostPort("10.0.0.11", 6433));
         assertThat(postgresql.dataDir()).isEqualTo(Path.of("/data/demo"));
         assertThat(postgresql.configDir()).isEqualTo(Path.of("/etc/demo"));
         assertThat(postgresql.configBaseName()).isEqualTo("main");

@@ -5,6 +5,7 @@ import static io.regent.settings.GivenSettings.inForce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ForRole;
 import io.regent.postgres.ServerRole;
 import io.regent.settings.EffectiveSettings.InForce;
@@ -34,7 +35,7 @@ class ClusterSettingsTest {
                                 Duration.ofSeconds(300),
                                 Optional.empty(),
                                 Duration.ZERO,
-                                new SynchronousSettings(SynchronousSettings.Mode.OFF, false, 1, -1),
+                                new SynchronousSettings(SynchronousMode.OFF, false, 1, -1),
                                 false,
                                 Optional.empty(),
                                 Duration.ofMinutes(30),
@@ -131,7 +132,7 @@ class ClusterSettingsTest {
                         Duration.ZERO,
                         Optional.of(Duration.ofSeconds(7)),
                         Duration.ofSeconds(15),
-                        new SynchronousSettings(SynchronousSettings.Mode.OFF, true, 2, 1_048_576),
+                        new SynchronousSettings(SynchronousMode.OFF, true, 2, 1_048_576),
                         false,
                         Optional.empty(),
                         Duration.ofMinutes(1),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.Spec;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
+import io.regent.restapi.client.BasicCredentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

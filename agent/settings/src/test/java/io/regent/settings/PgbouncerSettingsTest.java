@@ -3,7 +3,7 @@ package io.regent.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ class PgbouncerSettingsTest {
 
         assertThat(own)
                 .isEqualTo(new PgbouncerSettings(
-                        List.of(new HostAndPort("10.0.0.7", 6500), new HostAndPort("fd00::1", 6433)),
+                        List.of(new HostPort("10.0.0.7", 6500), new HostPort("fd00::1", 6433)),
                         6500,
                         "regent",
                         Optional.of("it's a secret"),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.Spec;
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
 import io.regent.settings.values.ListenAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class PostgresqlSettingsTest {
     void others_find_the_server_where_it_listens_unless_another_address_is_given_or_needed() {
         String change = "postgresql: {listen: '127.0.0.1,10.0.0.1:6432', connect_address: null}";
 
-        assertThat(settings(change).postgresql().connectAddress()).isEqualTo(new HostAndPort("10.0.0.1", 6432));
+        assertThat(settings(change).postgresql().connectAddress()).isEqualTo(new HostPort("10.0.0.1", 6432));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.HostPort;
+import io.regent.dcs.SynchronousMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +18,11 @@ class ReplicationSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"on,ON", "true,ON", "'off',OFF", "false,OFF", "quorum,QUORUM", "Quorum,QUORUM"})
-    void synchronous_mode_is_a_boolean_or_quorum(String text, SynchronousSettings.Mode mode) {
+    void synchronous_mode_is_a_boolean_or_quorum(String text, SynchronousMode mode) {
         assertThat(inForce(Map.of("synchronous_mode", text)).synchronous().mode())
                 .isEqualTo(mode);
         if (!text.equalsIgnoreCase("quorum")) {
-            boolean flag = mode == SynchronousSettings.Mode.ON;
+            boolean flag = mode == SynchronousMode.ON;
             assertThat(inForce(Map.of("synchronous_mode", flag)).synchronous().mode())
                     .isEqualTo(mode);
         }

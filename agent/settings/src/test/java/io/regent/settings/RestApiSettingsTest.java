@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.Spec;
-import io.regent.settings.RestApiSettings.ServerTokens;
-import io.regent.settings.RestApiSettings.VerifyClient;
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
+import io.regent.restapi.RestApiSettings;
+import io.regent.restapi.RestApiSettings.ServerTokens;
+import io.regent.restapi.RestApiSettings.VerifyClient;
+import io.regent.restapi.client.BasicCredentials;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,8 +51,8 @@ class RestApiSettingsTest {
 
         assertThat(restapi)
                 .isEqualTo(new RestApiSettings(
-                        new HostAndPort("::1", 18008),
-                        new HostAndPort("db1.example.com", 18008),
+                        new HostPort("::1", 18008),
+                        new HostPort("db1.example.com", 18008),
                         Optional.of(new BasicCredentials("admin", "secret")),
                         List.of("10.0.0.0/8", "db2"),
                         true,
@@ -69,7 +71,7 @@ class RestApiSettingsTest {
         assertThat(settings("restapi: {listen: 'db1:18008', connect_address: null}")
                         .restapi()
                         .connectAddress())
-                .isEqualTo(new HostAndPort("db1", 18008));
+                .isEqualTo(new HostPort("db1", 18008));
         assertThatThrownBy(() -> settings("restapi: {listen: '0.0.0.0:18008', connect_address: null}"))
                 .hasMessageContaining("restapi.connect_address: is missing");
     }
@@ -77,7 +79,7 @@ class RestApiSettingsTest {
     @Test
     @Spec("API-001")
     void without_a_host_the_api_listens_everywhere() {
-        assertThat(settings("restapi: {listen: ':8008'}").restapi().listen()).isEqualTo(new HostAndPort("*", 8008));
+        assertThat(settings("restapi: {listen: ':8008'}").restapi().listen()).isEqualTo(new HostPort("*", 8008));
         assertThatThrownBy(() -> settings("restapi: {connect_address: ':8008'}"))
                 .hasMessageContaining("restapi.connect_address: ':8008' is not allowed");
     }

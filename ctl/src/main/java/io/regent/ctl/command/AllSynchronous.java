@@ -4,11 +4,11 @@ import io.regent.ctl.rollout.RestartOrder;
 import io.regent.ctl.rollout.RolloutRun;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.settings.ClusterModes;
-import io.regent.settings.SynchronousSettings.Mode;
+import io.regent.dcs.SynchronousMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ record AllSynchronous(RecordedCluster recorded) {
 
     /** Whether the member does not come to be a synchronous standby without it. */
     static boolean isNeededFor(MemberName member, Cluster cluster) {
-        return ClusterModes.of(cluster).synchronous() == Mode.ON
+        return ClusterModes.of(cluster).synchronous() == SynchronousMode.ON
                 && !cluster.isLedBy(member)
                 && !RestartOrder.isSynchronous(cluster, member)
                 && eligible(cluster).size() > 1;

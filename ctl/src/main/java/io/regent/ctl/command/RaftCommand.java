@@ -14,7 +14,7 @@ import io.regent.dcs.raft.RaftFailure;
 import io.regent.dcs.raft.RaftSettings;
 import io.regent.dcs.raft.RaftStatus;
 import io.regent.settings.DcsSection;
-import io.regent.settings.values.HostAndPort;
+import io.regent.settings.values.ListenAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +95,7 @@ final class RaftCommand implements Command {
     private static HostPort address(Optional<String> given) {
         String text =
                 given.orElseThrow(() -> new Refusal("the member is missing: HOST:PORT, as raft.self_addr says it"));
-        return HostAndPort.parse(text, OptionalInt.of(RaftSettings.DEFAULT_PORT))
+        return ListenAddress.parseOne(text, OptionalInt.of(RaftSettings.DEFAULT_PORT))
                 .map(address -> new HostPort(address.host(), address.port()))
                 .orElseThrow(() -> new Refusal("'%s' is not allowed, it must be HOST:PORT".formatted(text)));
     }

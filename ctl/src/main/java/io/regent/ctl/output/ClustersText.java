@@ -11,6 +11,7 @@ import io.regent.restapi.summary.Trouble.Next;
 import io.regent.restapi.summary.Trouble.Severity;
 import io.regent.restapi.summary.Troubles;
 import io.regent.restapi.summary.Troubles.Store;
+import io.regent.settings.ClusterSettings;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class ClustersText {
     }
 
     private static Glance glance(String name, Part part) {
-        var troubles = new Troubles(part.cluster(), new Advice(name, part.group()));
+        var troubles = new Troubles(part.cluster(), new Advice(name, part.group()), ClusterSettings.maximumLagOnFailover(part.cluster()));
         return new Glance(name, part.group(), part.cluster(), troubles.all(Store.ANSWERS, Map.of()));
     }
 

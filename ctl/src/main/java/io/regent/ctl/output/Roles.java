@@ -1,9 +1,9 @@
 package io.regent.ctl.output;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
-import io.regent.settings.ClusterModes;
-import io.regent.settings.SynchronousSettings.Mode;
+import io.regent.dcs.SynchronousMode;
 
 /** The words for what members are to the cluster. */
 public record Roles(Cluster cluster) {
@@ -27,7 +27,7 @@ public record Roles(Cluster cluster) {
 
     /** Whether commits wait for standbys that the store names. */
     public boolean isSynchronous() {
-        return ClusterModes.of(cluster).synchronous() != Mode.OFF;
+        return ClusterModes.of(cluster).synchronous() != SynchronousMode.OFF;
     }
 
     /** Whether the operator has paused the management of the cluster. */
@@ -36,6 +36,6 @@ public record Roles(Cluster cluster) {
     }
 
     private boolean isQuorum() {
-        return ClusterModes.of(cluster).synchronous() == Mode.QUORUM;
+        return ClusterModes.of(cluster).synchronous() == SynchronousMode.QUORUM;
     }
 }

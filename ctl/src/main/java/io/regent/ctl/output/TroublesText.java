@@ -8,6 +8,7 @@ import io.regent.restapi.summary.Trouble;
 import io.regent.restapi.summary.Trouble.Next;
 import io.regent.restapi.summary.Troubles;
 import io.regent.restapi.summary.Troubles.Store;
+import io.regent.settings.ClusterSettings;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -19,7 +20,7 @@ final class TroublesText {
     /** Each line ended; nothing for a cluster that is well. */
     static String of(Cluster cluster, Advice advice, Store store, int columns) {
         var text = new StringBuilder();
-        for (Trouble trouble : new Troubles(cluster, advice).all(store, Map.of())) {
+        for (Trouble trouble : new Troubles(cluster, advice, ClusterSettings.maximumLagOnFailover(cluster)).all(store, Map.of())) {
             var lines =
                     new StringBuilder(" %s: %s\n".formatted(trouble.severity(), ClusterText.onOneLine(trouble.text())));
             trouble.details().forEach(detail -> lines.append("   - %s\n".formatted(ClusterText.onOneLine(detail))));

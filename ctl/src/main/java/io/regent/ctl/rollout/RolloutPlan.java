@@ -2,13 +2,13 @@ package io.regent.ctl.rollout;
 
 import io.regent.ctl.output.Roles;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.Wire;
-import io.regent.settings.ClusterModes;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class RolloutPlan {
                 .map(Member::name)
                 .filter(name -> last.isPresent() && !last.get().equals(name))
                 .ifPresent(name -> steps.add(new RolloutStep.SwitchBack(
-                        last.get(), name, ClusterModes.of(cluster).synchronous() == Mode.ON)));
+                        last.get(), name, ClusterModes.of(cluster).synchronous() == SynchronousMode.ON)));
         return steps;
     }
 

@@ -2,6 +2,7 @@ package io.regent.dcs;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,9 +37,17 @@ public record DynamicConfig(Map<String, Object> document, Optional<String> exces
 
     /** Whether the cluster replicates another one: the section must say where the WAL comes from. */
     public boolean isStandbyCluster() {
-        return document.get("standby_cluster") instanceof Map<?, ?> upstream
-                && Stream.of("host", "port", "restore_command")
-                        .map(upstream::get)
-                        .anyMatch(value -> value != null && !value.toString().isBlank());
+        return Stream.of("host", "port", "restore_command").anyMatch(key -> standbyCluster(key).isPresent());
+    }
+
+    /** Where a standby cluster streams from; empty when its WAL comes from the archive only. Invalid ports are left out. */
+    public List<HostPort> standbyClusterHosts() {
+        return HostPort.ofLists(standbyCluster("host"), standbyCluster("port"), (_, _) -> {});
+    }
+
+    private Optional<String> standbyCluster(String key) {
+        return document.get("standby_cluster") instanceof Map<?, ?> section
+                ? Optional.ofNullable(section.get(key)).map(Object::toString).filter(text -> !text.isBlank())
+                : Optional.empty();
     }
 }

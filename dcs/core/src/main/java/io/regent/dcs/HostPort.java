@@ -1,13 +1,16 @@
 package io.regent.dcs;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The address of a server.
  *
- * @param host a name or an address, IPv6 without brackets
+ * @param host a name or an address, IPv6 without brackets; {@code *} for all interfaces of a listener
  * @param port 1 to 65535
  */
 public record HostPort(String host, int port) {
@@ -35,9 +38,42 @@ public record HostPort(String host, int port) {
         return hostText() + ":" + port;
     }
 
+    @Override
+    public String toString() {
+        return text();
+    }
+
     /** The host as it stands there. */
     public String hostText() {
         return host.contains(":") ? "[" + host + "]" : host;
+    }
+
+    /**
+     * Pairs comma-separated hosts and ports, as in a connection string of libpq: one port stands for all hosts. Empty when neither is given.
+     *
+     * @param invalid called with each port that cannot be used, and what is allowed instead
+     */
+    public static List<HostPort> ofLists(Optional<String> hosts, Optional<String> ports, BiConsumer<String, String> invalid) {
+        if (hosts.isEmpty() && ports.isEmpty()) {
+            return List.of();
+        }
+        List<String> names = List.of(hosts.orElse("localhost").split(",", -1));
+        List<String> numbers = List.of(ports.orElse(String.valueOf(POSTGRES)).split(",", -1));
+        if (numbers.size() != 1 && numbers.size() != names.size()) {
+            invalid.accept(ports.orElse(""), "one port, or as many as there are hosts");
+            return List.of();
+        }
+        var addresses = new ArrayList<HostPort>();
+        for (int i = 0; i < names.size(); i++) {
+            String text = numbers.get(numbers.size() == 1 ? 0 : i).strip();
+            int number = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+            if (number < 1 || number > LAST_PORT) {
+                invalid.accept(text, "a port from 1 to 65535");
+            } else {
+                addresses.add(new HostPort(names.get(i).strip(), number));
+            }
+        }
+        return addresses;
     }
 
     /** The address in a URL such as {@code postgres://10.0.0.1:5432/postgres}; empty when it is not one. */

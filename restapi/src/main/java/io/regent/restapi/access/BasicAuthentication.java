@@ -1,6 +1,6 @@
 package io.regent.restapi.access;
 
-import io.regent.settings.BasicCredentials;
+import io.regent.restapi.client.BasicCredentials;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;

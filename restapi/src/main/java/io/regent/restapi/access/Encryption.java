@@ -1,9 +1,7 @@
 package io.regent.restapi.access;
 
-import io.regent.settings.Fault;
-import io.regent.settings.RestApiSettings;
-import io.regent.settings.RestApiSettings.Tls;
-import io.regent.settings.RestApiSettings.VerifyClient;
+import io.regent.restapi.RestApiSettings.Tls;
+import io.regent.restapi.RestApiSettings.VerifyClient;
 import io.regent.transport.tls.Authorities;
 import io.regent.transport.tls.CipherList;
 import io.regent.transport.tls.Identity;
@@ -18,7 +16,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
@@ -61,16 +58,6 @@ public record Encryption(
                         .orElse(List.of()),
                 cipherSuites(settings),
                 settings.verifyClient());
-    }
-
-    /** Why the files that the section names cannot be used; empty when they can. Reads them. */
-    public static Optional<Fault> fault(RestApiSettings section) {
-        try {
-            section.tls().ifPresent(Encryption::read);
-            return Optional.empty();
-        } catch (InvalidTls e) {
-            return Optional.of(new Fault(e.setting(), e.problem(), Optional.empty()));
-        }
     }
 
     /** When the first of the certificates ends that clients are shown. */

@@ -1,6 +1,5 @@
 package io.regent.restapi.client;
 
-import io.regent.settings.BasicCredentials;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,5 @@
 package io.regent.restapi.client;
 
-import io.regent.settings.BasicCredentials;
 import io.regent.transport.net.Dialer;
 import io.regent.transport.tls.InvalidTls;
 import java.io.IOException;

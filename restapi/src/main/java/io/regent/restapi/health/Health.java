@@ -2,10 +2,10 @@ package io.regent.restapi.health;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberRole;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Stuck;
 import io.regent.restapi.StatusSnapshot;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -31,11 +31,11 @@ public record Health(StatusSnapshot status, Query query, long nowNanos) {
             case REPLICA -> isReplica() && hasTags();
             case READ_ONLY -> (leadsPrimary() || leadsStandbyCluster() || isReplica()) && hasTags();
             case HEALTH -> letsSessionsIn() && hasTags();
-            case SYNC -> isListed(Mode.ON) && isReplica() && hasTags();
-            case READ_ONLY_SYNC -> servesReadsOrIsListed(Mode.ON) && hasTags();
+            case SYNC -> isListed(SynchronousMode.ON) && isReplica() && hasTags();
+            case READ_ONLY_SYNC -> servesReadsOrIsListed(SynchronousMode.ON) && hasTags();
             case ASYNC -> view().isPresent() && isReplica() && !isSynchronous() && hasTags();
-            case QUORUM -> isListed(Mode.QUORUM) && isReplica() && hasTags();
-            case READ_ONLY_QUORUM -> servesReadsOrIsListed(Mode.QUORUM) && hasTags();
+            case QUORUM -> isListed(SynchronousMode.QUORUM) && isReplica() && hasTags();
+            case READ_ONLY_QUORUM -> servesReadsOrIsListed(SynchronousMode.QUORUM) && hasTags();
             case NONE -> false;
         };
     }
@@ -105,15 +105,15 @@ public record Health(StatusSnapshot status, Query query, long nowNanos) {
                 .orElse(true);
     }
 
-    private boolean servesReadsOrIsListed(Mode mode) {
+    private boolean servesReadsOrIsListed(SynchronousMode mode) {
         return view().isPresent() && (leadsPrimary() || leadsStandbyCluster() || (isListed(mode) && isReplica()));
     }
 
     private boolean isSynchronous() {
-        return isListed(Mode.ON) || isListed(Mode.QUORUM);
+        return isListed(SynchronousMode.ON) || isListed(SynchronousMode.QUORUM);
     }
 
-    private boolean isListed(Mode mode) {
+    private boolean isListed(SynchronousMode mode) {
         return status.settings().synchronous() == mode
                 && view().flatMap(Cluster::sync)
                         .filter(sync -> sync.value().isStandby(status.node().name()))

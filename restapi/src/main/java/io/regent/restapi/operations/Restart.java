@@ -1,6 +1,7 @@
 package io.regent.restapi.operations;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
 import io.regent.restapi.Operations;
@@ -16,7 +17,6 @@ import io.regent.restapi.ScheduledRestart;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.operations.ApiReply.Sentence;
 import io.regent.restapi.operations.RestartBody.PauseState;
-import io.regent.settings.ClusterModes;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.util.Map;

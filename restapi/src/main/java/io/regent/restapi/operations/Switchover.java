@@ -1,6 +1,7 @@
 package io.regent.restapi.operations;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
@@ -20,7 +21,6 @@ import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.PeerStatus;
 import io.regent.restapi.operations.ApiReply.Sentence;
-import io.regent.settings.ClusterModes;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;

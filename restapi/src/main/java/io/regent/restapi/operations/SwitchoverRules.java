@@ -1,16 +1,16 @@
 package io.regent.restapi.operations;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.CandidateAnswer.Answered;
 import io.regent.restapi.CandidateAnswer.Silent;
 import io.regent.restapi.operations.ApiReply.Sentence;
-import io.regent.settings.ClusterModes;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,7 +110,7 @@ record SwitchoverRules(FailoverAction action, FailoverBody body, Cluster cluster
     }
 
     private boolean mustBeSynchronous() {
-        return action == FailoverAction.SWITCHOVER && modes.synchronous() == Mode.ON;
+        return action == FailoverAction.SWITCHOVER && modes.synchronous() == SynchronousMode.ON;
     }
 
     private boolean isSynchronous(MemberName member) {

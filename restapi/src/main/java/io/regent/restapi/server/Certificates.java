@@ -1,7 +1,7 @@
 package io.regent.restapi.server;
 
+import io.regent.restapi.RestApiSettings.Tls;
 import io.regent.restapi.access.Encryption;
-import io.regent.settings.RestApiSettings.Tls;
 import io.regent.transport.tls.InvalidTls;
 import java.util.Optional;
 import java.util.function.Consumer;

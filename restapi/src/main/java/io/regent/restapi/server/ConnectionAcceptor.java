@@ -1,7 +1,7 @@
 package io.regent.restapi.server;
 
+import io.regent.restapi.RestApiSettings.VerifyClient;
 import io.regent.restapi.access.Encryption;
-import io.regent.settings.RestApiSettings.VerifyClient;
 import io.undertow.UndertowOptions;
 import io.undertow.protocols.ssl.UndertowXnioSsl;
 import io.undertow.server.DefaultByteBufferPool;

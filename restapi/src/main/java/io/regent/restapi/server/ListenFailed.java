@@ -1,13 +1,13 @@
 package io.regent.restapi.server;
 
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
 
 /** The server cannot listen where {@code restapi.listen} says. The message is written for the operator. */
 public final class ListenFailed extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    ListenFailed(HostAndPort address, Throwable cause) {
+    ListenFailed(HostPort address, Throwable cause) {
         super("restapi.listen: can't listen on %s: %s".formatted(address, rootOf(cause)), cause);
     }
 

@@ -1,7 +1,7 @@
 package io.regent.restapi.server;
 
-import io.regent.settings.RestApiSettings;
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
+import io.regent.restapi.RestApiSettings;
 import io.undertow.UndertowOptions;
 import io.undertow.server.Connectors;
 import io.undertow.server.DefaultByteBufferPool;
@@ -178,7 +178,7 @@ final class Listeners implements AutoCloseable {
         }
     }
 
-    private static InetSocketAddress resolved(HostAndPort address) throws UnknownHostException {
+    private static InetSocketAddress resolved(HostPort address) throws UnknownHostException {
         if (address.host().equals("*")) {
             return new InetSocketAddress(address.port());
         }

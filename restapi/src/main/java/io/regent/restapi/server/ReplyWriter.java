@@ -1,6 +1,9 @@
 package io.regent.restapi.server;
 
+import io.regent.dcs.RegentVersion;
 import io.regent.postgres.wal.Lsn;
+import io.regent.restapi.RestApiSettings;
+import io.regent.restapi.RestApiSettings.ServerTokens;
 import io.regent.restapi.client.ConsentAnswer;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.operations.ApiReply;
@@ -9,9 +12,6 @@ import io.regent.restapi.operations.ApiReply.Consent;
 import io.regent.restapi.operations.ApiReply.Document;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
 import io.regent.restapi.operations.ApiReply.Sentence;
-import io.regent.settings.RegentVersion;
-import io.regent.settings.RestApiSettings;
-import io.regent.settings.RestApiSettings.ServerTokens;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.DateUtils;
 import io.undertow.util.Headers;

@@ -1,12 +1,12 @@
 package io.regent.restapi.server;
 
+import io.regent.dcs.HostPort;
 import io.regent.dcs.MonotonicClock;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.Operations;
 import io.regent.restapi.PresentStatusSource;
+import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.Encryption;
-import io.regent.settings.RestApiSettings;
-import io.regent.settings.values.HostAndPort;
 import io.regent.transport.tls.InvalidTls;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -118,7 +118,7 @@ public final class RestApiServer implements AutoCloseable {
 
     /** Opens the new address before the old one is closed, unless both are the same port. */
     private HttpListener moved(RestApiSettings changed) {
-        HostAndPort before = settings.listen();
+        HostPort before = settings.listen();
         if (changed.listen().port() != before.port()) {
             HttpListener opened = listeners.open(changed);
             httpListener.close();

@@ -2,6 +2,7 @@ package io.regent.restapi.server;
 
 import io.regent.dcs.MonotonicClock;
 import io.regent.restapi.AccessRules;
+import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.AccessControl;
 import io.regent.restapi.access.AccessControl.Caller;
 import io.regent.restapi.health.Query;
@@ -9,7 +10,6 @@ import io.regent.restapi.history.ClusterHistory;
 import io.regent.restapi.operations.ApiReply;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
 import io.regent.restapi.operations.ApiReply.Sentence;
-import io.regent.settings.RestApiSettings;
 import io.undertow.attribute.ExchangeAttribute;
 import io.undertow.attribute.ResponseTimeAttribute;
 import io.undertow.server.HttpHandler;

@@ -1,12 +1,12 @@
 package io.regent.restapi.status;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.Member;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.wal.Lsn;
-import io.regent.settings.ClusterModes;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,10 +1,12 @@
 package io.regent.restapi.status;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.WritesBlocked.Cause;
 import io.regent.restapi.StatusSnapshot;
@@ -16,9 +18,6 @@ import io.regent.restapi.summary.Trouble.Next;
 import io.regent.restapi.summary.Trouble.Severity;
 import io.regent.restapi.summary.Troubles;
 import io.regent.restapi.summary.Troubles.Store;
-import io.regent.settings.ClusterModes;
-import io.regent.settings.StandbyClusterSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +41,7 @@ public final class ConsoleDocument {
     public static Map<String, @Nullable Object> of(StatusSnapshot status, ClusterHistory history, long nowNanos) {
         Cluster cluster = withOwnFacts(status.dcs().lastRead().orElse(Cluster.EMPTY), status);
         var modes = ClusterModes.of(cluster);
-        var troubles = new Troubles(cluster, new Advice(status.node().scope(), Optional.empty()));
+        var troubles = new Troubles(cluster, new Advice(status.node().scope(), Optional.empty()), status.settings().maximumLagOnFailover());
         Optional<Trouble> silence = withStore(status, nowNanos);
         Store store = silence.isPresent() ? Store.SILENT : Store.ANSWERS;
         Optional<WritesBlocked> blocked =
@@ -76,7 +75,7 @@ public final class ConsoleDocument {
         if (status.safeguards().failsafeActiveAt(nowNanos)) {
             document.put("failsafe", true);
         }
-        if (modes.synchronous() != Mode.OFF) {
+        if (modes.synchronous() != SynchronousMode.OFF) {
             document.put("synchronous", modes.synchronous().name().toLowerCase(Locale.ROOT));
         }
         if (modes.standbyCluster()) {
@@ -173,8 +172,7 @@ public final class ConsoleDocument {
     /** Where a standby cluster has its log from, in words. */
     private static String otherSite(Cluster cluster) {
         List<String> hosts = cluster.config()
-                .flatMap(config -> StandbyClusterSettings.in(config.value()))
-                .map(site -> site.hosts().stream().map(HostPort::text).toList())
+                .map(config -> config.value().standbyClusterHosts().stream().map(HostPort::text).toList())
                 .orElse(List.of());
         return hosts.isEmpty() ? "an archive" : String.join(", ", hosts);
     }

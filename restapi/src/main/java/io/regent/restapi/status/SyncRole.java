@@ -3,9 +3,9 @@ package io.regent.restapi.status;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.restapi.StatusSnapshot;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.Optional;
 
 /** What a standby is to synchronous replication. */
@@ -34,7 +34,7 @@ public enum SyncRole {
     }
 
     /** The role of a member that does not lead, according to the {@code sync} key and the mode. */
-    static Optional<SyncRole> of(Cluster cluster, MemberName member, Mode mode) {
+    static Optional<SyncRole> of(Cluster cluster, MemberName member, SynchronousMode mode) {
         boolean isListed = cluster.sync()
                 .map(Versioned::value)
                 .filter(sync -> sync.isStandby(member))

@@ -4,6 +4,7 @@ import static io.regent.restapi.summary.Trouble.Severity.CRITICAL;
 import static io.regent.restapi.summary.Trouble.Severity.WARNING;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberRole;
@@ -14,8 +15,6 @@ import io.regent.dcs.wire.RestoreRecord;
 import io.regent.postgres.SlotName;
 import io.regent.restapi.summary.Trouble.Next;
 import io.regent.restapi.summary.Trouble.Severity;
-import io.regent.settings.ClusterModes;
-import io.regent.settings.ClusterSettings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,11 +52,14 @@ public final class Troubles {
     private final ClusterModes modes;
     private final long lagLimit;
 
-    public Troubles(Cluster cluster, Advice advice) {
+    /**
+     * @param lagLimit {@code maximum_lag_on_failover}, in bytes
+     */
+    public Troubles(Cluster cluster, Advice advice, long lagLimit) {
         this.cluster = cluster;
         this.advice = advice;
         this.modes = ClusterModes.of(cluster);
-        this.lagLimit = ClusterSettings.maximumLagOnFailover(cluster);
+        this.lagLimit = lagLimit;
     }
 
     /**

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.restapi.access.BasicAuthentication.Verdict;
-import io.regent.settings.BasicCredentials;
+import io.regent.restapi.client.BasicCredentials;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;

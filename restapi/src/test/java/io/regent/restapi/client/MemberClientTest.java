@@ -10,7 +10,6 @@ import io.regent.restapi.client.RestAnswer.Replied;
 import io.regent.restapi.client.RestAnswer.Unanswered;
 import io.regent.restapi.client.RestAnswer.Unreachable;
 import io.regent.restapi.client.Scripted.Ending;
-import io.regent.settings.BasicCredentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -9,11 +9,11 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.Stuck;
 import io.regent.postgres.wal.Lsn;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.TestNode;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,8 +26,8 @@ class HealthTest {
     private static final List<StatusSnapshot> NODES = List.of(
             TestNode.leader().snapshot(),
             TestNode.replica().snapshot(),
-            TestNode.replica().synchronous(Mode.ON, ME).snapshot(),
-            TestNode.replica().synchronous(Mode.QUORUM, ME).snapshot(),
+            TestNode.replica().synchronous(SynchronousMode.ON, ME).snapshot(),
+            TestNode.replica().synchronous(SynchronousMode.QUORUM, ME).snapshot(),
             TestNode.replica()
                     .remembering(MemberRole.STANDBY_LEADER)
                     .inStandbyCluster()
@@ -84,7 +84,7 @@ class HealthTest {
     @Test
     @Spec({"API-029", "HA-019"})
     void the_case_of_a_synchronous_standby_does_not_count() {
-        var standby = TestNode.replica().synchronous(Mode.ON, new MemberName("PG-1"));
+        var standby = TestNode.replica().synchronous(SynchronousMode.ON, new MemberName("PG-1"));
 
         assertThat(code(standby.snapshot(), "/sync", "")).isEqualTo("200");
         assertThat(code(standby.snapshot(), "/async", "")).isEqualTo("503");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ClientAccess;
 import io.regent.postgres.PendingRestart;
@@ -20,7 +21,6 @@ import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.Takeovers.Reason;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.history.ClusterHistory;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,7 @@ class MetricsTest {
     @Test
     @Spec({"API-069", "API-070", "API-071"})
     void a_standby_shows_what_it_received_and_replayed() {
-        assertThat(lines(TestNode.replica().synchronous(Mode.ON, ME)))
+        assertThat(lines(TestNode.replica().synchronous(SynchronousMode.ON, ME)))
                 .contains(
                         "patroni_primary 0",
                         "patroni_replica 1",

@@ -7,7 +7,7 @@ import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.FakeStatus;
 import io.regent.restapi.TestNode;
-import io.regent.settings.BasicCredentials;
+import io.regent.restapi.client.BasicCredentials;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;

@@ -13,6 +13,7 @@ import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.WriteAnswer;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.wal.Lsn;
@@ -34,7 +35,6 @@ import io.regent.restapi.TestNode;
 import io.regent.restapi.TestSettings;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.server.OpenApi.Operation;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -186,8 +186,8 @@ class OpenApiTest {
                         .leading()
                         .remembering(MemberRole.STANDBY_LEADER)
                         .inStandbyCluster(),
-                TestNode.replica().synchronous(Mode.ON, ME),
-                TestNode.replica().synchronous(Mode.QUORUM, ME),
+                TestNode.replica().synchronous(SynchronousMode.ON, ME),
+                TestNode.replica().synchronous(SynchronousMode.QUORUM, ME),
                 TestNode.replica().down(MemberState.STOPPED).withStaleLoop(),
                 TestNode.leader().paused(),
                 TestNode.leader().withCluster(Cluster.EMPTY),

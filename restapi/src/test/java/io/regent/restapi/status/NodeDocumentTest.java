@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.Role;
 import io.regent.postgres.Stuck;
@@ -20,7 +21,6 @@ import io.regent.restapi.Safeguards;
 import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.ScheduledRestart;
 import io.regent.restapi.TestNode;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Map;
@@ -95,13 +95,13 @@ class NodeDocumentTest {
     @Test
     @Spec({"API-055", "HA-150"})
     void only_a_listed_standby_says_that_it_is_synchronous() {
-        assertThat(document(TestNode.replica().synchronous(Mode.ON, ME)))
+        assertThat(document(TestNode.replica().synchronous(SynchronousMode.ON, ME)))
                 .containsEntry("sync_standby", true)
                 .doesNotContainKey("quorum_standby");
-        assertThat(document(TestNode.replica().synchronous(Mode.QUORUM, ME)))
+        assertThat(document(TestNode.replica().synchronous(SynchronousMode.QUORUM, ME)))
                 .containsEntry("quorum_standby", true)
                 .doesNotContainKey("sync_standby");
-        assertThat(document(TestNode.replica().synchronous(Mode.OFF, ME)))
+        assertThat(document(TestNode.replica().synchronous(SynchronousMode.OFF, ME)))
                 .doesNotContainKeys("sync_standby", "quorum_standby");
     }
 

@@ -3,6 +3,8 @@ package io.regent.agent.configuration;
 import io.regent.agent.view.Settings;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.tls.InvalidTls;
+import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.Encryption;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Checked;
@@ -195,7 +197,7 @@ public final class LiveSettings {
         try {
             Checked<AgentSettings> read = inForce.file().loadAgain(source, environment);
             read.warnings().forEach(LOG::warn);
-            Optional<Fault> fault = Encryption.fault(read.value().restapi());
+            Optional<Fault> fault = tlsFault(read.value().restapi());
             fault.map(Fault::toString).ifPresent(LiveSettings::tellRefusal);
             return fault.isEmpty() && use(read.value());
         } catch (InvalidSettings e) {
@@ -214,7 +216,7 @@ public final class LiveSettings {
         AgentSettings before = inForce.file();
         try {
             Optional<Checked<AgentSettings>> read = before.withSecretsReadAgain();
-            read.flatMap(fresh -> Encryption.fault(fresh.value().restapi())).ifPresent(fault -> {
+            read.flatMap(fresh -> tlsFault(fresh.value().restapi())).ifPresent(fault -> {
                 throw new InvalidSettings(List.of(fault));
             });
             refusalOfSecrets = Optional.empty();
@@ -229,6 +231,16 @@ public final class LiveSettings {
             }
             refusalOfSecrets = refusal;
             return false;
+        }
+    }
+
+    /** Why the files that the section names cannot be used; empty when they can. Reads them. */
+    public static Optional<Fault> tlsFault(RestApiSettings section) {
+        try {
+            section.tls().ifPresent(Encryption::read);
+            return Optional.empty();
+        } catch (InvalidTls e) {
+            return Optional.of(new Fault(e.setting(), e.problem(), Optional.empty()));
         }
     }
 

@@ -6,6 +6,7 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.execution.BackgroundSlot.Progress;
 import io.regent.agent.pooler.Poolers;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.LogArchive;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
@@ -14,7 +15,6 @@ import io.regent.postgres.ServerProcess.Signal;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.StopListener;
 import io.regent.postgres.StopMode;
-import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -196,7 +196,7 @@ final class ServerStop {
     private Optional<Duration> stopTimeout() {
         return settings.cluster()
                 .primaryStopTimeout()
-                .filter(limit -> settings.cluster().synchronous().mode() != SynchronousSettings.Mode.OFF);
+                .filter(limit -> settings.cluster().synchronous().mode() != SynchronousMode.OFF);
     }
 
     /** Without a checkpoint; what does not obey is killed. */

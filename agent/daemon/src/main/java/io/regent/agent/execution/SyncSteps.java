@@ -16,6 +16,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.Wire;
@@ -23,7 +24,6 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.SyncNames;
-import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -103,7 +103,7 @@ final class SyncSteps {
 
     /** Once for as long as it is so. */
     private void tellNamesakes(View view) {
-        boolean matters = view.leads() && view.settings().sync().mode() != SynchronousSettings.Mode.OFF;
+        boolean matters = view.leads() && view.settings().sync().mode() != SynchronousMode.OFF;
         var found = new TreeSet<MemberName>();
         if (matters) {
             view.cluster()

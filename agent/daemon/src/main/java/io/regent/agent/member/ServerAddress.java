@@ -6,7 +6,6 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.postgres.ListenAddresses;
 import io.regent.settings.PostgresqlSettings;
-import io.regent.settings.values.HostAndPort;
 import java.util.Optional;
 
 /**
@@ -51,7 +50,7 @@ public final class ServerAddress {
         return new ListenAddresses(local.listen().hosts(), local.listen().port());
     }
 
-    private static HostPort hostPort(HostAndPort address) {
+    private static HostPort hostPort(HostPort address) {
         return new HostPort(address.host(), address.port());
     }
 }

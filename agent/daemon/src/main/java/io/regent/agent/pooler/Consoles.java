@@ -1,6 +1,6 @@
 package io.regent.agent.pooler;
 
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -20,28 +20,28 @@ final class Consoles implements AutoCloseable {
     /** What is said to one pooler, and heard of it. */
     @FunctionalInterface
     interface Talk<T> {
-        T with(HostAndPort pooler, PoolerProcesses processes) throws InterruptedException;
+        T with(HostPort pooler, PoolerProcesses processes) throws InterruptedException;
     }
 
-    private final Map<HostAndPort, PoolerProcesses> consoles = new LinkedHashMap<>();
+    private final Map<HostPort, PoolerProcesses> consoles = new LinkedHashMap<>();
     private final ExecutorService talks =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("pooler").factory());
 
     /** Begins to connect to each, and does not wait for it. */
-    Consoles(Collection<HostAndPort> poolers, Function<HostAndPort, PoolerProcesses> open) {
+    Consoles(Collection<HostPort> poolers, Function<HostPort, PoolerProcesses> open) {
         poolers.forEach(pooler -> consoles.computeIfAbsent(pooler, open));
     }
 
     /** Talks to some of them, all at once, and waits for the last. */
-    <T> Map<HostAndPort, T> each(Collection<HostAndPort> poolers, Talk<T> talk) throws InterruptedException {
+    <T> Map<HostPort, T> each(Collection<HostPort> poolers, Talk<T> talk) throws InterruptedException {
         var asked = new LinkedHashMap<>(consoles);
         asked.keySet().retainAll(poolers);
         List<Callable<T>> questions = asked.entrySet().stream()
                 .<Callable<T>>map(entry -> () -> talk.with(entry.getKey(), entry.getValue()))
                 .toList();
         Iterator<Future<T>> answers = talks.invokeAll(questions).iterator();
-        var heard = new LinkedHashMap<HostAndPort, T>();
-        for (HostAndPort pooler : asked.keySet()) {
+        var heard = new LinkedHashMap<HostPort, T>();
+        for (HostPort pooler : asked.keySet()) {
             try {
                 heard.put(pooler, answers.next().get());
             } catch (ExecutionException e) {
@@ -52,8 +52,8 @@ final class Consoles implements AutoCloseable {
     }
 
     /** Talks to all of them, and returns a sentence for each with which that failed. */
-    Map<HostAndPort, String> failures(Talk<Optional<String>> talk) throws InterruptedException {
-        var failures = new LinkedHashMap<HostAndPort, String>();
+    Map<HostPort, String> failures(Talk<Optional<String>> talk) throws InterruptedException {
+        var failures = new LinkedHashMap<HostPort, String>();
         each(consoles.keySet(), talk)
                 .forEach((pooler, failure) ->
                         failure.ifPresent(what -> failures.put(pooler, "PgBouncer at %s %s".formatted(pooler, what))));

@@ -5,11 +5,11 @@ import io.regent.agent.pooler.PoolerConsole.Answer.Said;
 import io.regent.agent.pooler.PoolerConsole.Answer.Silent;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,10 +45,10 @@ record HoldingBack(
      * @param before those that a member has paused already, and that nobody else has
      * @return what came of it, for the operator
      */
-    String begin(Collection<HostAndPort> poolers, Set<HostAndPort> before) throws InterruptedException {
+    String begin(Collection<HostPort> poolers, Set<HostPort> before) throws InterruptedException {
         try (var consoles = new Consoles(poolers, pooler -> access.open(own, pooler))) {
-            Map<HostAndPort, String> failures = consoles.failures((_, processes) -> greet(processes));
-            Map<HostAndPort, Integer> present = consoles.each(
+            Map<HostPort, String> failures = consoles.failures((_, processes) -> greet(processes));
+            Map<HostPort, Integer> present = consoles.each(
                     poolers.stream()
                             .filter(pooler -> !failures.containsKey(pooler))
                             .toList(),
@@ -70,13 +70,13 @@ record HoldingBack(
     }
 
     /** The note comes first: a pooler is not paused unless others know of it. */
-    private List<String> pause(Map<HostAndPort, Integer> poolers, Set<HostAndPort> before, Consoles consoles)
+    private List<String> pause(Map<HostPort, Integer> poolers, Set<HostPort> before, Consoles consoles)
             throws InterruptedException {
         Deadline end = Deadline.after(access.clock().nanos(), atMost);
         if (!isNoted(poolers, end)) {
             return List.of("the DCS has taken no note of it, so no PgBouncer was paused");
         }
-        Map<HostAndPort, Answer> answers = consoles.each(poolers.keySet(), (_, processes) -> pause(processes));
+        Map<HostPort, Answer> answers = consoles.each(poolers.keySet(), (_, processes) -> pause(processes));
         var ours = new LinkedHashMap<>(poolers);
         ours.keySet()
                 .removeIf(pooler -> !before.contains(pooler)
@@ -105,7 +105,7 @@ record HoldingBack(
         };
     }
 
-    private boolean isNoted(Map<HostAndPort, Integer> poolers, Deadline end) {
+    private boolean isNoted(Map<HostPort, Integer> poolers, Deadline end) {
         String text = new PauseNote(poolers, atMost).text();
         if (access.store().write(ClusterKey.POOLERS, text, new Precondition.Anything())
                 instanceof WriteAnswer.Done(long revision)) {

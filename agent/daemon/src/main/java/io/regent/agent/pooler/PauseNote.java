@@ -1,6 +1,7 @@
 package io.regent.agent.pooler;
 
-import io.regent.settings.values.HostAndPort;
+import io.regent.dcs.HostPort;
+import io.regent.settings.values.ListenAddress;
 import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.Collections;
@@ -15,7 +16,7 @@ import java.util.OptionalInt;
  * @param poolers where their consoles are, each with the number of its processes
  * @param atMost for how long, from when a member has first seen the note: clocks of machines differ
  */
-record PauseNote(Map<HostAndPort, Integer> poolers, Duration atMost) {
+record PauseNote(Map<HostPort, Integer> poolers, Duration atMost) {
 
     static final PauseNote NONE = new PauseNote(Map.of(), Duration.ZERO);
 
@@ -30,10 +31,10 @@ record PauseNote(Map<HostAndPort, Integer> poolers, Duration atMost) {
             return NONE;
         }
         Map<?, ?> processes = object.get("processes") instanceof Map<?, ?> counts ? counts : Map.of();
-        var poolers = new LinkedHashMap<HostAndPort, Integer>();
+        var poolers = new LinkedHashMap<HostPort, Integer>();
         for (Object pooler : paused) {
             int count = processes.get(String.valueOf(pooler)) instanceof Number number ? number.intValue() : 1;
-            HostAndPort.parse(String.valueOf(pooler), OptionalInt.empty())
+            ListenAddress.parseOne(String.valueOf(pooler), OptionalInt.empty())
                     .ifPresent(console -> poolers.put(console, count));
         }
         return new PauseNote(poolers, Duration.ofSeconds(seconds.longValue()));
@@ -43,7 +44,7 @@ record PauseNote(Map<HostAndPort, Integer> poolers, Duration atMost) {
     String text() {
         var object = new LinkedHashMap<String, Object>();
         object.put(
-                "paused", poolers.keySet().stream().map(HostAndPort::toString).toList());
+                "paused", poolers.keySet().stream().map(HostPort::toString).toList());
         object.put("seconds", atMost.toSeconds());
         var processes = new LinkedHashMap<String, Object>();
         poolers.forEach((pooler, count) -> processes.put(pooler.toString(), count));

@@ -15,7 +15,6 @@ import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.Outcome;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -210,7 +209,7 @@ final class PgBouncers implements Poolers {
         note(cluster)
                 .ifPresent(note ->
                         before.addAll(PauseNote.read(note.value()).poolers().keySet()));
-        List<HostAndPort> poolers =
+        List<HostPort> poolers =
                 Pooler.all(own.get(), cluster).stream().map(Pooler::console).toList();
         try {
             return told(new HoldingBack(access, own.get(), access.patience(), this::noted).begin(poolers, before));
@@ -305,7 +304,7 @@ final class PgBouncers implements Poolers {
         if (own.isEmpty()) {
             return Optional.empty();
         }
-        List<HostAndPort> poolers =
+        List<HostPort> poolers =
                 Pooler.all(own.get(), cluster).stream().map(Pooler::console).toList();
         try (var consoles = new Consoles(poolers, pooler -> access.open(own.get(), pooler))) {
             Collection<String> failures = consoles.failures((_, processes) -> HoldingBack.greet(processes))

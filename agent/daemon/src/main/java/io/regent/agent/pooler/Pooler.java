@@ -1,10 +1,11 @@
 package io.regent.agent.pooler;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
+import io.regent.settings.values.ListenAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -15,7 +16,7 @@ import java.util.OptionalInt;
  * @param console where it is told what to do, which is where its clients come in as well
  * @param beside the member whose agent looks after its file; absent for one that runs elsewhere
  */
-record Pooler(HostAndPort console, Optional<MemberName> beside) {
+record Pooler(HostPort console, Optional<MemberName> beside) {
 
     /** Those that the operator has listed, or those that the members have published. */
     static List<Pooler> all(PgbouncerSettings settings, Cluster cluster) {
@@ -30,7 +31,7 @@ record Pooler(HostAndPort console, Optional<MemberName> beside) {
     }
 
     /** The pooler whose console is there. */
-    static Pooler at(HostAndPort console, Cluster cluster) {
+    static Pooler at(HostPort console, Cluster cluster) {
         return new Pooler(
                 console,
                 cluster.members().stream()
@@ -40,7 +41,7 @@ record Pooler(HostAndPort console, Optional<MemberName> beside) {
                         .findFirst());
     }
 
-    private static Optional<HostAndPort> console(Member member) {
-        return member.pgbouncer().flatMap(console -> HostAndPort.parse(console, OptionalInt.empty()));
+    private static Optional<HostPort> console(Member member) {
+        return member.pgbouncer().flatMap(console -> ListenAddress.parseOne(console, OptionalInt.empty()));
     }
 }

@@ -10,7 +10,6 @@ import io.regent.postgres.server.Program;
 import io.regent.restapi.client.MemberClient;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ record PoolerAccess(
         MachineClock clock) {
 
     /** Begins to connect. */
-    PoolerProcesses open(PgbouncerSettings own, HostAndPort console) {
+    PoolerProcesses open(PgbouncerSettings own, HostPort console) {
         String psql = ServerConfiguration.of(settings).programs().command("psql");
         return new PoolerProcesses(() -> PoolerConsole.open(psql, own, console, clock), clock);
     }

@@ -2,10 +2,10 @@ package io.regent.agent.pooler;
 
 import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.HostPort;
 import io.regent.postgres.files.Conninfo;
 import io.regent.postgres.server.ServerEnvironment;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -121,7 +121,7 @@ final class PoolerConsole implements AutoCloseable {
      *
      * @param psql the program
      */
-    static PoolerConsole open(String psql, PgbouncerSettings settings, HostAndPort where, MachineClock clock) {
+    static PoolerConsole open(String psql, PgbouncerSettings settings, HostPort where, MachineClock clock) {
         var builder = new ProcessBuilder(
                         psql,
                         "--no-psqlrc",

@@ -7,7 +7,6 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ final class Reconciler {
     private final AtomicBoolean running = new AtomicBoolean();
 
     /** Poolers that a switchover has paused and that have not confirmed their RESUME, each with its number of processes. */
-    private final Map<HostAndPort, Integer> owedResume = new ConcurrentHashMap<>();
+    private final Map<HostPort, Integer> owedResume = new ConcurrentHashMap<>();
 
     private volatile Optional<Cycle> latest = Optional.empty();
     private volatile Optional<String> problem = Optional.empty();
@@ -68,7 +67,7 @@ final class Reconciler {
     private Optional<Announcement> announcement = Optional.empty();
 
     // for the one check that runs at a time
-    private final Map<HostAndPort, Reconciliation> poolers = new ConcurrentHashMap<>();
+    private final Map<HostPort, Reconciliation> poolers = new ConcurrentHashMap<>();
     private final Set<HostPort> primaries = new HashSet<>();
     private Optional<Deadline> nextProgramRun = Optional.empty();
     private boolean differed;
@@ -161,7 +160,7 @@ final class Reconciler {
 
     private List<String> reconcile(Cycle cycle, HostPort primary) throws InterruptedException {
         PgbouncerSettings own = cycle.own();
-        Map<HostAndPort, Wanted> wanted = wanted(cycle, primary);
+        Map<HostPort, Wanted> wanted = wanted(cycle, primary);
         poolers.keySet().retainAll(wanted.keySet());
         wanted.keySet().forEach(this::reconciliation);
         var problems = new ArrayList<String>();
@@ -178,7 +177,7 @@ final class Reconciler {
                     .removeIf(entry -> entry.getValue().written().isEmpty()
                             || !reconciliation(entry.getKey()).isReloadOwed());
         }
-        Map<HostAndPort, String> differences = differences(own, wanted);
+        Map<HostPort, String> differences = differences(own, wanted);
         if (differences.keySet().stream().map(this::reconciliation).anyMatch(Reconciliation::isMisdirected)
                 && mayRunProgram(cycle)) {
             nextProgramRun = Optional.of(Deadline.after(access.clock().nanos(), access.patience()));
@@ -196,11 +195,11 @@ final class Reconciler {
         return problems;
     }
 
-    private Reconciliation reconciliation(HostAndPort pooler) {
+    private Reconciliation reconciliation(HostPort pooler) {
         return poolers.computeIfAbsent(pooler, Reconciliation::new);
     }
 
-    private Map<HostAndPort, String> differences(PgbouncerSettings own, Map<HostAndPort, Wanted> wanted)
+    private Map<HostPort, String> differences(PgbouncerSettings own, Map<HostPort, Wanted> wanted)
             throws InterruptedException {
         try (var consoles = new Consoles(wanted.keySet(), pooler -> access.open(own, pooler))) {
             return consoles.failures((pooler, processes) ->
@@ -209,10 +208,10 @@ final class Reconciler {
     }
 
     /** The poolers that this member looks after. */
-    private Map<HostAndPort, Wanted> wanted(Cycle cycle, HostPort primary) {
+    private Map<HostPort, Wanted> wanted(Cycle cycle, HostPort primary) {
         PgbouncerSettings own = cycle.own();
         Set<HostPort> others = others(cycle, primary);
-        var wanted = new LinkedHashMap<HostAndPort, Wanted>();
+        var wanted = new LinkedHashMap<HostPort, Wanted>();
         for (Pooler pooler : Pooler.all(own, cycle.cluster())) {
             boolean hasFile = own.databasesFile().isPresent() && pooler.beside().isPresent();
             if (hasFile ? pooler.beside().get().equals(me) : cycle.leadsUntil().isPresent()) {
@@ -287,9 +286,9 @@ final class Reconciler {
      * @param paused each with the number of its processes that were paused
      * @return what failed
      */
-    List<String> resume(PgbouncerSettings own, Map<HostAndPort, Integer> paused) throws InterruptedException {
+    List<String> resume(PgbouncerSettings own, Map<HostPort, Integer> paused) throws InterruptedException {
         try (var consoles = new Consoles(paused.keySet(), pooler -> access.open(own, pooler))) {
-            Map<HostAndPort, String> failures = consoles.failures((pooler, processes) -> {
+            Map<HostPort, String> failures = consoles.failures((pooler, processes) -> {
                 processes.find(paused.getOrDefault(pooler, 1));
                 return processes.resume().map(failure -> "may still be paused: it " + failure);
             });
@@ -300,7 +299,7 @@ final class Reconciler {
     }
 
     /** A new switchover takes these over, and resumes them with the others. */
-    Set<HostAndPort> owedResume() {
+    Set<HostPort> owedResume() {
         return Set.copyOf(owedResume.keySet());
     }
 }

@@ -3,7 +3,6 @@ package io.regent.agent.pooler;
 import io.regent.agent.pooler.PoolerConsole.Row;
 import io.regent.dcs.HostPort;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,7 @@ final class Reconciliation {
         }
     }
 
-    private final HostAndPort pooler;
+    private final HostPort pooler;
     private final AtomicBoolean fileChanged = new AtomicBoolean();
 
     /** What all its processes had when they were last found in order. */
@@ -60,7 +59,7 @@ final class Reconciliation {
     /** KILL leaves a database paused. These have had no answer to their RESUME yet. */
     private final Set<String> killed = new TreeSet<>();
 
-    Reconciliation(HostAndPort pooler) {
+    Reconciliation(HostPort pooler) {
         this.pooler = pooler;
     }
 

@@ -5,7 +5,6 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.settings.PgbouncerSettings;
-import io.regent.settings.values.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,8 +32,8 @@ final class UnattendedPoolers {
     private final Set<Member> unreachable = ConcurrentHashMap.newKeySet();
 
     // for the one check that runs at a time
-    private final Map<HostAndPort, Known> known = new HashMap<>();
-    private final Map<HostAndPort, Deadline> goneAt = new HashMap<>();
+    private final Map<HostPort, Known> known = new HashMap<>();
+    private final Map<HostPort, Deadline> goneAt = new HashMap<>();
 
     UnattendedPoolers(PoolerAccess access) {
         this.access = access;
@@ -70,7 +69,7 @@ final class UnattendedPoolers {
      * @param attended poolers that this member reconciles itself
      */
     List<String> problems(
-            PgbouncerSettings own, Cluster cluster, HostPort primary, Set<HostPort> others, Set<HostAndPort> attended)
+            PgbouncerSettings own, Cluster cluster, HostPort primary, Set<HostPort> others, Set<HostPort> attended)
             throws InterruptedException {
         var unattended = new HashMap<>(known);
         unattended.keySet().removeAll(attended);
@@ -82,7 +81,7 @@ final class UnattendedPoolers {
         if (unattended.isEmpty()) {
             return List.of();
         }
-        Map<HostAndPort, PoolerState> states;
+        Map<HostPort, PoolerState> states;
         try (var consoles = new Consoles(unattended.keySet(), pooler -> access.open(own, pooler))) {
             states = consoles.each(unattended.keySet(), (_, processes) -> PoolerState.read(processes.first()));
         }

@@ -2,6 +2,7 @@ package io.regent.agent.restore;
 
 import io.regent.agent.execution.AgentComponents;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.wire.RestoreRecord;
@@ -9,7 +10,6 @@ import io.regent.dcs.wire.RestoreRecord.Step;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.restapi.RestoreAnswer;
-import io.regent.settings.ClusterModes;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

@@ -10,6 +10,7 @@ import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Initialization;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState;
@@ -65,7 +66,7 @@ public final class RandomViews {
 
     private void synchronous() {
         sometimes(views -> views.synchronous(new SynchronousSettings(
-                any(List.of(SynchronousSettings.Mode.values())), random.nextBoolean(), 1 + random.nextInt(2), -1)));
+                any(List.of(SynchronousMode.values())), random.nextBoolean(), 1 + random.nextInt(2), -1)));
         sometimes(views -> views.promising(
                 any(List.of("pg-1", "pg-2", "former")),
                 random.nextInt(2),

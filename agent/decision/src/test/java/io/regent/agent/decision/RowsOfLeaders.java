@@ -2,6 +2,7 @@ package io.regent.agent.decision;
 
 import io.regent.agent.decision.Situations.Word;
 import io.regent.dcs.Status;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.Divergence;
@@ -156,7 +157,7 @@ final class RowsOfLeaders {
         replication.put("asynchronous", Situations.NOTHING);
         replication.put(
                 "synchronous",
-                views -> views.synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1)));
+                views -> views.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1)));
         return replication;
     }
 

@@ -4,9 +4,9 @@ import io.regent.agent.decision.Situations.Word;
 import io.regent.agent.view.SyncProgress;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.UnconfirmedLog;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.wal.Lsn;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,9 +56,9 @@ final class RowsOfSynchronous {
     private static Map<String, Word> modes() {
         var modes = new LinkedHashMap<String, Word>();
         modes.put("off", Situations.NOTHING);
-        modes.put("on", views -> views.synchronous(new SynchronousSettings(Mode.ON, false, 1, -1)));
-        modes.put("on, strict", views -> views.synchronous(new SynchronousSettings(Mode.ON, true, 1, -1)));
-        modes.put("quorum", views -> views.synchronous(new SynchronousSettings(Mode.QUORUM, false, 1, -1)));
+        modes.put("on", views -> views.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1)));
+        modes.put("on, strict", views -> views.synchronous(new SynchronousSettings(SynchronousMode.ON, true, 1, -1)));
+        modes.put("quorum", views -> views.synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1)));
         return modes;
     }
 

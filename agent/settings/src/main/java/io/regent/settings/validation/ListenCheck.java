@@ -1,10 +1,10 @@
 package io.regent.settings.validation;
 
+import io.regent.dcs.HostPort;
 import io.regent.dcs.StoreSetting.Kind;
 import io.regent.settings.DcsSection;
 import io.regent.settings.ExaminedConfiguration;
 import io.regent.settings.Problems;
-import io.regent.settings.values.HostAndPort;
 import io.regent.settings.values.ListenAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,10 +43,10 @@ final class ListenCheck {
                 .flatMap(kind -> store.given(kind).stream())
                 .findFirst()
                 .ifPresent(given ->
-                        HostAndPort.parseListen(given.value()).ifPresent(listen -> address(given.setting(), listen)));
+                        ListenAddress.parseListen(given.value()).ifPresent(listen -> address(given.setting(), listen)));
     }
 
-    private void address(String setting, HostAndPort listen) {
+    private void address(String setting, HostPort listen) {
         address(setting, new ListenAddress(List.of(listen.host()), listen.port()));
     }
 
@@ -73,7 +73,7 @@ final class ListenCheck {
         } catch (UnknownHostException e) {
             problems.notAllowed(setting, host, "an address of this machine; this name is not known");
         } catch (IOException e) {
-            String place = new HostAndPort(host, port).toString();
+            String place = new HostPort(host, port).toString();
             problems.notAllowed(setting, place, "an address that can be listened on: " + e.getMessage());
         }
     }

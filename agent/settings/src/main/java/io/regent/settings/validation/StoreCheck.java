@@ -8,7 +8,7 @@ import io.regent.dcs.StoreSetting.Kind;
 import io.regent.settings.DcsSection;
 import io.regent.settings.ExaminedConfiguration;
 import io.regent.settings.Problems;
-import io.regent.settings.values.HostAndPort;
+import io.regent.settings.values.ListenAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -42,8 +42,8 @@ final class StoreCheck {
                 .map(DcsBackend::description)
                 .filter(described -> described.contact() == Contact.SERVERS || described.contact() == Contact.PROXY)
                 .ifPresent(described -> {
-                    int port = HostAndPort.parse("x:" + store.settings().get("port"), OptionalInt.empty())
-                            .map(HostAndPort::port)
+                    int port = ListenAddress.parseOne("x:" + store.settings().get("port"), OptionalInt.empty())
+                            .map(HostPort::port)
                             .orElseGet(() -> described.port().orElseThrow());
                     new StoreCheck(store, port, examinedConfiguration.problems()).connect(described.places());
                 });
@@ -87,18 +87,18 @@ final class StoreCheck {
     private void url(String key, String text) {
         HostPort.ofUrl(text.strip(), port)
                 .ifPresentOrElse(
-                        address -> connect(key, new HostAndPort(address.host(), address.port())),
+                        address -> connect(key, new HostPort(address.host(), address.port())),
                         () -> problems.fault(at(key), "is no URL: it must be like http://10.0.0.1:" + port));
     }
 
     private void address(String key, String text) {
-        HostAndPort.parse(text.strip(), OptionalInt.of(port))
+        ListenAddress.parseOne(text.strip(), OptionalInt.of(port))
                 .ifPresentOrElse(
                         address -> connect(key, address),
                         () -> problems.notAllowed(at(key), text, "host:port with a port from 1 to 65535"));
     }
 
-    private void connect(String key, HostAndPort address) {
+    private void connect(String key, HostPort address) {
         var place = new InetSocketAddress(address.host(), address.port());
         if (place.isUnresolved()) {
             problems.notAllowed(at(key), address, "a server that can be reached; this name is not known");

@@ -1,5 +1,6 @@
 package io.regent.settings.values;
 
+import io.regent.dcs.HostPort;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,9 @@ import java.util.stream.Collectors;
  * @param port 1 to 65535
  */
 public record ListenAddress(List<String> hosts, int port) {
+
+    /** What every machine calls itself, or all of its addresses. */
+    public static final List<String> LOCAL = List.of("127.0.0.1", "0.0.0.0", "*", "::1", "::", "localhost");
 
     private static final int HIGHEST_PORT = 65_535;
 
@@ -37,6 +41,23 @@ public record ListenAddress(List<String> hosts, int port) {
                         || !hosts.stream().allMatch(host -> HOST.matcher(host).matches())
                 ? Optional.empty()
                 : Optional.of(new ListenAddress(hosts, port.getAsInt()));
+    }
+
+    /** The same where exactly one host is allowed. */
+    public static Optional<HostPort> parseOne(String text, OptionalInt defaultPort) {
+        return parse(text, defaultPort)
+                .filter(address -> address.hosts().size() == 1)
+                .map(address -> new HostPort(address.hosts().getFirst(), address.port()));
+    }
+
+    /** One address to listen on, which means all interfaces when it names no host. */
+    public static Optional<HostPort> parseListen(String text) {
+        return parseOne(text.lastIndexOf(':') == 0 ? "*" + text : text, OptionalInt.empty());
+    }
+
+    /** Whether other hosts can reach this one at the address. */
+    public static boolean isReachable(HostPort address) {
+        return !LOCAL.contains(address.host());
     }
 
     /** Whether every address of the machine is listened on. */

@@ -3,6 +3,7 @@ package io.regent.settings.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.dcs.HostPort;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class AddressTest {
         "*:5400, *, 5400",
     })
     void the_last_colon_splits_host_and_port(String text, String host, int port) {
-        assertThat(HostAndPort.parse(text, DEFAULT_PORT)).contains(new HostAndPort(host, port));
+        assertThat(ListenAddress.parseOne(text, DEFAULT_PORT)).contains(new HostPort(host, port));
     }
 
     @Test
@@ -47,12 +48,12 @@ class AddressTest {
 
     @Test
     void without_a_default_the_port_must_be_given() {
-        assertThat(HostAndPort.parse("127.0.0.1", OptionalInt.empty())).isEmpty();
+        assertThat(ListenAddress.parseOne("127.0.0.1", OptionalInt.empty())).isEmpty();
     }
 
     @Test
     void an_ipv6_address_is_written_in_brackets() {
-        assertThat(new HostAndPort("fe80::1", 8008)).hasToString("[fe80::1]:8008");
+        assertThat(new HostPort("fe80::1", 8008)).hasToString("[fe80::1]:8008");
         assertThat(new ListenAddress(List.of("::1", "*"), 1)).hasToString("[::1],*:1");
     }
 }

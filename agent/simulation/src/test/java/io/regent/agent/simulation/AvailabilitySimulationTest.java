@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AvailabilitySimulationTest {
     private static final Duration LASTING = Duration.ofSeconds(150);
 
-    private record Setup(int ttl, Mode mode, boolean failsafeMode) implements Wiring {
+    private record Setup(int ttl, SynchronousMode mode, boolean failsafeMode) implements Wiring {
         @Override
         public SynchronousSettings synchronous() {
             return new SynchronousSettings(mode, false, 1, -1);
@@ -36,15 +36,15 @@ class AvailabilitySimulationTest {
 
     static List<Wiring> setups() {
         return List.of(
-                new Setup(30, Mode.OFF, false),
-                new Setup(30, Mode.ON, false),
-                new Setup(30, Mode.QUORUM, true),
-                new Setup(5, Mode.OFF, false));
+                new Setup(30, SynchronousMode.OFF, false),
+                new Setup(30, SynchronousMode.ON, false),
+                new Setup(30, SynchronousMode.QUORUM, true),
+                new Setup(5, SynchronousMode.OFF, false));
     }
 
     static List<Wiring> synchronousSetups() {
         return setups().stream()
-                .filter(setup -> setup.synchronous().mode() != Mode.OFF)
+                .filter(setup -> setup.synchronous().mode() != SynchronousMode.OFF)
                 .toList();
     }
 

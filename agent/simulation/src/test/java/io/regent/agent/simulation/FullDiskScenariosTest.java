@@ -13,6 +13,7 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -45,7 +46,7 @@ class FullDiskScenariosTest {
 
     @Test
     void writes_resume_in_synchronous_mode() {
-        play(Wiring.synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, true, 1, -1)), stage -> {
+        play(Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, true, 1, -1)), stage -> {
             stage.runFor(BOUND);
 
             assertThat(resumesAfterFilling(stage, leader(stage)))

@@ -24,6 +24,7 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -250,7 +251,7 @@ class HandOverScenariosTest {
     @CsvSource({"ON,false", "ON,true", "QUORUM,false", "QUORUM,true"})
     @Spec("LES-054")
     void a_promotion_that_does_not_end_gives_way_to_who_has_every_commit(
-            SynchronousSettings.Mode mode, boolean strict) {
+            SynchronousMode mode, boolean strict) {
         play(Wiring.synchronous(new SynchronousSettings(mode, strict, 1, -1)), stage -> {
             SimulatedNode first = leader(stage);
             stage.runFor(MINUTES);
@@ -290,10 +291,10 @@ class HandOverScenariosTest {
     /** Its connections stay open and bring nothing, as when packets are dropped; the store is within reach of all. */
     @ParameterizedTest
     @EnumSource(
-            value = SynchronousSettings.Mode.class,
+            value = SynchronousMode.class,
             names = {"ON", "QUORUM"})
     @Spec("LES-049")
-    void a_synchronous_leader_that_is_cut_off_hands_over_to_one_that_reaches_the_others(SynchronousSettings.Mode mode) {
+    void a_synchronous_leader_that_is_cut_off_hands_over_to_one_that_reaches_the_others(SynchronousMode mode) {
         play(Wiring.synchronous(new SynchronousSettings(mode, true, 1, -1)), stage -> {
             SimulatedNode first = leader(stage);
             stage.runFor(MINUTES);

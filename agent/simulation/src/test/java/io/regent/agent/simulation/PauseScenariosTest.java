@@ -15,6 +15,7 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.Role;
 import io.regent.postgres.wal.SystemIdentifier;
@@ -192,7 +193,7 @@ class PauseScenariosTest {
     @Test
     @Spec("LES-115")
     void a_leadership_that_was_swapped_by_hand_in_pause_ends_with_the_owner_of_the_lock() {
-        play(Wiring.synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1)), stage -> {
+        play(Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1)), stage -> {
             SimulatedNode leader = leader(stage);
             SimulatedNode rebel = standby(stage);
             stage.happen(Kind.PAUSE, leader.name(), MINUTES);

@@ -24,9 +24,9 @@ import io.regent.agent.simulation.world.Wiring;
 import io.regent.agent.view.View;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +193,7 @@ class PowerLossScenariosTest {
 
         @Override
         public SynchronousSettings synchronous() {
-            return new SynchronousSettings(Mode.ON, false, 1, -1);
+            return new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.ClusterKey;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
 import io.regent.watchdog.WatchdogPlan;
 import java.time.Duration;
@@ -69,7 +70,7 @@ class ShortLeaseSimulationTest {
         assertSound(Kind.random(), new ThreeSeconds() {
             @Override
             public SynchronousSettings synchronous() {
-                return new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1);
+                return new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
             }
         });
     }

@@ -16,6 +16,7 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
@@ -149,7 +150,7 @@ class StoreScenariosTest {
     @Spec("LES-009")
     void a_single_key_that_is_lost_comes_back_and_costs_nobody_the_lead(String path) {
         var key = new ClusterKey(path);
-        play(Wiring.synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1)), stage -> {
+        play(Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1)), stage -> {
             SimulatedNode next = standby(stage);
             stage.happen(Kind.FAILOVER, next.name(), MINUTES);
             assertThat(stage.runUntil(next::canCommit, MINUTES)).isTrue();
@@ -171,10 +172,10 @@ class StoreScenariosTest {
     /** The member that led then has fallen behind since, and is not among those whom commits wait for now. */
     @ParameterizedTest
     @EnumSource(
-            value = SynchronousSettings.Mode.class,
+            value = SynchronousMode.class,
             names = {"OFF", "ON", "QUORUM"})
     @Spec("LES-010")
-    void a_store_put_back_to_before_two_failovers_makes_no_leader_of_who_led_then(SynchronousSettings.Mode mode) {
+    void a_store_put_back_to_before_two_failovers_makes_no_leader_of_who_led_then(SynchronousMode mode) {
         play(Wiring.synchronous(new SynchronousSettings(mode, false, 1, -1)), stage -> {
             SimulatedNode first = leader(stage);
             stage.runFor(Duration.ofMinutes(2));
@@ -202,7 +203,7 @@ class StoreScenariosTest {
             assertThat(stage.world().cluster().history().current())
                     .contains(present.server().data().orElseThrow().wal().timeline());
             assertThat(stage.world().cluster().sync().map(Versioned::value).map(SyncState::leader))
-                    .isEqualTo(Optional.of(present.name()).filter(_ -> mode != SynchronousSettings.Mode.OFF));
+                    .isEqualTo(Optional.of(present.name()).filter(_ -> mode != SynchronousMode.OFF));
         });
     }
 

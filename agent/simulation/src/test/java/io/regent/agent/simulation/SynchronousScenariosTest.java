@@ -16,9 +16,9 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Goal: the stories of the list of lessons about synchronous replication. Each runs under all oracles. */
 class SynchronousScenariosTest {
 
-    private static final Wiring ON = Wiring.synchronous(new SynchronousSettings(Mode.ON, false, 1, -1));
-    private static final Wiring STRICT = Wiring.synchronous(new SynchronousSettings(Mode.ON, true, 1, -1));
-    private static final Wiring QUORUM = Wiring.synchronous(new SynchronousSettings(Mode.QUORUM, false, 1, -1));
+    private static final Wiring ON = Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1));
+    private static final Wiring STRICT = Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, true, 1, -1));
+    private static final Wiring QUORUM = Wiring.synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1));
 
     @Test
     @Spec("HA-136")
@@ -155,13 +155,13 @@ class SynchronousScenariosTest {
     /** The promise cannot change: commits wait for the standby that has gone, and it alone could take over. */
     @ParameterizedTest
     @EnumSource(
-            value = Mode.class,
+            value = SynchronousMode.class,
             names = {"ON", "QUORUM"})
     @Spec("HA-135")
-    void a_store_without_space_costs_no_primary_whose_standbys_change(Mode mode) {
+    void a_store_without_space_costs_no_primary_whose_standbys_change(SynchronousMode mode) {
         play(Wiring.synchronous(new SynchronousSettings(mode, false, 1, -1)), stage -> {
             SimulatedNode first = leader(stage);
-            awaitStandbys(stage, mode == Mode.ON ? 1 : 2);
+            awaitStandbys(stage, mode == SynchronousMode.ON ? 1 : 2);
             SortedSet<MemberName> promised = standbys(stage);
             stage.happen(Kind.FULL_STORE, first.name(), MINUTES.multipliedBy(2));
             promised.forEach(standby -> stage.happen(Kind.POWER_CUT, standby, MINUTES));
@@ -182,10 +182,10 @@ class SynchronousScenariosTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Mode.class,
+            value = SynchronousMode.class,
             names = {"ON", "QUORUM"})
     @Spec("HA-135")
-    void whatever_changes_while_the_store_has_no_space_loses_no_commit(Mode mode) {
+    void whatever_changes_while_the_store_has_no_space_loses_no_commit(SynchronousMode mode) {
         var kinds = EnumSet.of(
                 Kind.FULL_STORE,
                 Kind.POWER_CUT,
@@ -207,8 +207,8 @@ class SynchronousScenariosTest {
     @ParameterizedTest
     @CsvSource({"ON,false", "ON,true", "QUORUM,false", "QUORUM,true"})
     @Spec({"LES-054", "HA-136"})
-    void whatever_happens_while_a_hung_promotion_is_given_up_nothing_is_lost(Mode mode, boolean strict) {
-        FullRun.onlyUnless(strict == (mode == Mode.QUORUM));
+    void whatever_happens_while_a_hung_promotion_is_given_up_nothing_is_lost(SynchronousMode mode, boolean strict) {
+        FullRun.onlyUnless(strict == (mode == SynchronousMode.QUORUM));
         var reached = new TreeSet<Rule>();
         for (Accident accident : Accident.values()) {
             for (int second = 45; second < 85; second++) {

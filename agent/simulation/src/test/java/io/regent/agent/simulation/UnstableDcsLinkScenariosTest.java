@@ -11,6 +11,7 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Map;
@@ -25,8 +26,8 @@ class UnstableDcsLinkScenariosTest {
     private static final Duration FAILURE = Duration.ofSeconds(21);
 
     @ParameterizedTest
-    @EnumSource(SynchronousSettings.Mode.class)
-    void over_the_budget_a_standby_with_a_stable_link_leads(SynchronousSettings.Mode mode) {
+    @EnumSource(SynchronousMode.class)
+    void over_the_budget_a_standby_with_a_stable_link_leads(SynchronousMode mode) {
         play(Wiring.synchronous(new SynchronousSettings(mode, false, 1, -1)), stage -> {
             SimulatedNode first = leader(stage);
             fail(stage, Kind.CUT_FROM_STORE, first, BUDGET);

@@ -3,6 +3,7 @@ package io.regent.agent.decision.sync;
 import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.View;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
@@ -18,7 +19,7 @@ public final class Synchronous {
 
     /** A standby cluster has no commits of its own. */
     public static boolean isOn(View view) {
-        return view.settings().sync().mode() != SynchronousSettings.Mode.OFF
+        return view.settings().sync().mode() != SynchronousMode.OFF
                 && view.settings().standbyCluster().isEmpty();
     }
 
@@ -29,7 +30,7 @@ public final class Synchronous {
 
     public static WantedSync wish(View view) {
         SynchronousSettings sync = view.settings().sync();
-        return new WantedSync(sync.mode() == SynchronousSettings.Mode.QUORUM, sync.strict(), sync.nodeCount());
+        return new WantedSync(sync.mode() == SynchronousMode.QUORUM, sync.strict(), sync.nodeCount());
     }
 
     /** The promise of the store, or else the last one that was read. */

@@ -10,10 +10,10 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.slots.LogicalSlots;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Decoder;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class NostreamTest {
         Views primary = seenBy("pg-2")
                 .asPrimary()
                 .whileLeaseIsMine()
-                .synchronous(new SynchronousSettings(Mode.ON, false, 1, -1))
+                .synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1))
                 .withMember("pg-1", TAGGED)
                 .promising("pg-2", 0)
                 .waitingFor("", "pg-1/async/0/3000000");

@@ -19,6 +19,7 @@ import io.regent.agent.view.Task;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.settings.SynchronousSettings;
 import io.regent.watchdog.WatchdogState;
@@ -203,7 +204,7 @@ class CandidacyTest {
         is(
                 standby()
                         .withFailover("pg-1", "pg-3")
-                        .synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, true, 1, -1)),
+                        .synchronous(new SynchronousSettings(SynchronousMode.ON, true, 1, -1)),
                 new Action.LookAgain(Duration.ofSeconds(1)),
                 Rule.CANDIDATE_FIRST);
     }

@@ -9,9 +9,9 @@ import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.view.View;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,14 +28,14 @@ class CandidateTagsTest {
     private static final String HERE = "0/3000000";
 
     /** A mode, how many standbys it wants, and how many of two voters besides oneself must answer. */
-    private record Way(Mode mode, int count, int votes) {}
+    private record Way(SynchronousMode mode, int count, int votes) {}
 
     private static final List<Way> WAYS = List.of(
-            new Way(Mode.OFF, 1, 0),
-            new Way(Mode.ON, 1, 0),
-            new Way(Mode.ON, 2, 0),
-            new Way(Mode.QUORUM, 2, 0),
-            new Way(Mode.QUORUM, 1, 1));
+            new Way(SynchronousMode.OFF, 1, 0),
+            new Way(SynchronousMode.ON, 1, 0),
+            new Way(SynchronousMode.ON, 2, 0),
+            new Way(SynchronousMode.QUORUM, 2, 0),
+            new Way(SynchronousMode.QUORUM, 1, 1));
 
     @TestFactory
     @Spec("LES-026")
@@ -100,7 +100,7 @@ class CandidateTagsTest {
                 .with(with -> with.catchUp = Duration.ZERO)
                 .with(with -> with.tags.putAll(mine.values()))
                 .synchronous(new SynchronousSettings(way.mode(), false, way.count(), -1));
-        return way.mode() == Mode.OFF ? views : views.promising("pg-1", way.votes(), "pg-2", "pg-3");
+        return way.mode() == SynchronousMode.OFF ? views : views.promising("pg-1", way.votes(), "pg-2", "pg-3");
     }
 
     private static List<Tags> allTags() {

@@ -17,9 +17,9 @@ import io.regent.agent.view.OtherLeader;
 import io.regent.agent.view.View;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** A store that was put back to an old state names a standby as its leader, which nobody has raced for. */
 class UnearnedLeaseTest {
 
-    private static final SynchronousSettings ON = new SynchronousSettings(Mode.ON, false, 1, -1);
+    private static final SynchronousSettings ON = new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
     private static final Action RELEASES = new Action.ReleaseLease(Optional.empty());
     private static final Action PROMOTES = new Action.Promote();
 

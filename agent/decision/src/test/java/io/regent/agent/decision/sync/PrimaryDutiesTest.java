@@ -18,10 +18,10 @@ import io.regent.agent.view.SyncProgress;
 import io.regent.agent.view.UnconfirmedLog;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.wal.Lsn;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 /** What a primary with a confirmed lease does about synchronous replication (T12a). */
 class PrimaryDutiesTest {
 
-    private static final SynchronousSettings ON = new SynchronousSettings(Mode.ON, false, 1, -1);
-    private static final SynchronousSettings STRICT = new SynchronousSettings(Mode.ON, true, 1, -1);
-    private static final SynchronousSettings QUORUM = new SynchronousSettings(Mode.QUORUM, false, 1, -1);
+    private static final SynchronousSettings ON = new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
+    private static final SynchronousSettings STRICT = new SynchronousSettings(SynchronousMode.ON, true, 1, -1);
+    private static final SynchronousSettings QUORUM = new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1);
     private static final long A_TURN_AGO = Views.NOW - Duration.ofSeconds(10).toNanos();
 
     @Test
@@ -107,7 +107,7 @@ class PrimaryDutiesTest {
     void a_strict_leader_that_never_had_a_standby_waits_for_the_reserved_name() {
         sets(leader(STRICT).promising("pg-2", 0).waitingFor("*"), "__patroni_strict_sync_replica_placeholder__");
         sets(
-                leader(new SynchronousSettings(Mode.QUORUM, true, 1, -1))
+                leader(new SynchronousSettings(SynchronousMode.QUORUM, true, 1, -1))
                         .promising("pg-2", 0)
                         .waitingFor(""),
                 "ANY 1 (__patroni_strict_sync_replica_placeholder__)");
@@ -116,7 +116,7 @@ class PrimaryDutiesTest {
     @Test
     @Spec("HA-141")
     void as_many_standbys_as_wanted_are_chosen() {
-        var two = new SynchronousSettings(Mode.ON, false, 2, -1);
+        var two = new SynchronousSettings(SynchronousMode.ON, false, 2, -1);
 
         sets(
                 leader(two).promising("pg-2", 0).waitingFor("", "pg-1/async/0/3000000", "pg-3/async/0/3000000"),
@@ -215,7 +215,7 @@ class PrimaryDutiesTest {
     @Test
     @Spec({"HA-144", "CFG-010"})
     void a_synchronous_standby_that_lags_too_much_is_replaced() {
-        var limited = new SynchronousSettings(Mode.ON, false, 1, 1024);
+        var limited = new SynchronousSettings(SynchronousMode.ON, false, 1, 1024);
         String[] streaming = {"pg-1/sync/0/2000000", "pg-3/async/0/3000000"};
 
         sets(leader(limited).promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"", streaming), "2 (\"pg-1\",\"pg-3\")");

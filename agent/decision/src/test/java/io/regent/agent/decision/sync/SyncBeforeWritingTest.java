@@ -12,11 +12,11 @@ import io.regent.agent.decision.Views;
 import io.regent.agent.view.SyncProgress;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Role;
 import io.regent.postgres.SyncNames;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 /** Before a server accepts its first commit it waits for the right standbys. */
 class SyncBeforeWritingTest {
 
-    private static final SynchronousSettings ON = new SynchronousSettings(Mode.ON, false, 1, -1);
-    private static final SynchronousSettings STRICT = new SynchronousSettings(Mode.ON, true, 1, -1);
-    private static final SynchronousSettings QUORUM = new SynchronousSettings(Mode.QUORUM, false, 1, -1);
+    private static final SynchronousSettings ON = new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
+    private static final SynchronousSettings STRICT = new SynchronousSettings(SynchronousMode.ON, true, 1, -1);
+    private static final SynchronousSettings QUORUM = new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1);
 
     @Test
     @Spec("HA-146")

@@ -14,9 +14,9 @@ import io.regent.agent.view.Demotion;
 import io.regent.agent.view.SyncMemory;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 /** Who may lead under a promise about synchronous commits (T11a, T11b, T12a). */
 class SyncEntitlementTest {
 
-    private static final SynchronousSettings ON = new SynchronousSettings(Mode.ON, false, 1, -1);
-    private static final SynchronousSettings QUORUM = new SynchronousSettings(Mode.QUORUM, false, 1, -1);
+    private static final SynchronousSettings ON = new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
+    private static final SynchronousSettings QUORUM = new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1);
     private static final String HERE = "0/3000000";
 
     @Test

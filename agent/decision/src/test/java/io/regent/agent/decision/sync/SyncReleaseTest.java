@@ -15,8 +15,8 @@ import io.regent.agent.view.Demotion;
 import io.regent.agent.view.OperatorRequest;
 import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.View;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Spec({"HA-145", "HA-075", "D-213", "D-222"})
 class SyncReleaseTest {
 
-    private static final SynchronousSettings ON = new SynchronousSettings(Mode.ON, false, 1, -1);
+    private static final SynchronousSettings ON = new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
     private static final OperatorRequest.Restart RESTART = new OperatorRequest.Restart(Optional.empty());
 
     @Test

@@ -9,6 +9,7 @@ import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.explanation.Sentence;
 import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.view.UnconfirmedLog;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.CommitLevel;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.SyncFacts;
@@ -72,7 +73,7 @@ class WaitingCommitsTest {
         return seenBy("pg-2")
                 .asPrimary()
                 .whileLeaseIsMine()
-                .synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, true, 1, -1))
+                .synchronous(new SynchronousSettings(SynchronousMode.ON, true, 1, -1))
                 .promising("pg-2", 0, "pg-1")
                 .waitingFor("\"pg-1\"", standby);
     }

@@ -15,6 +15,7 @@ import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Role;
@@ -141,7 +142,7 @@ class NamedSuccessorTest {
     void in_quorum_mode_the_votes_of_the_others_are_wanted_all_the_same() {
         is(
                 successor()
-                        .synchronous(new SynchronousSettings(SynchronousSettings.Mode.QUORUM, false, 1, -1))
+                        .synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1))
                         .promising("pg-1", 1, "pg-2", "pg-3"),
                 asks("pg-1", "pg-3"),
                 Rule.ASK_PEERS);
@@ -176,7 +177,7 @@ class NamedSuccessorTest {
         is(
                 underNewLeader()
                         .asStandbyOf("pg-1")
-                        .synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, true, 1, -1)),
+                        .synchronous(new SynchronousSettings(SynchronousMode.ON, true, 1, -1)),
                 new Action.ExamineDivergence(Origins.member("pg-3")),
                 Rule.COMPARE);
     }

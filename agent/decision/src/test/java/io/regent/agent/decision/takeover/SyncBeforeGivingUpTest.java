@@ -16,9 +16,9 @@ import io.regent.agent.view.SyncProgress;
 import io.regent.agent.view.Task;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.SyncNames;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 import java.util.Map;
@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 @Spec("LES-054")
 class SyncBeforeGivingUpTest {
 
-    private static final SynchronousSettings ON = new SynchronousSettings(Mode.ON, false, 1, -1);
-    private static final SynchronousSettings STRICT = new SynchronousSettings(Mode.ON, true, 1, -1);
-    private static final SynchronousSettings QUORUM = new SynchronousSettings(Mode.QUORUM, false, 1, -1);
+    private static final SynchronousSettings ON = new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
+    private static final SynchronousSettings STRICT = new SynchronousSettings(SynchronousMode.ON, true, 1, -1);
+    private static final SynchronousSettings QUORUM = new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1);
 
     @Test
     void first_the_server_waits_for_them_then_they_are_promised_and_only_then_it_is_stopped() {

@@ -15,6 +15,7 @@ import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Task;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Role;
@@ -143,7 +144,7 @@ class WhileBusyTest {
                 seenBy("pg-2")
                         .asStandby()
                         .with(new BackgroundWork.Running(Task.PROMOTE, Duration.ofMinutes(9), true, Optional.empty()))
-                        .synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1))
+                        .synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1))
                         .withFailover("", "pg-3")
                         .whileLeaseIsMine(),
                 Rule.BUSY_WITH_LOCK);

@@ -15,6 +15,7 @@ import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.OperatorRequest;
 import io.regent.agent.view.Task;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.Role;
 import io.regent.settings.SynchronousSettings;
 import java.util.Map;
@@ -54,7 +55,7 @@ class WithLeaderTest {
                 claimed.withFailover("pg-2", "pg-1")
                         .withoutConfig()
                         .asked(new OperatorRequest.Restart(Optional.empty()))
-                        .synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1)),
+                        .synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1)),
                 new Action.RenewLease(),
                 Rule.CONFIRM_LEASE);
         is(claimed.paused(), new Action.RenewLease(), Rule.CONFIRM_LEASE);

@@ -7,8 +7,8 @@ import io.regent.agent.simulation.world.SimulatedAgent;
 import io.regent.agent.view.OperatorRequest;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,13 +18,13 @@ final class OperatorFaults {
 
     /** What operators change the settings of synchronous replication to. */
     private static final List<SynchronousSettings> SYNCHRONOUS = List.of(
-            new SynchronousSettings(Mode.ON, false, 1, -1),
-            new SynchronousSettings(Mode.ON, false, 2, -1),
-            new SynchronousSettings(Mode.ON, true, 1, -1),
-            new SynchronousSettings(Mode.QUORUM, false, 1, -1),
-            new SynchronousSettings(Mode.QUORUM, true, 2, -1),
-            new SynchronousSettings(Mode.QUORUM, true, 1, -1),
-            new SynchronousSettings(Mode.OFF, false, 2, -1));
+            new SynchronousSettings(SynchronousMode.ON, false, 1, -1),
+            new SynchronousSettings(SynchronousMode.ON, false, 2, -1),
+            new SynchronousSettings(SynchronousMode.ON, true, 1, -1),
+            new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1),
+            new SynchronousSettings(SynchronousMode.QUORUM, true, 2, -1),
+            new SynchronousSettings(SynchronousMode.QUORUM, true, 1, -1),
+            new SynchronousSettings(SynchronousMode.OFF, false, 2, -1));
 
     private OperatorFaults() {}
 

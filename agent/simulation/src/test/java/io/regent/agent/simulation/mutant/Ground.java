@@ -2,6 +2,7 @@ package io.regent.agent.simulation.mutant;
 
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.Wiring;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,15 +45,15 @@ enum Ground {
     /** The same in a cluster of two, where one answer decides. */
     CONSENT_OF_ONE(2, withFailsafe()),
     /** With {@code synchronous_mode}. */
-    SYNCHRONOUS(3, Wiring.synchronous(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1))),
+    SYNCHRONOUS(3, Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1))),
     /** Where faults go on for minutes. */
     LASTING(3, lasting(SynchronousSettings.NONE)),
 
     /** The same with {@code synchronous_mode}. */
-    LASTING_SYNCHRONOUS(3, lasting(new SynchronousSettings(SynchronousSettings.Mode.ON, false, 1, -1))),
+    LASTING_SYNCHRONOUS(3, lasting(new SynchronousSettings(SynchronousMode.ON, false, 1, -1))),
 
     /** With {@code synchronous_mode: quorum}. */
-    QUORUM(3, Wiring.synchronous(new SynchronousSettings(SynchronousSettings.Mode.QUORUM, false, 1, -1)));
+    QUORUM(3, Wiring.synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1)));
 
     /** What happens on a ground. */
     record Trouble(Ground ground, Set<Kind> faults) {

@@ -5,6 +5,7 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.Role;
 import io.regent.postgres.wal.WalPosition;
@@ -110,7 +111,7 @@ final class Available implements Oracle {
             if (node.equals(holder) && (changed || newLeader)) {
                 present.forEach(impairment -> allow(bound(impairment, settings, timing)));
             }
-            if (changed && settings.synchronous().mode() != SynchronousSettings.Mode.OFF && !present.isEmpty()) {
+            if (changed && settings.synchronous().mode() != SynchronousMode.OFF && !present.isEmpty()) {
                 allow(synchronousStandbyLost(timing));
             }
         }
@@ -248,7 +249,7 @@ final class Available implements Oracle {
             SimulatedNode node, List<SimulatedNode> reached, Cluster cluster, ClusterSettings settings) {
         SynchronousSettings wanted = settings.synchronous();
         Optional<SyncState> state = cluster.sync().map(Versioned::value);
-        if (wanted.mode() == SynchronousSettings.Mode.OFF) {
+        if (wanted.mode() == SynchronousMode.OFF) {
             return true;
         }
         return state.filter(sync -> sync.names(node.name())

@@ -12,9 +12,9 @@ import static io.regent.agent.simulation.world.Impairment.POSTMASTER_HUNG;
 import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.LeaseTiming;
-import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -108,7 +108,7 @@ final class NoNeedlessOutage implements Oracle {
         }
 
         private boolean wasCutOff() {
-            boolean needsPeers = settings.synchronous().mode() != SynchronousSettings.Mode.OFF
+            boolean needsPeers = settings.synchronous().mode() != SynchronousMode.OFF
                     || settings.regent().yieldWhenIsolatedAfter().isPresent();
             return needsPeers && had(node, PEER_UNREACHABLE);
         }

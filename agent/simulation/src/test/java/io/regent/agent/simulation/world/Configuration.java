@@ -5,6 +5,7 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.turn.Callback;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.SynchronousSettings;
 import io.regent.transport.json.Json;
@@ -131,7 +132,7 @@ public final class Configuration {
         return mode == null
                 ? SynchronousSettings.NONE
                 : new SynchronousSettings(
-                        SynchronousSettings.Mode.valueOf(mode.toString().toUpperCase(Locale.ROOT)),
+                        SynchronousMode.valueOf(mode.toString().toUpperCase(Locale.ROOT)),
                         Boolean.TRUE.equals(document.get("synchronous_mode_strict")),
                         document.get("synchronous_node_count") instanceof Number count ? count.intValue() : 1,
                         -1);

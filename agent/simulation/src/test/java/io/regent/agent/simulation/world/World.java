@@ -16,6 +16,7 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.memory.MemoryDcs;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.EffectiveSettings;
@@ -252,7 +253,7 @@ public final class World {
         Cluster cluster = cluster();
         boolean wanted = cluster.config()
                 .map(config -> Configuration.synchronous(config.value()))
-                .filter(sync -> sync.mode() != SynchronousSettings.Mode.OFF)
+                .filter(sync -> sync.mode() != SynchronousMode.OFF)
                 .isPresent();
         synchronous = wanted && (synchronous || cluster.sync().isPresent());
         if (!wanted) {

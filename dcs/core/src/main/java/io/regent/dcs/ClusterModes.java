@@ -1,9 +1,5 @@
-package io.regent.settings;
+package io.regent.dcs;
 
-import io.regent.dcs.Cluster;
-import io.regent.dcs.DynamicConfig;
-import io.regent.dcs.Versioned;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.util.Optional;
 
 /**
@@ -12,7 +8,7 @@ import java.util.Optional;
  *
  * @param synchronous whom commits wait for; nobody in a standby cluster, which has no commits of its own
  */
-public record ClusterModes(boolean paused, boolean standbyCluster, Mode synchronous) {
+public record ClusterModes(boolean paused, boolean standbyCluster, SynchronousMode synchronous) {
 
     /** The modes in the dynamic configuration of the reading; everything is off when there is none. */
     public static ClusterModes of(Cluster cluster) {
@@ -22,9 +18,9 @@ public record ClusterModes(boolean paused, boolean standbyCluster, Mode synchron
                 config.isPaused(),
                 standbyCluster,
                 standbyCluster
-                        ? Mode.OFF
+                        ? SynchronousMode.OFF
                         : Optional.ofNullable(config.document().get("synchronous_mode"))
-                                .flatMap(SynchronousSettings::mode)
-                                .orElse(Mode.OFF));
+                                .flatMap(SynchronousMode::parse)
+                                .orElse(SynchronousMode.OFF));
     }
 }

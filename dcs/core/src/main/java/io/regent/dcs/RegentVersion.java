@@ -1,4 +1,4 @@
-package io.regent.settings;
+package io.regent.dcs;
 
 import java.util.Optional;
 

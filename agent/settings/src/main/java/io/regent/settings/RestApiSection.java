@@ -1,0 +1,130 @@
+package io.regent.settings;
+
+import io.regent.dcs.HostPort;
+import io.regent.restapi.RestApiSettings;
+import io.regent.restapi.RestApiSettings.ServerTokens;
+import io.regent.restapi.RestApiSettings.Tls;
+import io.regent.restapi.RestApiSettings.VerifyClient;
+import io.regent.restapi.client.BasicCredentials;
+import io.regent.settings.values.ListenAddress;
+import io.regent.settings.values.Quantity;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Reads the section {@code restapi}. */
+final class RestApiSection {
+
+    /**
+     * More than Patroni's 5: who finds the queue full is answered a second later, and load balancers ask in bursts. A burst of
+     * members, load balancers and monitoring fits into this.
+     */
+    private static final int DEFAULT_REQUEST_QUEUE_SIZE = 128;
+
+    private static final int LARGEST_REQUEST_QUEUE_SIZE = 4096;
+    private static final int DEFAULT_THREAD_POOL_SIZE = 32;
+    private static final int SMALLEST_THREAD_POOL_SIZE = 5;
+    private static final HostPort UNKNOWN = new HostPort("*", 8008);
+
+    private RestApiSection() {}
+
+    static RestApiSettings from(Section section) {
+        section.requiredText("listen", "host:port");
+        HostPort listen = section.listen("listen", UNKNOWN);
+        Optional<Tls> tls = tls(section);
+        Map<String, String> headers = new LinkedHashMap<>(section.texts("http_extra_headers"));
+        Map<String, String> secureHeaders = section.texts("https_extra_headers");
+        section.problems().compare(section.at("http_extra_headers"), headers);
+        section.problems().compare(section.at("https_extra_headers"), secureHeaders);
+        if (tls.isPresent()) {
+            headers.putAll(secureHeaders);
+        }
+        var settings = new RestApiSettings(
+                listen,
+                connectAddress(section, listen),
+                credentials(section.section("authentication")),
+                section.lines("allowlist").orElse(List.of()),
+                section.flag("allowlist_include_members", false),
+                tls,
+                headers,
+                section.number("request_queue_size", DEFAULT_REQUEST_QUEUE_SIZE, 0, LARGEST_REQUEST_QUEUE_SIZE),
+                threadPoolSize(section),
+                serverTokens(section),
+                section.flag("console", true));
+        section.reportUnknown();
+        return settings;
+    }
+
+    /** Where the API listens, if nothing else is said and others find it there. */
+    private static HostPort connectAddress(Section section, HostPort listen) {
+        if (!section.has("connect_address") && ListenAddress.isReachable(listen)) {
+            return listen;
+        }
+        section.requiredText("connect_address", "host:port, as other members reach it");
+        return section.address("connect_address", OptionalInt.empty(), UNKNOWN);
+    }
+
+    /** What is smaller, or no number, keeps nobody from starting, as in Patroni. */
+    private static int threadPoolSize(Section section) {
+        Optional<Object> given = section.value("thread_pool_size");
+        if (given.isEmpty()) {
+            return DEFAULT_THREAD_POOL_SIZE;
+        }
+        OptionalLong size = Quantity.integer(given.get());
+        if (size.isEmpty() || size.getAsLong() < SMALLEST_THREAD_POOL_SIZE) {
+            section.problems()
+                    .correct(
+                            section.at("thread_pool_size"),
+                            "'%1$s' is no number of %2$d or more, it is %2$d."
+                                    .formatted(given.get(), SMALLEST_THREAD_POOL_SIZE));
+            return SMALLEST_THREAD_POOL_SIZE;
+        }
+        return Math.clamp(size.getAsLong(), SMALLEST_THREAD_POOL_SIZE, Integer.MAX_VALUE);
+    }
+
+    /** A word that means nothing here keeps nobody from starting, as in Patroni. */
+    private static ServerTokens serverTokens(Section section) {
+        String word = section.text("server_tokens").orElse("Original").strip();
+        return Stream.of(ServerTokens.values())
+                .filter(known -> known.name().equalsIgnoreCase(word))
+                .findFirst()
+                .orElseGet(() -> {
+                    section.problems()
+                            .correct(
+                                    section.at("server_tokens"),
+                                    "'%s' is none of Original, Minimal and ProductOnly, it is Original."
+                                            .formatted(word));
+                    return ServerTokens.ORIGINAL;
+                });
+    }
+
+    /** The subsection {@code authentication}; absent when there is no user name. */
+    static Optional<BasicCredentials> credentials(Section section) {
+        Optional<String> username = section.text("username");
+        Optional<String> password = section.secret("password");
+        if (username.isPresent() != password.isPresent()) {
+            section.problems()
+                    .missing(section.at(username.isPresent() ? "password" : "username"), "given beside the other one");
+        }
+        section.reportUnknown();
+        return username.flatMap(name -> password.map(secret -> new BasicCredentials(name, secret)));
+    }
+
+        private static Optional<Tls> tls(Section section) {
+            Optional<String> keyfile = section.text("keyfile");
+            Optional<String> password = section.secret("keyfile_password");
+            Optional<String> cafile = section.text("cafile");
+            Optional<String> ciphers = section.text("ciphers");
+            VerifyClient verify = section.choice("verify_client", VerifyClient.NONE, VerifyClient.class);
+            Optional<String> certfile = section.text("certfile");
+            if (certfile.isEmpty() && verify != VerifyClient.NONE) {
+                section.problems().missing(section.at("certfile"), "given beside verify_client");
+            }
+            return certfile.map(file -> new Tls(file, keyfile, password, cafile, ciphers, verify));
+        }
+
+}

@@ -1,11 +1,9 @@
 package io.regent.agent.decision;
 
-import io.regent.agent.decision.explanation.Sentence;
-
 /**
  * The rows of the decision table: the id of the row in the acceptance list, and the sentence that ends a cycle in the log.
  *
- * <p>{@code {me}} and {@code {leader}} stand for the names; {@link Sentence} puts them in. Sentences that operators' alert
+ * <p>{@code {me}} and {@code {leader}} stand for the names; {@code Sentence} puts them in. Sentences that operators' alert
  * rules match on are interface facts.
  */
 public enum Rule {

@@ -1,6 +1,5 @@
 package io.regent.agent.view;
 
-import io.regent.agent.decision.server.RetryAfterFailure;
 import java.util.Optional;
 
 /**
@@ -8,7 +7,7 @@ import java.util.Optional;
  *
  * @param postponed how often in a row a rewind could not be done, because its source was not ready
  * @param failed why the data cannot be rewound, as {@code pg_rewind} says or has left them; what else goes wrong with a rewind is no reason to give data
- *     up, and is tried again ({@link RetryAfterFailure}). Kept until the histories agree, the leader or its timeline changes, the data is replaced, or a
+ *     up, and is tried again ({@code RetryAfterFailure}). Kept until the histories agree, the leader or its timeline changes, the data is replaced, or a
  *     pause ends. It permits a clone where the operator wants one; otherwise the rewind is retried
  * @param futile whether {@code pg_rewind} succeeded and the histories still differ, so that it is not retried
  */

@@ -7,7 +7,6 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.decision.takeover.SyncBeforeGivingUp;
 import io.regent.agent.decision.takeover.Takeover;
-import io.regent.agent.decision.turn.WhileBusy;
 import io.regent.agent.view.BackgroundWork.Running;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Lease;
@@ -77,7 +76,7 @@ public final class UnusedLease {
         return Takeover.onceWritable(view, new Decision(action, Rule.LEASE_UNUSED));
     }
 
-    /** A start is watched by {@link WhileBusy} and {@link WhileStarting}, which know what an operator allows it. */
+    /** A start is watched by {@code WhileBusy} and {@link WhileStarting}, which know what an operator allows it. */
     private static boolean hasLimitOfItsOwn(View view) {
         boolean anotherTask = view.work() instanceof Running running && running.task() != Task.PROMOTE;
         return anotherTask || view.postgres() instanceof PostgresState.Starting;

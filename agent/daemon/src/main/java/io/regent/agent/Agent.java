@@ -24,6 +24,9 @@ import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.execution.ServerReload;
 import io.regent.agent.fence.FenceTimer;
 import io.regent.agent.fence.Supervision;
+import io.regent.agent.loop.Loop;
+import io.regent.agent.loop.Reloader;
+import io.regent.agent.loop.WakeupFilter;
 import io.regent.agent.member.PresentStatus;
 import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.member.RequestInbox;
@@ -38,6 +41,7 @@ import io.regent.agent.observation.ViewObserver;
 import io.regent.agent.operation.ChangeSignal;
 import io.regent.agent.operation.NodeOperations;
 import io.regent.agent.restore.RestoreOrders;
+import io.regent.agent.startup.MemberNameCheck;
 import io.regent.agent.view.Memory;
 import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.PatientStore;
@@ -126,7 +130,7 @@ public class Agent implements AutoCloseable {
      * @throws CannotStart when something forbids to start; nothing was touched then
      */
     public int run(TurnSchedule schedule, Journal journal, Entrance entrance, Runnable reload) {
-        return switch (new StartupCheck(components, surroundings.isAlive()).await()) {
+        return switch (new MemberNameCheck(components, surroundings.isAlive()).await()) {
             case LEAVE -> 0;
             case COME_IN -> fenced(schedule, journal, entrance, reload);
         };

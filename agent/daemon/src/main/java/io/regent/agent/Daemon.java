@@ -7,6 +7,7 @@ import io.regent.agent.address.ReaderAddress;
 import io.regent.agent.address.SharedAddress;
 import io.regent.agent.citus.Citus;
 import io.regent.agent.clock.Clocks;
+import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
@@ -18,12 +19,19 @@ import io.regent.agent.journal.CombinedJournal;
 import io.regent.agent.journal.DecisionJournal;
 import io.regent.agent.journal.DecisionLog;
 import io.regent.agent.journal.JournalPlace;
+import io.regent.agent.loop.Reloader;
+import io.regent.agent.member.MemberClients;
 import io.regent.agent.observation.LocalDataDisk;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.program.LocalPrograms;
+import io.regent.agent.service.Hangup;
 import io.regent.agent.service.ServiceReport;
+import io.regent.agent.service.Signals;
 import io.regent.agent.service.StatusLine;
 import io.regent.agent.service.SystemdReport;
+import io.regent.agent.startup.HeadStart;
+import io.regent.agent.startup.HostChecks;
+import io.regent.agent.startup.ServerDirectories;
 import io.regent.agent.waiting.TurnSchedule;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.StoreMember;
@@ -85,7 +93,7 @@ final class Daemon {
         var dynamicFile = new DynamicConfigFile(file.postgresql().dataDir());
         var settings = LiveSettings.atStart(source, environment, file, dynamicFile.load());
         Optional<String> searchPath = Optional.ofNullable(environment.get("PATH"));
-        List<Fault> faults = StartUpChecks.faults(file, searchPath);
+        List<Fault> faults = HostChecks.faults(file, searchPath);
         if (faults.isEmpty()) {
             faults = ServerDirectories.make(ServerConfiguration.of(settings));
         }

@@ -1,6 +1,12 @@
 package io.regent.agent;
 
+import io.regent.agent.generation.GenerateConfig;
 import io.regent.agent.logging.Logging;
+import io.regent.agent.service.Hangup;
+import io.regent.agent.startup.CannotStart;
+import io.regent.agent.startup.HeadStart;
+import io.regent.agent.startup.HostChecks;
+import io.regent.agent.validation.ValidateConfig;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.RegentVersion;
 import io.regent.restapi.server.ListenFailed;
@@ -9,6 +15,7 @@ import io.regent.settings.Checked;
 import io.regent.settings.InvalidSettings;
 import io.regent.settings.LogSettings;
 import io.regent.settings.WitnessSettings;
+import io.regent.settings.validation.Ports;
 import io.regent.transport.tls.InvalidTls;
 import java.io.PrintStream;
 import java.math.BigDecimal;
@@ -103,12 +110,15 @@ public final class Main {
             return 0;
         }
         if (agentArguments.has("--validate-config")) {
-            return answered(() -> ValidateConfig.run(agentArguments, environment, out, err) ? 0 : FAILED, err);
+            Ports ports = agentArguments.has("--ignore-listen-port") ? Ports.MAY_BE_IN_USE : Ports.MUST_BE_FREE;
+            boolean print = agentArguments.has("--print");
+            return answered(() -> ValidateConfig.run(agentArguments.file(), ports, print, environment, out, err) ? 0 : FAILED, err);
         }
         if (agentArguments.has("--generate-config") || agentArguments.has("--generate-sample-config")) {
+            Optional<String> dsn = agentArguments.has("--generate-config") ? Optional.of(agentArguments.dsn().orElse("")) : Optional.empty();
             return answered(
                     () -> {
-                        GenerateConfig.run(agentArguments, environment, out);
+                        GenerateConfig.run(dsn, agentArguments.file(), environment, out);
                         return 0;
                     },
                     err);
@@ -169,7 +179,7 @@ public final class Main {
     }
 
     private static void log(LogSettings settings, List<String> warnings) {
-        StartUpChecks.log(settings).ifPresent(fault -> {
+        HostChecks.log(settings).ifPresent(fault -> {
             throw new InvalidSettings(List.of(fault));
         });
         Logging.configure(settings);

@@ -1,7 +1,10 @@
 package io.regent.agent;
 
 import io.regent.agent.clock.BootTimeClock;
+import io.regent.agent.configuration.Backends;
+import io.regent.agent.service.Hangup;
 import io.regent.agent.service.ServiceReport;
+import io.regent.agent.service.Signals;
 import io.regent.agent.service.SystemdReport;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.StoreMember;

@@ -2,6 +2,7 @@ package io.regent.agent;
 
 import io.regent.agent.citus.Citus;
 import io.regent.agent.clock.Clocks;
+import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.fake.FakeAddresses;

@@ -1,4 +1,4 @@
-/** What this node publishes of itself: its record in the store and the snapshot behind its API; and what it is asked for. */
+/** What this node publishes of itself: its record in the store and the snapshot behind its API; what it is asked for; and its clients for the other members. */
 @NullMarked
 package io.regent.agent.member;
 

@@ -1,4 +1,4 @@
-/** What the service manager of the system is told of this process. */
+/** This process as a system service: the signals that it receives, and what it reports to systemd. */
 @NullMarked
 package io.regent.agent.service;
 

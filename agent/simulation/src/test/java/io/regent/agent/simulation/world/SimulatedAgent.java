@@ -15,6 +15,7 @@ import io.regent.agent.cycle.Performer;
 import io.regent.agent.fence.CleanShutdown;
 import io.regent.agent.fence.Supervision;
 import io.regent.agent.fence.Supervisor;
+import io.regent.agent.loop.Reloader;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.simulation.engine.SimulatedProcess;
 import io.regent.agent.view.Memory;
@@ -149,7 +150,7 @@ public final class SimulatedAgent {
     }
 
     private Agent.Entrance.Open open(
-            PresentStatusSource status, Operations operations, io.regent.agent.Reloader reloader) {
+            PresentStatusSource status, Operations operations, Reloader reloader) {
         api = Optional.of(new Api(process, clock, status, operations));
         return () -> api = Optional.empty();
     }

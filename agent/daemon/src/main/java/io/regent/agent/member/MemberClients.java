@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.member;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.restapi.client.ClientAccess;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The clients that ask other members, with the credentials and certificates of the section {@code ctl}. The files are
  * read in the background only, because members are asked when every moment counts.
  */
-final class MemberClients {
+public final class MemberClients {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberClients.class);
 
@@ -43,17 +43,17 @@ final class MemberClients {
      *
      * @throws InvalidTls when one cannot be used
      */
-    MemberClients(LiveSettings settings) {
+    public MemberClients(LiveSettings settings) {
         this.settings = settings;
         this.clients = read(settings.file().ctl());
     }
 
-    MemberClient current() {
+    public MemberClient current() {
         return clients.known();
     }
 
     /** Takes over settings and files that were changed; files that cannot be used change nothing. */
-    void refresh() {
+    public void refresh() {
         try {
             clients = read(settings.file().ctl());
         } catch (InvalidTls e) {
@@ -62,7 +62,7 @@ final class MemberClients {
     }
 
     /** Takes over certificates that are changed on disk from now on. */
-    void keepFresh() {
+    public void keepFresh() {
         Thread.ofVirtual().name("member-certificates").start(() -> {
             try {
                 while (true) {
@@ -76,7 +76,7 @@ final class MemberClients {
     }
 
     /** Whether any agent answers where a member published its status; a mere open port does not count. */
-    boolean isAlive(String apiUrl) {
+    public boolean isAlive(String apiUrl) {
         String liveness = apiUrl.replaceFirst("/patroni$", "/liveness");
         return clients.anybody().send(MemberRequest.status(liveness), PATIENCE) instanceof RestAnswer.Replied;
     }

@@ -1,9 +1,6 @@
-package io.regent.agent;
+package io.regent.agent.generation;
 
-import io.regent.agent.generation.ConfigurationTemplate;
-import io.regent.agent.generation.ConnectionString;
-import io.regent.agent.generation.RunningServer;
-import io.regent.agent.generation.ThisHost;
+import io.regent.agent.startup.CannotStart;
 import io.regent.postgres.files.Conninfo;
 import io.regent.postgres.sql.ServerDescription;
 import io.regent.settings.validation.InstalledServer;
@@ -19,24 +16,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /** {@code regent --generate-config} and {@code --generate-sample-config}: write a configuration to begin with. */
-final class GenerateConfig {
+public final class GenerateConfig {
 
     private GenerateConfig() {}
 
     /**
      * Writes to the file that is named, which only its owner may read, or to standard output.
      *
+     * @param dsn how to connect to the server whose configuration is wanted; empty for a sample
      * @throws CannotStart when the server or the file cannot be used
      */
-    static void run(AgentArguments agentArguments, Map<String, String> environment, PrintStream out) {
+    public static void run(Optional<String> dsn, Optional<Path> file, Map<String, String> environment, PrintStream out) {
         try {
             ThisHost host = ThisHost.found();
-            Map<String, Object> draft = agentArguments.has("--generate-config")
-                    ? ofServer(connection(agentArguments.dsn().orElse(""), environment), environment, host)
+            Map<String, Object> draft = dsn.isPresent()
+                    ? ofServer(connection(dsn.get(), environment), environment, host)
                     : ConfigurationTemplate.sample(
                             environment, host, InstalledServer.majorVersion(searchPath(environment)));
-            if (agentArguments.file().isPresent()) {
-                write(agentArguments.file().get(), Yaml.write(draft));
+            if (file.isPresent()) {
+                write(file.get(), Yaml.write(draft));
             } else {
                 out.print(Yaml.write(draft));
             }

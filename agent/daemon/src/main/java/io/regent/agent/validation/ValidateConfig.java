@@ -1,6 +1,8 @@
-package io.regent.agent;
+package io.regent.agent.validation;
 
 import io.regent.agent.address.AddressCheck;
+import io.regent.agent.configuration.Backends;
+import io.regent.agent.startup.HostChecks;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.ReadAnswer;
@@ -19,6 +21,7 @@ import io.regent.settings.validation.Ports;
 import io.regent.settings.validation.Validation;
 import io.regent.settings.validation.ValidationReport;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +30,7 @@ import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 
 /** {@code regent --validate-config}: says all that is wrong with a configuration. */
-final class ValidateConfig {
+public final class ValidateConfig {
 
     /** As long as an agent has by default. On a busy host most of it goes into loading TLS and the store's client. */
     private static final Duration PATIENCE = LeaseTiming.DEFAULT.retryTimeout();
@@ -35,11 +38,10 @@ final class ValidateConfig {
     private ValidateConfig() {}
 
     /** Nothing is printed about a valid configuration unless it is asked for. Whether the configuration is valid. */
-    static boolean run(
-            AgentArguments agentArguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        Ports ports = agentArguments.has("--ignore-listen-port") ? Ports.MAY_BE_IN_USE : Ports.MUST_BE_FREE;
+    public static boolean run(
+            Optional<Path> source, Ports ports, boolean print, Map<String, String> environment, PrintStream out, PrintStream err) {
         try {
-            ExaminedConfiguration examinedConfiguration = Validation.of(agentArguments.file(), environment, ports);
+            ExaminedConfiguration examinedConfiguration = Validation.of(source, environment, ports);
             Problems problems = examinedConfiguration.problems();
             agent(examinedConfiguration);
             AgentSettings settings = examinedConfiguration.settings();
@@ -56,7 +58,7 @@ final class ValidateConfig {
             }
             ValidationReport.lines(problems).forEach(err::println);
             boolean valid = problems.faults().isEmpty();
-            if (valid && agentArguments.has("--print")) {
+            if (valid && print) {
                 out.print(examinedConfiguration.configuration().withoutSecrets());
             }
             return valid;
@@ -85,7 +87,7 @@ final class ValidateConfig {
     /** What only the agent knows: its own limits, and what the backend of the store can work with. */
     private static void agent(ExaminedConfiguration examinedConfiguration) {
         Problems problems = examinedConfiguration.problems();
-        for (Fault fault : StartUpChecks.unusable(examinedConfiguration.settings())) {
+        for (Fault fault : HostChecks.unusable(examinedConfiguration.settings())) {
             problems.fault(fault.setting(), fault.problem());
         }
         for (Fault fault : AddressCheck.faults(examinedConfiguration.settings().vip())) {

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.loop;
 
 import io.regent.agent.citus.Citus;
 import io.regent.agent.configuration.LiveSettings;
@@ -27,7 +27,7 @@ public final class Reloader {
     private final Citus citus;
     private final Semaphore reloads = new Semaphore(0);
 
-    Reloader(AgentComponents agentComponents, ServerReload server, Citus citus) {
+    public Reloader(AgentComponents agentComponents, ServerReload server, Citus citus) {
         this.agentComponents = agentComponents;
         this.settings = agentComponents.settings();
         this.server = server;
@@ -38,7 +38,7 @@ public final class Reloader {
      * Reads the file again, because an operator wants it. Blocks for the file, so it is not for the loop's thread;
      * the server follows at the end of the next turn, whether anything has changed or not.
      */
-    synchronized void reload(RestApiServer api) {
+    public synchronized void reload(RestApiServer api) {
         LOG.info("Reading the configuration again");
         if (settings.reload()) {
             Logging.configure(settings.file().log());
@@ -55,7 +55,7 @@ public final class Reloader {
      *
      * @param whenChanged called after each change
      */
-    void watchSecrets(RestApiServer api, Runnable whenChanged) {
+    public void watchSecrets(RestApiServer api, Runnable whenChanged) {
         Thread.ofVirtual().name("secrets").start(() -> {
             try {
                 while (true) {
@@ -104,7 +104,7 @@ public final class Reloader {
     }
 
     /** Applies what has changed, also in the dynamic document. Runs on the loop's thread; the server is left to the background. */
-    void apply() {
+    public void apply() {
         agentComponents.store().deadline(settings.lease().retryTimeout());
         if (server.isDue()) {
             agentComponents.slot().chore("reload", server::run);

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.loop;
 
 import io.regent.dcs.ClusterKey;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  * except for its first record, because it needs a replication slot before it can stream; and what the leader writes of itself and of its
  * synchronous standbys concerns those who do not lead.
  */
-final class WakeupFilter {
+public final class WakeupFilter {
 
     private static final Set<ClusterKey> SHARED = Set.of(ClusterKey.LEADER, ClusterKey.CONFIG, ClusterKey.INITIALIZE);
 
@@ -32,12 +32,12 @@ final class WakeupFilter {
     /**
      * @param leads whether this member holds the lease
      */
-    WakeupFilter(BooleanSupplier leads) {
+    public WakeupFilter(BooleanSupplier leads) {
         this.leads = leads;
     }
 
     /** How soon a turn has to look at the change; empty when it need not. */
-    Optional<Duration> within(ClusterKey key) {
+    public Optional<Duration> within(ClusterKey key) {
         if (SHARED.contains(key) || (key.isMember() && known.add(key))) {
             return Optional.of(Duration.ZERO);
         }

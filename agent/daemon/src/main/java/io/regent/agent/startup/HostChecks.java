@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.startup;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.sync.SyncTarget;
@@ -22,16 +22,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What must be right before anything is touched. Each fault names the setting, the value and what is allowed. */
-final class StartUpChecks {
+/** Checks that the settings fit this host, before anything is changed. Each fault names the setting, the value and what is allowed. */
+public final class HostChecks {
 
     private static final List<String> PROGRAMS =
             List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup", "postgres");
 
-    private StartUpChecks() {}
+    private HostChecks() {}
 
     /** Every fault of the settings on this machine; empty when the agent can start. */
-    static List<Fault> faults(AgentSettings file, Optional<String> searchPath) {
+    public static List<Fault> faults(AgentSettings file, Optional<String> searchPath) {
         var faults = new ArrayList<Fault>();
         file.unsupported().stream()
                 .filter(setting -> setting.severity() == Severity.ERROR)
@@ -51,7 +51,7 @@ final class StartUpChecks {
     }
 
     /** The log needs a folder that is there; it must not be found out when something has to be written. */
-    static Optional<Fault> log(LogSettings log) {
+    public static Optional<Fault> log(LogSettings log) {
         return log.file()
                 .map(LogFile::directory)
                 .filter(directory -> !isWritable(directory))
@@ -61,7 +61,7 @@ final class StartUpChecks {
     }
 
     /** What a file may say by its own rules, and this agent cannot work with. */
-    static List<Fault> unusable(AgentSettings file) {
+    public static List<Fault> unusable(AgentSettings file) {
         var faults = new ArrayList<Fault>();
         log(file.log()).ifPresent(faults::add);
         watchdog(file.watchdog(), System.getProperty("os.name", "")).ifPresent(faults::add);

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.startup;
 
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
@@ -16,14 +16,14 @@ import java.util.function.Predicate;
  * Directories that a server needs and does not make itself; those under {@code /run} are gone after a boot. One within the data
  * directory has to wait until there are data: a copy wants to find nothing there, and makes the directory above as the server wants it.
  */
-final class ServerDirectories {
+public final class ServerDirectories {
 
     private static final String STATISTICS = "stats_temp_directory";
 
     private ServerDirectories() {}
 
     /** Makes those that are missing, and tells which cannot be made. */
-    static List<Fault> make(PostgresSettings settings) {
+    public static List<Fault> make(PostgresSettings settings) {
         var faults = new ArrayList<Fault>();
         Predicate<Path> due = directory -> !directory.startsWith(settings.dataDir())
                 || new DataDirectory(settings.dataDir()).content() == DataDirectory.Content.CLUSTER;

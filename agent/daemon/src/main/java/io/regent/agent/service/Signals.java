@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.service;
 
 import java.lang.reflect.Proxy;
 
@@ -6,7 +6,7 @@ import java.lang.reflect.Proxy;
  * Handlers of Unix signals. The JDK's own class for it is reached by reflection, because no public one exists and the compiler
  * rejects the direct use.
  */
-final class Signals {
+public final class Signals {
 
     private Signals() {}
 
@@ -16,7 +16,7 @@ final class Signals {
      * @param name without SIG, for example {@code HUP}
      * @throws IllegalStateException when this JVM cannot handle signals
      */
-    static void on(String name, Runnable handler) {
+    public static void on(String name, Runnable handler) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handlerType = Class.forName("sun.misc.SignalHandler");

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.loop;
 
 import io.regent.agent.cycle.HaCycle;
 import io.regent.agent.decision.Action;
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns the HA cycle over and over, on the thread that alone decides and alone renews. */
-final class Loop {
+public final class Loop {
 
     private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
 
@@ -28,7 +28,7 @@ final class Loop {
     private final AgentComponents agentComponents;
     private final TurnSchedule turnSchedule;
 
-    Loop(HaCycle cycle, AgentComponents agentComponents, TurnSchedule turnSchedule) {
+    public Loop(HaCycle cycle, AgentComponents agentComponents, TurnSchedule turnSchedule) {
         this.cycle = cycle;
         this.agentComponents = agentComponents;
         this.turnSchedule = turnSchedule;
@@ -43,7 +43,7 @@ final class Loop {
      * @param afterEach called after each turn, when the settings that it saw are in force
      * @return the exit code
      */
-    int run(Runnable afterEach) {
+    public int run(Runnable afterEach) {
         while (true) {
             long began = agentComponents.clocks().monotonic().nanos();
             Optional<Decision> decision = guarded(() -> Optional.of(cycle.run()));

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.startup;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * A part of the start that goes on beside the rest. It is waited for before anybody else uses its library: two threads that initialize classes
  * which need each other can wait for each other for ever.
  */
-final class HeadStart<T> {
+public final class HeadStart<T> {
 
     private final CompletableFuture<T> result;
 
@@ -17,13 +17,13 @@ final class HeadStart<T> {
     }
 
     /** Begins the work, on a thread of this name. */
-    static <T> HeadStart<T> of(String name, Supplier<T> work) {
+    public static <T> HeadStart<T> of(String name, Supplier<T> work) {
         return new HeadStart<>(CompletableFuture.supplyAsync(
                 work, Thread.ofPlatform().name(name).daemon()::start));
     }
 
     /** The same for work without a result. */
-    static HeadStart<?> running(String name, Runnable work) {
+    public static HeadStart<?> running(String name, Runnable work) {
         return of(name, () -> {
             work.run();
             return work;
@@ -31,7 +31,7 @@ final class HeadStart<T> {
     }
 
     /** Waits for the result. What the work has thrown is thrown here and not before, so that faults are told in the order of the start. */
-    T await() {
+    public T await() {
         try {
             return result.join();
         } catch (CompletionException e) {

@@ -1,11 +1,11 @@
-package io.regent.agent;
+package io.regent.agent.startup;
 
 /** Something on this machine or in the cluster forbids the agent to start. The message is for the operator. */
-final class CannotStart extends RuntimeException {
+public final class CannotStart extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    CannotStart(String message) {
+    public CannotStart(String message) {
         super(message);
     }
 }

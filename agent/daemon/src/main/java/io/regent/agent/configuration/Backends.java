@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.configuration;
 
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsBackend;
@@ -11,7 +11,7 @@ import io.regent.settings.DcsSection;
 import java.time.Duration;
 
 /** The kinds of store that this distribution has. */
-final class Backends {
+public final class Backends {
 
     private Backends() {}
 
@@ -20,12 +20,12 @@ final class Backends {
      *
      * @throws InvalidDcsSettings when its section cannot be used
      */
-    static DcsStore open(AgentSettings file) {
+    public static DcsStore open(AgentSettings file) {
         return open(file, file.storePath());
     }
 
     /** The same store, as it is for another cluster. */
-    static DcsStore open(AgentSettings file, ClusterPath path) {
+    public static DcsStore open(AgentSettings file, ClusterPath path) {
         return named(file.dcs()).open(file.dcs().settings(), path);
     }
 
@@ -34,7 +34,7 @@ final class Backends {
      *
      * @throws InvalidDcsSettings when its section cannot be used
      */
-    static ReadAnswer look(AgentSettings file, Duration atMost) {
+    public static ReadAnswer look(AgentSettings file, Duration atMost) {
         return named(file.dcs()).look(file.dcs().settings(), file.storePath(), atMost);
     }
 
@@ -43,7 +43,7 @@ final class Backends {
      *
      * @throws InvalidDcsSettings when its section cannot be used on this machine
      */
-    static StoreMember member(DcsSection store) {
+    public static StoreMember member(DcsSection store) {
         return named(store).member(store.settings());
     }
 

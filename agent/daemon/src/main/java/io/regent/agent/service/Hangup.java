@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.service;
 
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Memory;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Java alone would end by it in its first moments, so that the launcher starts it with the signal ignored. Java keeps to that even when a
  * handler is set, and every process that it starts would inherit it.
  */
-final class Hangup {
+public final class Hangup {
 
     private static final int SIGHUP = 1;
     private static final int SIGTERM = 15;
@@ -30,7 +30,7 @@ final class Hangup {
     private Hangup() {}
 
     /** Takes the signal over from now on. Must come before the configuration is read, and before another process is started. */
-    static Hangup heard() {
+    public static Hangup heard() {
         var hangup = new Hangup();
         Signals.on("HUP", hangup::come);
         // Both lead into the same function of the JVM, which looks for the handler by the number. Nothing happens
@@ -42,14 +42,14 @@ final class Hangup {
     }
 
     /** What the signal does from now on; at once if it has come already. */
-    void on(Runnable reaction) {
+    public void on(Runnable reaction) {
         if (isMissedBy(reaction)) {
             reaction.run();
         }
     }
 
     /** As if the signal had come. */
-    void come() {
+    public void come() {
         Runnable present = listenerOrMissed();
         if (present != null) {
             present.run();

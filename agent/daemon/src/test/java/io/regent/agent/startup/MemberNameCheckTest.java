@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Before anything is touched: the store must answer, and nobody else may be running under this name. */
-class StartupCheckTest {
+class MemberNameCheckTest {
 
     private static final String MY_URL = "http://10.0.0.11:8008/patroni";
 
@@ -35,7 +35,7 @@ class StartupCheckTest {
     void a_second_node_of_the_same_name_is_refused() {
         node.member("node-1", "{\"api_url\":\"%s\"}".formatted(MY_URL));
 
-        assertThatThrownBy(() -> new StartupCheck(node.agentComponents, MY_URL::equals).await())
+        assertThatThrownBy(() -> new MemberNameCheck(node.agentComponents, MY_URL::equals).await())
                 .isInstanceOf(CannotStart.class)
                 .hasMessage("Can't start; there is already a node named 'node-1' running");
         assertThat(node.postgres.calls()).isEmpty();
@@ -46,14 +46,14 @@ class StartupCheckTest {
     void a_second_node_whose_name_gives_the_same_slot_is_refused() {
         node.member("Node.1", "{\"api_url\":\"%s\"}".formatted(MY_URL));
 
-        assertThatThrownBy(() -> new StartupCheck(node.agentComponents, MY_URL::equals).await())
+        assertThatThrownBy(() -> new MemberNameCheck(node.agentComponents, MY_URL::equals).await())
                 .isInstanceOf(CannotStart.class)
                 .hasMessage(
                         "Can't start; name: 'node-1' is not allowed, its replication slot node_1 is that of the running"
                                 + " member 'Node.1'");
-        assertThat(new StartupCheck(node.agentComponents, url -> false).await())
+        assertThat(new MemberNameCheck(node.agentComponents, url -> false).await())
                 .as("a record of which nobody answers")
-                .isEqualTo(StartupCheck.Welcome.COME_IN);
+                .isEqualTo(MemberNameCheck.Welcome.COME_IN);
     }
 
     @Test
@@ -61,14 +61,14 @@ class StartupCheckTest {
         node.member("node-1", "{\"api_url\":\"%s\"}".formatted(MY_URL));
         node.member("node-2", "{\"api_url\":\"http://10.0.0.12:8008/patroni\"}");
 
-        assertThat(new StartupCheck(node.agentComponents, url -> url.contains("10.0.0.12")).await())
-                .isEqualTo(StartupCheck.Welcome.COME_IN);
+        assertThat(new MemberNameCheck(node.agentComponents, url -> url.contains("10.0.0.12")).await())
+                .isEqualTo(MemberNameCheck.Welcome.COME_IN);
     }
 
     @Test
     void a_silent_store_is_waited_for() {
         node.dcs.stop();
-        CompletableFuture<StartupCheck.Welcome> arrival = arriving();
+        CompletableFuture<MemberNameCheck.Welcome> arrival = arriving();
         awaitTheWait();
         assertThat(arrival).isNotDone();
 
@@ -78,24 +78,24 @@ class StartupCheckTest {
             return arrival.isDone();
         });
 
-        assertThat(arrival.join()).isEqualTo(StartupCheck.Welcome.COME_IN);
+        assertThat(arrival.join()).isEqualTo(MemberNameCheck.Welcome.COME_IN);
     }
 
     @Test
     void a_stop_ends_the_wait() {
         node.dcs.stop();
-        CompletableFuture<StartupCheck.Welcome> arrival = arriving();
+        CompletableFuture<MemberNameCheck.Welcome> arrival = arriving();
         awaitTheWait();
 
         node.requests.stop();
         node.turnTimer.wake();
         node.clock.advance(Duration.ofMillis(100));
 
-        assertThat(arrival.join()).isEqualTo(StartupCheck.Welcome.LEAVE);
+        assertThat(arrival.join()).isEqualTo(MemberNameCheck.Welcome.LEAVE);
     }
 
-    private CompletableFuture<StartupCheck.Welcome> arriving() {
-        return CompletableFuture.supplyAsync(() -> new StartupCheck(node.agentComponents, url -> false).await());
+    private CompletableFuture<MemberNameCheck.Welcome> arriving() {
+        return CompletableFuture.supplyAsync(() -> new MemberNameCheck(node.agentComponents, url -> false).await());
     }
 
     private void awaitTheWait() {

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.validation;
 
 import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;

@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What must be right before anything is touched. */
-class StartUpChecksTest {
+class HostChecksTest {
 
     private static final String[] ALL = {"pg_ctl", "initdb", "pg_controldata", "pg_basebackup", "postgres"};
 
@@ -53,11 +53,11 @@ class StartUpChecksTest {
                 .watchdog();
         var automatic = Samples.settings(Samples.yaml(folder)).file().watchdog();
 
-        assertThat(StartUpChecks.watchdog(required, "Mac OS X"))
+        assertThat(HostChecks.watchdog(required, "Mac OS X"))
                 .map(Fault::toString)
                 .contains("watchdog.mode: required is not allowed on Mac OS X, it must be off or automatic");
-        assertThat(StartUpChecks.watchdog(required, "Linux")).isEmpty();
-        assertThat(StartUpChecks.watchdog(automatic, "Mac OS X")).isEmpty();
+        assertThat(HostChecks.watchdog(required, "Linux")).isEmpty();
+        assertThat(HostChecks.watchdog(automatic, "Mac OS X")).isEmpty();
     }
 
     @Test
@@ -72,7 +72,7 @@ class StartUpChecksTest {
     private List<Fault> embedded(Path directory) {
         String store = "raft: {self_addr: '10.0.0.1:2222', data_dir: '%s'}".formatted(directory);
         String yaml = Samples.yaml(folder).replace("etcd3: {host: '127.0.0.1:2379'}", store);
-        return StartUpChecks.unusable(Samples.settings(yaml).file());
+        return HostChecks.unusable(Samples.settings(yaml).file());
     }
 
     @Test
@@ -191,7 +191,7 @@ class StartUpChecksTest {
     }
 
     private static List<String> faultsOf(String yaml, Optional<String> searchPath) {
-        return StartUpChecks.faults(Samples.settings(yaml).file(), searchPath).stream()
+        return HostChecks.faults(Samples.settings(yaml).file(), searchPath).stream()
                 .map(Fault::toString)
                 .toList();
     }

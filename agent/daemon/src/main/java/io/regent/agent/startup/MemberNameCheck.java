@@ -1,4 +1,4 @@
-package io.regent.agent;
+package io.regent.agent.startup;
 
 import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.logging.Logging;
@@ -14,17 +14,17 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Before anything is touched: the store must answer, and nobody else may be running under this name. */
-final class StartupCheck {
+/** Waits for the DCS at the start, and checks that no running member has this name or its replication slot. */
+public final class MemberNameCheck {
 
     /** How a start may go on. */
-    enum Welcome {
+    public enum Welcome {
         COME_IN,
         /** The agent was told to stop meanwhile. */
         LEAVE
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(StartupCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberNameCheck.class);
     private static final Duration BETWEEN_TRIES = Duration.ofSeconds(5);
 
     private final AgentComponents agentComponents;
@@ -33,7 +33,7 @@ final class StartupCheck {
     /**
      * @param isAlive whether an agent answers at this {@code api_url}
      */
-    StartupCheck(AgentComponents agentComponents, Predicate<String> isAlive) {
+    public MemberNameCheck(AgentComponents agentComponents, Predicate<String> isAlive) {
         this.agentComponents = agentComponents;
         this.isAlive = isAlive;
     }
@@ -43,7 +43,7 @@ final class StartupCheck {
      *
      * @throws CannotStart when a node of this name is running, or one whose name gives the same replication slot
      */
-    Welcome await() {
+    public Welcome await() {
         Optional<Cluster> cluster = firstReading();
         MemberName me = agentComponents.settings().file().name();
         boolean running = cluster.flatMap(seen -> seen.member(me))

@@ -10,6 +10,7 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.FailsafeVoter;
 import io.regent.agent.cycle.Fence;
 import io.regent.agent.cycle.HaCycle;
+import io.regent.agent.cycle.ImmediateEffects;
 import io.regent.agent.cycle.Journal;
 import io.regent.agent.cycle.LeaseHolder;
 import io.regent.agent.cycle.Observer;
@@ -20,6 +21,7 @@ import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.execution.BackgroundSlot;
 import io.regent.agent.execution.FailsafePoll;
 import io.regent.agent.execution.Leadership;
+import io.regent.agent.execution.ObservationEffects;
 import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.execution.ServerReload;
 import io.regent.agent.fence.FenceTimer;
@@ -241,6 +243,7 @@ public class Agent implements AutoCloseable {
             watch(changes, new WakeupFilter(leadership::isHeld));
             var cycle = cycle(
                     new ViewObserver(components, leadership, serverProbes::vitals),
+                    new ObservationEffects(components, leadership),
                     new ActionExecutor(
                             components,
                             leadership,
@@ -254,6 +257,7 @@ public class Agent implements AutoCloseable {
                             () -> restore.addedTo(backups.fields())),
                     journal,
                     memory);
+            // EndOfCycle says why these come last
             return new Loop(cycle, components, schedule).run(() -> {
                 reloader.apply();
                 open.turned();
@@ -263,8 +267,8 @@ public class Agent implements AutoCloseable {
     }
 
     /** The cycle over what looks and what acts. */
-    protected HaCycle cycle(Observer observer, Performer performer, Journal journal, Memory memory) {
-        return new HaCycle(observer, performer, journal, memory);
+    protected HaCycle cycle(Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
+        return new HaCycle(observer, effects, performer, journal, memory);
     }
 
     /** The fence timer as the lease moves it. */

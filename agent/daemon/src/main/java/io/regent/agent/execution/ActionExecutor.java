@@ -6,16 +6,10 @@ import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.cycle.Performer;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
-import io.regent.agent.decision.data.Replacement;
-import io.regent.agent.decision.sync.SyncRelease;
 import io.regent.agent.decision.turn.EndOfTurnTasks;
-import io.regent.agent.member.MemberRecord;
 import io.regent.agent.member.PublishedStatus;
-import io.regent.agent.member.PublishedTags;
 import io.regent.agent.member.RequestInbox;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
-import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.FailsafeVotes;
 import io.regent.agent.view.Lease;
@@ -25,14 +19,11 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.Tags;
 import io.regent.dcs.WriteAnswer;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.WorkProgress;
 import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -47,23 +38,15 @@ public final class ActionExecutor implements Performer {
 
     private final AgentComponents agentComponents;
     private final Leadership leadership;
-    private final PublishedStatus board;
     private final PeerPoll peers;
     private final FailsafePoll failsafe;
     private final ConditionalWrites conditionalWrites;
     private final ServerCommands server;
-    private final PromotionCheckpoint checkpoint;
     private final EndOfTurnWrites endOfTurnWrites;
-    private final DueRestart dueRestart;
-    private final ServerAdoption serverAdoption;
-    private final Callbacks callbacks;
-    private final Citus citus;
-    private final Supplier<Map<String, Object>> beside;
-    private final StoreAlarm storeAlarm = new StoreAlarm();
-    private boolean failsafeActive;
     private final SyncSteps sync;
-    private final CommitWaitTimeout commitWaits;
     private final TakeoverCount takeovers;
+    private final OwnRecord ownRecord;
+    private final EndOfCycle endOfCycle;
 
     /**
      * @param reload brings changed settings to the server
@@ -85,26 +68,21 @@ public final class ActionExecutor implements Performer {
             Supplier<Map<String, Object>> beside) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
-        this.board = board;
         this.peers = peers;
         this.failsafe = failsafe;
         this.conditionalWrites = new ConditionalWrites(agentComponents.store(), agentComponents.settings());
         var usableSlots = new UsableSlots(agentComponents);
         this.server = new ServerCommands(agentComponents, leadership, reload, usableSlots, citus);
-        this.checkpoint = new PromotionCheckpoint(
+        var checkpoint = new PromotionCheckpoint(
                 agentComponents.postgres(),
                 agentComponents.slot(),
                 agentComponents.turnTimer()::wake,
                 agentComponents.turnTimer()::wakeAt);
         this.endOfTurnWrites = new EndOfTurnWrites(agentComponents, leadership, dynamicFile, usableSlots);
-        this.dueRestart = new DueRestart(agentComponents, board);
-        this.serverAdoption = new ServerAdoption(reload);
-        this.callbacks = callbacks;
-        this.citus = citus;
-        this.beside = beside;
         this.sync = new SyncSteps(agentComponents);
-        this.commitWaits = new CommitWaitTimeout(agentComponents);
         this.takeovers = new TakeoverCount(agentComponents.clocks().wall());
+        this.ownRecord = new OwnRecord(agentComponents, endOfTurnWrites, checkpoint, beside);
+        this.endOfCycle = new EndOfCycle(agentComponents, leadership, board, new EndOfCycle.ServerDuties(new ServerAdoption(reload), callbacks, citus, checkpoint, sync, new CommitWaitTimeout(agentComponents)), endOfTurnWrites, ownRecord, takeovers);
     }
 
     @Override
@@ -150,7 +128,7 @@ public final class ActionExecutor implements Performer {
      */
     private void introduce(View view) {
         if (view.cluster().member(view.me()).isEmpty()) {
-            announce(view);
+            ownRecord.announce(view, false);
         }
     }
 
@@ -236,84 +214,9 @@ public final class ActionExecutor implements Performer {
                 .wakeAt(Deadline.after(agentComponents.clocks().monotonic().nanos(), time));
     }
 
-    /**
-     * What ends every turn, in an order that matters: first what may begin work on the server, because the member's record tells of it; then
-     * the store; then the lease, which a leader that has stepped down in this turn no longer has; and last what the API answers from, when all of
-     * that is settled.
-     */
     @Override
-    public void finish(View seen, Decision decision, EndOfTurnTasks endOfTurnTasks) {
-        settleServer(seen, decision);
-        View view = withWorkThatBegan(seen);
-        Tags tags = PublishedTags.of(agentComponents.settings().file().tags(), SyncRelease.isAsked(seen, decision));
-        Optional<WorkProgress> progress = progress(view);
-        tellStore(view, decision, endOfTurnTasks, tags, progress);
-        settleLease(view, decision);
-        board.quorum(agentComponents.store().quorum());
-        board.takenOver(takeovers.after(view));
-        board.publish(
-                view,
-                tags,
-                view.dcs() instanceof DcsView.Seen
-                        ? Optional.of(agentComponents.clocks().wall().instant())
-                        : Optional.empty(),
-                progress,
-                Deadline.after(view.now(), view.settings().loopWait()));
-        tellFailsafe();
-        dueRestart.settle(view);
-        wakeForSwitchover(view);
-    }
-
-    private void settleServer(View seen, Decision decision) {
-        serverAdoption.settle(seen);
-        agentComponents.settings().serverRefuses(agentComponents.postgres().refusedParameters());
-        callbacks.settle(seen, decision);
-        citus.settle(seen);
-        agentComponents.poolers().settle(seen);
-        checkpoint.settle(seen);
-        sync.settle(seen, decision);
-        commitWaits.settle(seen);
-    }
-
-    /** A store that was silent in this turn is not asked once more. */
-    private void tellStore(
-            View view, Decision decision, EndOfTurnTasks tasks, Tags tags, Optional<WorkProgress> progress) {
-        storeAlarm.look(view);
-        if (view.dcs() instanceof DcsView.Seen && !(view.lease() instanceof Lease.Unanswered)) {
-            endOfTurnWrites.fulfil(view, tasks, record(view, tags, progress, Replacement.isAnnounced(view, decision)));
-        } else {
-            endOfTurnWrites.keepSlots(view, tasks);
-        }
-    }
-
-    private void settleLease(View view, Decision decision) {
-        agentComponents.voter().settle(view);
-        if (!view.leads()) {
-            leadership.stepDown();
-        }
-        leadership.settle(view, decision);
-    }
-
-    private Map<String, Object> record(View view, Tags tags, Optional<WorkProgress> progress, boolean replacesData) {
-        var record = new LinkedHashMap<>(MemberRecord.of(
-                view,
-                agentComponents.settings(),
-                tags,
-                agentComponents.settings().file().restapi().apiUrl(),
-                new MemberRecord.Besides(
-                        checkpoint.isOwed(),
-                        agentComponents.requests().scheduled(),
-                        progress,
-                        replacesData,
-                        agentComponents.postgres().listen(),
-                        agentComponents.addresses().now())));
-        agentComponents.addresses().problem().ifPresent(problem -> record.put("vip_problem", problem));
-        if (agentComponents.addresses().hasLeaderProblem()) {
-            record.put("cannot_hold_vip", true);
-        }
-        record.putAll(beside.get());
-        agentComponents.poolers().problem().ifPresent(problem -> record.put("pgbouncer_problem", problem));
-        return record;
+    public void finish(View view, Decision decision, EndOfTurnTasks endOfTurnTasks) {
+        endOfCycle.run(view, decision, endOfTurnTasks);
     }
 
     /**
@@ -325,62 +228,13 @@ public final class ActionExecutor implements Performer {
                 view.cluster().member(view.me()).filter(Member::isRunning).isPresent();
         boolean named = isSuccessorNamed(view);
         if (saidToRun && !named && !(view.postgres() instanceof PostgresState.Running)) {
-            announce(view);
+            ownRecord.announce(view, false);
         }
     }
 
     private View replacementAnnounced(View view) {
-        announce(view, true);
+        ownRecord.announce(view, true);
         return conditionalWrites.readAgain(view);
-    }
-
-    /** Tells the others about this member before the end of the cycle. */
-    private void announce(View view) {
-        announce(view, false);
-    }
-
-    private void announce(View view, boolean replacesData) {
-        Tags tags = PublishedTags.of(agentComponents.settings().file().tags(), false);
-        endOfTurnWrites.announce(view, record(view, tags, progress(view), replacesData));
-    }
-
-    /** A standby that runs replays all the time, whether or not it can be asked, and that is nothing to wait for. */
-    private Optional<WorkProgress> progress(View view) {
-        return switch (view.postgres()) {
-            case PostgresState.Running _, PostgresState.Unresponsive _, PostgresState.UnreadableData _ ->
-                Optional.empty();
-            case PostgresState.Starting _, PostgresState.Stopped _, PostgresState.NoData _, PostgresState.HalfDone _ ->
-                agentComponents.postgres().progress();
-        };
-    }
-
-    /** A server that is about to stop says so before its lease can be released, and any other work is told at once. */
-    private View withWorkThatBegan(View view) {
-        return agentComponents
-                .slot()
-                .running()
-                .map(task -> view.with(new BackgroundWork.Running(task, Duration.ZERO, false, Optional.empty())))
-                .orElse(view);
-    }
-
-    /** Its beginning and its end are told on every member. */
-    private void tellFailsafe() {
-        long now = agentComponents.clocks().monotonic().nanos();
-        boolean active = board.snapshot().safeguards().failsafeActiveAt(now);
-        if (active != failsafeActive) {
-            LOG.info(active ? "Failsafe mode is active" : "Failsafe mode is over");
-        }
-        failsafeActive = active;
-    }
-
-    /** A scheduled switchover is looked at when its time has come, not up to a turn later. */
-    private void wakeForSwitchover(View view) {
-        view.failover()
-                .flatMap(FailoverRequest::scheduledAt)
-                .filter(at -> view.lease() instanceof Lease.Mine && at.isAfter(view.wallClock()))
-                .ifPresent(at -> agentComponents
-                        .turnTimer()
-                        .wakeAt(agentComponents.clocks().at(at)));
     }
 
     private void copy(View view, DataSource source) {

@@ -147,7 +147,7 @@ public final class Leadership {
     }
 
     /** The store was read, and shows that nobody holds the lease; the consent of all members outlasts that. */
-    public void vacant() {
+    void vacant() {
         lease.vacant();
         keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
         if (!isHeld()) {
@@ -159,7 +159,7 @@ public final class Leadership {
      * Takes the fence away from a server that was seen not to accept writes, or that an operator runs. A server that nobody
      * could look at keeps it.
      */
-    public void relax(View view) {
+    void relax(View view) {
         boolean harmless = switch (view.postgres()) {
             case PostgresState.Running(ServerFacts facts) -> facts.role() == Role.STANDBY;
             case PostgresState.Stopped _, PostgresState.HalfDone _ -> true;

@@ -6,7 +6,6 @@ import io.regent.agent.cycle.Observer;
 import io.regent.agent.cycle.ReleaseView;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.execution.Leadership;
-import io.regent.agent.execution.StoreAdoption;
 import io.regent.agent.view.Answers;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
@@ -15,79 +14,91 @@ import io.regent.agent.view.Memory;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.View;
 import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.ReadAnswer;
 import io.regent.postgres.PostgresState;
+import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * The view with which a turn begins. {@link StoreWatcher}, {@link ServerWatcher} and the probes say what is; what follows from it before the
- * table is asked is in {@link StoreAdoption} and {@link Leadership#relax}.
- */
+/** Builds the view of an HA cycle from the DCS, {@link ServerWatcher} and the probes. */
 public final class ViewObserver implements Observer {
 
     private final AgentComponents agentComponents;
+    private final LiveSettings settings;
+    private final MachineClock clock;
     private final Leadership leadership;
-    private final StoreWatcher store;
-    private final StoreAdoption adoption;
     private final ServerWatcher server;
     private final Function<PostgresState, ServerHealth> vitals;
 
+    /** All that is known of the cluster while the DCS is unreachable. */
+    private Cluster lastRead = Cluster.EMPTY;
+
     /**
+     * @param leadership only read
      * @param vitals how the server and its disk are, given what was seen of it
      */
     public ViewObserver(
             AgentComponents agentComponents, Leadership leadership, Function<PostgresState, ServerHealth> vitals) {
-        MachineClock clock = agentComponents.clocks().monotonic();
         this.agentComponents = agentComponents;
+        this.settings = agentComponents.settings();
+        this.clock = agentComponents.clocks().monotonic();
         this.leadership = leadership;
         this.vitals = vitals;
-        this.store = new StoreWatcher(clock, agentComponents.store());
-        this.adoption = new StoreAdoption(agentComponents, leadership);
         this.server = new ServerWatcher(clock, agentComponents.postgres());
     }
+
+    /** The probe of PostgreSQL in a cycle that began then, and the background work as it was before the probe. */
+    private record Probe(long began, Deadline limit, BackgroundWork work, TimeLimitedCall<ServerWatcher.Sight> call) {}
 
     /**
      * Asks the store and the server at the same time, so that both together take {@code retry_timeout} at most, but for the first
      * time. The work comes first: what it has done before it ended shows in what the server says afterwards, never the other way round.
      */
     @Override
-    public View observe(Memory memory) {
-        LiveSettings settings = agentComponents.settings();
-        MachineClock clock = agentComponents.clocks().monotonic();
+    public Observation observe(Memory memory) {
         long began = clock.nanos();
         Deadline limit = Deadline.after(began, server.limit(settings.lease().unhurried()));
         BackgroundWork work = agentComponents.slot().look();
-        TimeLimitedCall<ServerWatcher.Sight> look = isShutDown(work) ? TimeLimitedCall.notAsked(clock) : server.look();
-        ReleaseView known =
-                ReleaseView.of(work, memory, settings.lease().ttl(), began).orElse(null);
-        DcsView dcs;
-        Lease lease;
-        if (known == null) {
-            StoreWatcher.Reading reading = store.read();
-            dcs = reading.dcs();
-            lease = StoreWatcher.lease(dcs, settings.file().name());
-            adoption.adopt(dcs, lease, reading.asked());
-        } else {
-            dcs = known.dcs();
-            lease = known.lease();
+        var probe = new Probe(began, limit, work, isShutDown(work) ? TimeLimitedCall.notAsked(clock) : server.look());
+        ReleaseView known = ReleaseView.of(work, memory, settings.lease().ttl(), began).orElse(null);
+        if (known != null) {
+            return new Observation(Optional.empty(), () -> view(probe, known.dcs(), known.lease(), memory));
         }
-        if (dcs instanceof DcsView.Silent
-                && leadership.until().isPresent()
-                && settings.lease().isShort()) {
-            // nothing keeps the lease meanwhile
-            limit = Deadline.after(began, settings.lease().retryTimeout());
-        }
-        PostgresState postgres =
-                server.answer(look, agentComponents.keeper().waitFor(look, limit.leftAt(clock.nanos())));
-        var view = new View(
-                began,
+        DcsReading reading = readDcs();
+        return new Observation(Optional.of(reading), () -> view(probe, reading.dcs(), reading.lease(), memory));
+    }
+
+    private DcsReading readDcs() {
+        long asked = clock.nanos();
+        return switch (agentComponents.store().read()) {
+            case ReadAnswer.Seen(Cluster cluster) -> {
+                lastRead = cluster;
+                yield new DcsReading(new DcsView.Seen(cluster), lease(cluster), asked);
+            }
+            case ReadAnswer.Unreachable(String cause) ->
+                new DcsReading(new DcsView.Silent(cause, lastRead), new Lease.Unanswered(cause), asked);
+        };
+    }
+
+    /** A reading that names this member is only a claim, which the next renewal proves. */
+    private Lease lease(Cluster cluster) {
+        return cluster.isLedBy(settings.file().name())
+                ? new Lease.Claimed()
+                : cluster.leader().<Lease>map(Lease.Theirs::new).orElseGet(Lease.Vacant::new);
+    }
+
+    private View view(Probe probe, DcsView dcs, Lease lease, Memory memory) {
+        PostgresState postgres = await(probe, dcs);
+        return new View(
+                probe.began(),
                 agentComponents.clocks().timeOfDay(),
                 settings.file().name(),
                 settings.forDecision(),
                 dcs,
                 lease,
                 postgres,
-                work,
+                probe.work(),
                 leadership.watchdog(),
                 Answers.NONE,
                 agentComponents.voter().notice(),
@@ -95,8 +106,13 @@ public final class ViewObserver implements Observer {
                 agentComponents.requests().waiting(),
                 agentComponents.requests().isStopping(),
                 memory);
-        leadership.relax(view);
-        return view;
+    }
+
+    /** Like every wait of the loop it goes through the lease keeper, which cannot renew a short lease while the DCS is unreachable. */
+    private PostgresState await(Probe probe, DcsView dcs) {
+        boolean leaseRunsOut = dcs instanceof DcsView.Silent && leadership.until().isPresent() && settings.lease().isShort();
+        Deadline limit = leaseRunsOut ? Deadline.after(probe.began(), settings.lease().retryTimeout()) : probe.limit();
+        return server.answer(probe.call(), agentComponents.keeper().waitFor(probe.call(), limit.leftAt(clock.nanos())));
     }
 
     /** A server that has written its last record has no more to say, and the hand-over does not wait for a look at it. */

@@ -28,6 +28,9 @@ final class PerformerFixture implements AutoCloseable {
     final ActionExecutor performer;
     final ServerReload reload;
 
+    /** Runs when the member record is collected, just before it is written to the DCS. */
+    Runnable beforeRecordIsWritten = () -> {};
+
     PerformerFixture(Path dataDir) {
         this(dataDir, new FakeNode(dataDir));
     }
@@ -50,7 +53,10 @@ final class PerformerFixture implements AutoCloseable {
                 new DynamicConfigFile(dataDir),
                 new Callbacks(node.settings, new LocalPrograms(), node.clock),
                 citus,
-                Map::of);
+                () -> {
+ beforeRecordIsWritten.run();
+ return Map.of();
+ });
     }
 
     /** With one more line in the section {@code postgresql}, and a server in that state. */

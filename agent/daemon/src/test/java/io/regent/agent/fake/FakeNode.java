@@ -7,10 +7,12 @@ import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.FailsafeVoter;
 import io.regent.agent.cycle.LeaseHolder;
+import io.regent.agent.cycle.Observer;
 import io.regent.agent.cycle.WatchdogGuard;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.execution.BackgroundSlot;
 import io.regent.agent.execution.Leadership;
+import io.regent.agent.execution.ObservationEffects;
 import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.member.PublishedTags;
 import io.regent.agent.member.RequestInbox;
@@ -54,7 +56,8 @@ public final class FakeNode implements AutoCloseable {
     public final AgentComponents agentComponents;
     public final PublishedStatus board;
     public final Leadership leadership;
-    private final ViewObserver observer;
+    public final ViewObserver observer;
+    public final ObservationEffects effects;
 
     public FakeNode(Path dataDir) {
         this(Samples.settings(Samples.yaml(dataDir)));
@@ -98,6 +101,7 @@ public final class FakeNode implements AutoCloseable {
                 clock,
                 asked -> {});
         this.observer = new ViewObserver(agentComponents, leadership, seen -> ServerHealth.WELL);
+        this.effects = new ObservationEffects(agentComponents, leadership);
     }
 
     /** What the node sees, as if it had just started. */
@@ -105,8 +109,13 @@ public final class FakeNode implements AutoCloseable {
         return view(Memory.NEW);
     }
 
+    /** The view on which an HA cycle would decide, with the immediate effects applied. */
     public View view(Memory memory) {
-        return observer.observe(memory);
+        Observer.Observation observation = observer.observe(memory);
+        observation.reading().ifPresent(effects::adopt);
+        View view = observation.view().get();
+        effects.relaxFence(view);
+        return view;
     }
 
     /** Ends a cycle that sees this server and would be followed by the next after the default {@code loop_wait}. */

@@ -176,7 +176,7 @@ class LoopTest {
 
     private Loop loop() {
         return new Loop(
-                new HaCycle(node::view, deeds, (view, decision) -> {}, Memory.NEW),
+                new HaCycle(node.observer, node.effects, deeds, (view, decision) -> {}, Memory.NEW),
                 node.agentComponents,
                 new TurnSchedule(0));
     }

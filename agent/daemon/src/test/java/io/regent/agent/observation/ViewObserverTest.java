@@ -268,6 +268,22 @@ class ViewObserverTest {
         assertThat(node.fence.point()).isEmpty();
     }
 
+    @Test
+    void observing_alone_changes_neither_settings_nor_lease_nor_fence() {
+        believeToLead();
+        arm();
+        node.postgres.is(Samples.standby(1));
+        node.dcs.put(FakeNode.PREFIX + "leader", "node-2");
+        node.dcs.put(FakeNode.PREFIX + "config", "{\"pause\":true}");
+
+        View view = node.observer.observe(Memory.NEW).view().get();
+
+        assertThat(view.lease()).isEqualTo(new Lease.Theirs(OTHER));
+        assertThat(node.settings.cluster().paused()).isFalse();
+        assertThat(node.leadership.isHeld()).isTrue();
+        assertThat(node.fence.point()).isPresent();
+    }
+
     private void believeToLead() {
         assertThat(node.lease.acquire(TTL)).isInstanceOf(Lease.Mine.class);
         node.board.leading(Deadline.after(node.clock.nanos(), TTL));

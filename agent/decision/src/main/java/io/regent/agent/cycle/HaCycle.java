@@ -13,12 +13,13 @@ import io.regent.agent.view.Memory;
 import io.regent.agent.view.View;
 import java.util.TreeMap;
 
-/** One turn of the HA loop: observe, decide, perform. Waiting and failing happen in the ports. */
+/** One HA cycle: observe, apply the immediate effects, decide, perform. Waiting and failing happen in the ports. */
 public final class HaCycle {
 
     private static final int MAX_STEPS = 16;
 
     private final Observer observer;
+    private final ImmediateEffects effects;
     private final Performer performer;
     private final Journal journal;
     private Memory memory;
@@ -26,21 +27,33 @@ public final class HaCycle {
     /**
      * @param memory what the agent begins with
      */
-    public HaCycle(Observer observer, Performer performer, Journal journal, Memory memory) {
+    public HaCycle(Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
         this.observer = observer;
+        this.effects = effects;
         this.performer = performer;
         this.journal = journal;
         this.memory = memory;
     }
 
     /**
-     * Runs one turn on the calling thread, which is always the same one. A question whose answer settles nothing ends the turn as
-     * well: nobody is left a primary for want of a decision.
+     * Runs one HA cycle on the calling thread, which is always the same one.
      *
-     * @return what was decided at last
+     * @return the last decision
      */
     public Decision run() {
-        View view = FailsafeNotice.kept(observer.observe(memory));
+        Observer.Observation observation = observer.observe(memory);
+        // Before the wait for PostgreSQL, which may hang: a member that has lost the leader lease fails its health checks and drops the
+        // VIP at once. And before the view is built, so that it has the settings of this reading.
+        observation.reading().ifPresent(effects::adopt);
+        View view = observation.view().get();
+        // Before the first question: acquiring the lease arms the fence for a standby that is about to be promoted, and it must stay armed.
+        effects.relaxFence(view);
+        return decideAndPerform(FailsafeNotice.kept(view));
+    }
+
+    /** A question whose answer settles nothing ends the cycle as well: no server stays a primary for lack of a decision. */
+    private Decision decideAndPerform(View observed) {
+        View view = observed;
         for (int step = 0; step < MAX_STEPS; step++) {
             Decision decision = decided(view);
             if (!(decision.action() instanceof Action.Question question)) {

@@ -19,6 +19,7 @@ import io.regent.dcs.Initialization;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,27 @@ import org.junit.jupiter.api.Test;
 class HaCycleTest {
 
     private final World world = new World();
-    private final HaCycle cycle = new HaCycle(world, world, world, Memory.NEW);
+    private final HaCycle cycle = new HaCycle(world, world, world, world, Memory.NEW);
+
+    @Test
+    void the_dcs_reading_is_adopted_before_the_wait_for_postgres_and_the_fence_is_relaxed_before_the_lease_is_acquired() {
+        world.sees(seenBy("pg-2").asStandby().withoutAnswers().whileLeaseIsVacant());
+        world.answers((question, view) -> view.with(new Lease.Mine(Deadline.after(view.now(), Duration.ofSeconds(30)))));
+
+        cycle.run();
+
+        assertThat(world.beginning).containsExactly("adopt", "wait for PostgreSQL", "relax the fence", "ask");
+    }
+
+    @Test
+    void nothing_is_adopted_when_the_dcs_was_not_read() {
+        world.sees(seenBy("pg-2").asPrimary().whileLeaseIsMine());
+        world.readsDcs = false;
+
+        cycle.run();
+
+        assertThat(world.beginning).containsExactly("wait for PostgreSQL", "relax the fence");
+    }
 
     @Test
     void the_answer_to_a_question_is_part_of_the_next_view() {
@@ -153,7 +174,7 @@ class HaCycleTest {
     }
 
     /** Shows one view, answers as it is told, and keeps what it was asked to do. */
-    private static final class World implements Observer, Performer, Journal {
+    private static final class World implements Observer, ImmediateEffects, Performer, Journal {
 
         private final List<Memory> memories = new ArrayList<>();
         private final List<Action.Question> questions = new ArrayList<>();
@@ -161,6 +182,8 @@ class HaCycleTest {
         private final List<Rule> rules = new ArrayList<>();
         private final List<EndOfTurnTasks> duties = new ArrayList<>();
         private final List<String> order = new ArrayList<>();
+        private final List<String> beginning = new ArrayList<>();
+        private boolean readsDcs = true;
         private View view = seenBy("pg-2").view();
         private BiFunction<Action.Question, View, View> answer = (question, asked) -> asked;
 
@@ -173,14 +196,29 @@ class HaCycleTest {
         }
 
         @Override
-        public View observe(Memory memory) {
+        public Observation observe(Memory memory) {
             order.add("observe");
             memories.add(memory);
-            return view;
+            var reading = Optional.of(new DcsReading(view.dcs(), view.lease(), view.now()));
+            return new Observation(reading.filter(_ -> readsDcs), () -> {
+                beginning.add("wait for PostgreSQL");
+                return view;
+            });
+        }
+
+        @Override
+        public void adopt(DcsReading reading) {
+            beginning.add("adopt");
+        }
+
+        @Override
+        public void relaxFence(View seen) {
+            beginning.add("relax the fence");
         }
 
         @Override
         public View ask(Action.Question question, View asked) {
+            beginning.add("ask");
             questions.add(question);
             return answer.apply(question, asked);
         }

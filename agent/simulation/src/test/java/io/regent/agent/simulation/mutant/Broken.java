@@ -3,10 +3,10 @@ package io.regent.agent.simulation.mutant;
 import io.regent.agent.address.HostAddresses;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.cycle.Fence;
-import io.regent.agent.cycle.Observer;
 import io.regent.agent.cycle.Performer;
 import io.regent.agent.fence.Supervision;
 import io.regent.agent.simulation.world.Wiring;
+import io.regent.agent.view.View;
 import io.regent.dcs.DcsStore;
 import io.regent.restapi.client.MemberApi;
 import io.regent.settings.SynchronousSettings;
@@ -14,6 +14,8 @@ import io.regent.watchdog.Watchdog;
 import io.regent.watchdog.WatchdogPlan;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * An agent with broken parts.
@@ -101,12 +103,12 @@ record Broken(Wiring layers, List<Wiring> parts) implements Wiring {
     }
 
     @Override
-    public Observer observer(Observer real) {
-        Observer seen = real;
+    public UnaryOperator<View> distortion() {
+        Function<View, View> seen = Function.identity();
         for (Wiring part : parts) {
-            seen = part.observer(seen);
+            seen = seen.andThen(part.distortion());
         }
-        return seen;
+        return seen::apply;
     }
 
     @Override

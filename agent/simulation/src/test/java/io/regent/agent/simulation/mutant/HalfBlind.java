@@ -1,27 +1,20 @@
 package io.regent.agent.simulation.mutant;
 
-import io.regent.agent.cycle.Observer;
-import io.regent.agent.view.Memory;
 import io.regent.agent.view.View;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Takes a directory that is half done for the one that it was before. */
-final class HalfBlind implements Observer {
+final class HalfBlind implements UnaryOperator<View> {
 
-    private final Observer real;
     private Optional<ControlData> before = Optional.empty();
 
-    HalfBlind(Observer real) {
-        this.real = real;
-    }
-
     @Override
-    public View observe(Memory memory) {
-        View view = real.observe(memory);
+    public View apply(View view) {
         if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
             before = Optional.of(new ControlData(
                     ControlData.State.SHUT_DOWN_IN_RECOVERY,

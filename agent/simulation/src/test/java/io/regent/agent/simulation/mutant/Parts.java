@@ -2,7 +2,6 @@ package io.regent.agent.simulation.mutant;
 
 import io.regent.agent.address.HostAddresses;
 import io.regent.agent.cycle.Fence;
-import io.regent.agent.cycle.Observer;
 import io.regent.agent.cycle.Performer;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Action.Command;
@@ -24,6 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The places at the ports of the cycle where something can be broken. */
@@ -51,14 +51,15 @@ final class Parts {
 
     /** Every cycle begins with another view. */
     static Wiring seeing(UnaryOperator<View> instead) {
-        return observing(real -> memory -> instead.apply(real.observe(memory)));
+        return observing(() -> instead);
     }
 
-    static Wiring observing(UnaryOperator<Observer> instead) {
+    /** The same with a state of its own for each agent process. */
+    static Wiring observing(Supplier<UnaryOperator<View>> instead) {
         return new Wiring() {
             @Override
-            public Observer observer(Observer real) {
-                return instead.apply(real);
+            public UnaryOperator<View> distortion() {
+                return instead.get();
             }
         };
     }

@@ -1,6 +1,5 @@
 package io.regent.agent.simulation.mutant;
 
-import io.regent.agent.cycle.Observer;
 import io.regent.agent.decision.Altered;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
@@ -17,6 +16,7 @@ import io.regent.postgres.Role;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** What a mutant sees instead of what is there. */
 final class Seen {
@@ -76,10 +76,9 @@ final class Seen {
     }
 
     /** Every fifth look shows the cluster as it was four looks before. */
-    static Observer lookingBack(Observer real) {
+    static UnaryOperator<View> lookingBack() {
         Deque<Cluster> earlier = new ArrayDeque<>();
-        return memory -> {
-            View view = real.observe(memory);
+        return view -> {
             if (!(view.dcs() instanceof DcsView.Seen)) {
                 return view;
             }

@@ -9,6 +9,7 @@ import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.Fence;
 import io.regent.agent.cycle.HaCycle;
+import io.regent.agent.cycle.ImmediateEffects;
 import io.regent.agent.cycle.Journal;
 import io.regent.agent.cycle.Observer;
 import io.regent.agent.cycle.Performer;
@@ -20,6 +21,7 @@ import io.regent.agent.pooler.Poolers;
 import io.regent.agent.simulation.engine.SimulatedProcess;
 import io.regent.agent.view.Memory;
 import io.regent.agent.view.OperatorRequest;
+import io.regent.agent.view.View;
 import io.regent.agent.waiting.TurnSchedule;
 import io.regent.dcs.Deadline;
 import io.regent.restapi.Operations;
@@ -30,6 +32,7 @@ import io.regent.restapi.health.HealthCheck;
 import io.regent.restapi.health.Query;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** One run of the agent's process: the production agent, as the daemon runs it, over surroundings that are simulated. */
 public final class SimulatedAgent {
@@ -72,9 +75,10 @@ public final class SimulatedAgent {
         }
 
         @Override
-        protected HaCycle cycle(Observer observer, Performer performer, Journal journal, Memory memory) {
+        protected HaCycle cycle(Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
+            var distorted = new Distorted(observer, effects, world.wiring().distortion());
             return super.cycle(
-                    world.wiring().observer(observer),
+                    distorted, distorted,
                     world.wiring().performer(recorder.recording(performer)),
                     journal,
                     memory);
@@ -83,6 +87,40 @@ public final class SimulatedAgent {
         @Override
         protected Fence fence(Fence timer) {
             return world.wiring().fence() ? world.wiring().fence(timer) : Supervision.NONE;
+        }
+    }
+
+    /** Distorts the view for the decision alone: the immediate effects get the real one, so that a mutant is broken in one way only. */
+    private static final class Distorted implements Observer, ImmediateEffects {
+
+        private final Observer observer;
+        private final ImmediateEffects effects;
+        private final UnaryOperator<View> distortion;
+        private Optional<View> real = Optional.empty();
+
+        Distorted(Observer observer, ImmediateEffects effects, UnaryOperator<View> distortion) {
+            this.observer = observer;
+            this.effects = effects;
+            this.distortion = distortion;
+        }
+
+        @Override
+        public Observation observe(Memory memory) {
+            Observation observation = observer.observe(memory);
+            return new Observation(observation.reading(), () -> {
+                real = Optional.of(observation.view().get());
+                return distortion.apply(real.orElseThrow());
+            });
+        }
+
+        @Override
+        public void adopt(DcsReading reading) {
+            effects.adopt(reading);
+        }
+
+        @Override
+        public void relaxFence(View distorted) {
+            effects.relaxFence(real.orElseThrow());
         }
     }
 

@@ -3,9 +3,9 @@ package io.regent.agent.simulation.world;
 import io.regent.agent.address.HostAddresses;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.cycle.Fence;
-import io.regent.agent.cycle.Observer;
 import io.regent.agent.cycle.Performer;
 import io.regent.agent.fence.Supervision;
+import io.regent.agent.view.View;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
@@ -16,6 +16,7 @@ import io.regent.watchdog.WatchdogPlan;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * How the parts of an agent are put together. A test takes a layer away, or puts a broken part between, to see that the
@@ -112,9 +113,9 @@ public interface Wiring {
         return real;
     }
 
-    /** The observer as the cycle sees it. */
-    default Observer observer(Observer real) {
-        return real;
+    /** What the decision sees instead of the observed view. Called once for each agent process. */
+    default UnaryOperator<View> distortion() {
+        return UnaryOperator.identity();
     }
 
     /** The performer as the cycle sees it. */

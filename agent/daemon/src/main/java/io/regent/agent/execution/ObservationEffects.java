@@ -1,42 +1,37 @@
 package io.regent.agent.execution;
 
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.cycle.ImmediateEffects;
+import io.regent.agent.cycle.Observer.DcsReading;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
+import io.regent.agent.view.View;
 import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.dcs.Cluster;
 import io.regent.settings.VipSettings;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 
-/**
- * What holds as soon as the store was read, before the server has answered and before anything is decided: the settings of the cluster, what this
- * member has promised to others, and that it does not lead any more.
- */
-public final class StoreAdoption {
+/** Applies an observation to the settings, the failsafe voter, the leader lease and the fence, before anything is decided. */
+public final class ObservationEffects implements ImmediateEffects {
 
     private final AgentComponents agentComponents;
     private final Leadership leadership;
 
-    public StoreAdoption(AgentComponents agentComponents, Leadership leadership) {
+    public ObservationEffects(AgentComponents agentComponents, Leadership leadership) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
     }
 
-    /**
-     * Takes over what the store said.
-     *
-     * @param lease whose it is, as the store says
-     * @param asked when it was asked, in nanoseconds of the clock
-     */
-    public void adopt(DcsView dcs, Lease lease, long asked) {
-        switch (dcs) {
+    @Override
+    public void adopt(DcsReading reading) {
+        switch (reading.dcs()) {
             case DcsView.Seen(Cluster cluster) -> {
                 agentComponents.turnTimer().answered();
                 Duration ttl = agentComponents.settings().cluster().timing().ttl();
-                agentComponents.voter().saw(cluster, ttl, asked);
+                agentComponents.voter().saw(cluster, ttl, reading.asked());
                 agentComponents.settings().adopt(cluster.config());
-                chooseLease(cluster, asked);
+                chooseLease(cluster, reading.asked());
             }
             case DcsView.Silent _ -> {
                 agentComponents.voter().sawNothing();
@@ -44,11 +39,16 @@ public final class StoreAdoption {
                 agentComponents.keeper().letGo(LeaseKeeper.Kept.MEMBER_RECORD);
             }
         }
-        switch (lease) {
+        switch (reading.lease()) {
             case Lease.Vacant _ -> leadership.vacant();
             case Lease.Theirs _ -> leadership.forget();
             case Lease.Mine _, Lease.Claimed _, Lease.Lost _, Lease.Unanswered _ -> {}
         }
+    }
+
+    @Override
+    public void relaxFence(View view) {
+        leadership.relax(view);
     }
 
     private void chooseLease(Cluster cluster, long now) {

@@ -1,0 +1,162 @@
+package io.regent.agent.execution;
+
+import io.regent.agent.callback.Callbacks;
+import io.regent.agent.citus.Citus;
+import io.regent.agent.decision.Decision;
+import io.regent.agent.decision.data.Replacement;
+import io.regent.agent.decision.sync.SyncRelease;
+import io.regent.agent.decision.turn.EndOfTurnTasks;
+import io.regent.agent.member.PublishedStatus;
+import io.regent.agent.member.PublishedTags;
+import io.regent.agent.view.BackgroundWork;
+import io.regent.agent.view.DcsView;
+import io.regent.agent.view.Lease;
+import io.regent.agent.view.View;
+import io.regent.dcs.Deadline;
+import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Tags;
+import io.regent.postgres.WorkProgress;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps that end every HA cycle, after its command was carried out or started. Their order matters:
+ *
+ * <ol>
+ *   <li><b>The duties around PostgreSQL</b> come first, because the member record and the status report their results. Above all, the first record
+ *       of a new primary must say that its checkpoint is pending, or a former primary would rewind from the old timeline.
+ *   <li><b>The view gets the work that this cycle started</b>, so that a server that is being stopped is not published as running.
+ *   <li><b>The writes to the DCS</b> are the step that can take long.
+ *   <li><b>The leader lease is checked</b> after them, against the clock: it may have expired meanwhile, and then the VIP is dropped in this cycle.
+ *   <li><b>The status is published</b> after that, because it keeps the end of the lease that was published before: a member that does not lead
+ *       must have cleared it.
+ *   <li><b>What reads the status</b> comes last: the failsafe log message, and the conditions of a scheduled restart.
+ * </ol>
+ *
+ * <p>Unless the agent exits, the loop then reloads PostgreSQL, which step 1 may have requested, and notifies systemd, the journal, the readers' VIP
+ * and the backups, which read the status of step 5.
+ */
+final class EndOfCycle {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EndOfCycle.class);
+
+    /** What follows the state of PostgreSQL in each cycle. */
+    record ServerDuties(ServerAdoption adoption, Callbacks callbacks, Citus citus, PromotionCheckpoint checkpoint, SyncSteps sync, CommitWaitTimeout commitWaits) {}
+
+    private final AgentComponents agentComponents;
+    private final Leadership leadership;
+    private final PublishedStatus board;
+    private final ServerDuties duties;
+    private final EndOfTurnWrites writes;
+    private final OwnRecord ownRecord;
+    private final TakeoverCount takeovers;
+    private final DueRestart dueRestart;
+    private final StoreAlarm storeAlarm = new StoreAlarm();
+    private boolean failsafeActive;
+
+    EndOfCycle(AgentComponents agentComponents, Leadership leadership, PublishedStatus board, ServerDuties duties, EndOfTurnWrites writes, OwnRecord ownRecord, TakeoverCount takeovers) {
+        this.agentComponents = agentComponents;
+        this.leadership = leadership;
+        this.board = board;
+        this.duties = duties;
+        this.writes = writes;
+        this.ownRecord = ownRecord;
+        this.takeovers = takeovers;
+        this.dueRestart = new DueRestart(agentComponents, board);
+    }
+
+    /**
+     * @param seen the view on which the decision was made
+     */
+    void run(View seen, Decision decision, EndOfTurnTasks tasks) {
+        settleServer(seen, decision);
+
+        View view = withWorkThatBegan(seen);
+        Tags tags = PublishedTags.of(agentComponents.settings().file().tags(), SyncRelease.isAsked(seen, decision));
+        Optional<WorkProgress> progress = ownRecord.progress(view);
+
+        writeToDcs(view, decision, tasks, tags, progress);
+
+        settleLease(view, decision);
+
+        publishStatus(view, tags, progress);
+
+        tellFailsafe();
+        dueRestart.settle(view);
+        wakeForSwitchover(view);
+    }
+
+    private void settleServer(View seen, Decision decision) {
+        duties.adoption().settle(seen);
+        agentComponents.settings().serverRefuses(agentComponents.postgres().refusedParameters());
+        duties.callbacks().settle(seen, decision);
+        duties.citus().settle(seen);
+        agentComponents.poolers().settle(seen);
+        duties.checkpoint().settle(seen);
+        duties.sync().settle(seen, decision);
+        duties.commitWaits().settle(seen);
+    }
+
+    /** A server that is about to stop says so before its lease can be released, and any other work is told at once. */
+    private View withWorkThatBegan(View view) {
+        return agentComponents
+                .slot()
+                .running()
+                .map(task -> view.with(new BackgroundWork.Running(task, Duration.ZERO, false, Optional.empty())))
+                .orElse(view);
+    }
+
+    /** A DCS that was unreachable in this cycle is not asked again. */
+    private void writeToDcs(View view, Decision decision, EndOfTurnTasks tasks, Tags tags, Optional<WorkProgress> progress) {
+        storeAlarm.look(view);
+        if (view.dcs() instanceof DcsView.Seen && !(view.lease() instanceof Lease.Unanswered)) {
+            writes.fulfil(view, tasks, ownRecord.fields(view, tags, progress, Replacement.isAnnounced(view, decision)));
+        } else {
+            writes.keepSlots(view, tasks);
+        }
+    }
+
+    private void settleLease(View view, Decision decision) {
+        agentComponents.voter().settle(view);
+        if (!view.leads()) {
+            leadership.stepDown();
+        }
+        leadership.settle(view, decision);
+    }
+
+    private void publishStatus(View view, Tags tags, Optional<WorkProgress> progress) {
+        board.quorum(agentComponents.store().quorum());
+        board.takenOver(takeovers.after(view));
+        board.publish(
+                view,
+                tags,
+                view.dcs() instanceof DcsView.Seen
+                        ? Optional.of(agentComponents.clocks().wall().instant())
+                        : Optional.empty(),
+                progress,
+                Deadline.after(view.now(), view.settings().loopWait()));
+    }
+
+    /** Its beginning and its end are told on every member. */
+    private void tellFailsafe() {
+        long now = agentComponents.clocks().monotonic().nanos();
+        boolean active = board.snapshot().safeguards().failsafeActiveAt(now);
+        if (active != failsafeActive) {
+            LOG.info(active ? "Failsafe mode is active" : "Failsafe mode is over");
+        }
+        failsafeActive = active;
+    }
+
+    /** A scheduled switchover is looked at when its time has come, not up to a turn later. */
+    private void wakeForSwitchover(View view) {
+        view.failover()
+                .flatMap(FailoverRequest::scheduledAt)
+                .filter(at -> view.lease() instanceof Lease.Mine && at.isAfter(view.wallClock()))
+                .ifPresent(at -> agentComponents
+                        .turnTimer()
+                        .wakeAt(agentComponents.clocks().at(at)));
+    }
+
+}

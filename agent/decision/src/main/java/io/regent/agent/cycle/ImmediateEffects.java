@@ -1,0 +1,13 @@
+package io.regent.agent.cycle;
+
+import io.regent.agent.view.View;
+
+/** What follows from an observation without a decision. {@link HaCycle#run} says when and why. */
+public interface ImmediateEffects {
+
+    /** Puts the dynamic configuration into force, informs the failsafe voter, and ends the belief in a leader lease that the DCS does not show. */
+    void adopt(Observer.DcsReading reading);
+
+    /** Disarms the fence in pause, and when the view proves that PostgreSQL cannot accept writes. */
+    void relaxFence(View view);
+}

@@ -15,10 +15,8 @@ import io.regent.agent.fence.CleanShutdownMarker;
 import io.regent.agent.fence.ResidentMemory;
 import io.regent.agent.fence.Supervision;
 import io.regent.agent.fence.Supervisor;
-import io.regent.agent.journal.CombinedJournal;
 import io.regent.agent.journal.DecisionJournal;
 import io.regent.agent.journal.DecisionLog;
-import io.regent.agent.journal.JournalPlace;
 import io.regent.agent.loop.Reloader;
 import io.regent.agent.member.MemberClients;
 import io.regent.agent.observation.LocalDataDisk;
@@ -108,7 +106,7 @@ final class Daemon {
         // a member inside this process votes until the leader key is released and nobody here asks any more
         try (ServiceReport report = SystemdReport.begin(environment, clocks.monotonic());
                 StoreMember _ = Backends.member(file.dcs());
-                var journal = new DecisionJournal(JournalPlace.of(file, environment))) {
+                var journal = new DecisionJournal(DecisionJournal.file(file, environment))) {
             return new Daemon(settings, clocks, hangup, report).run(dynamicFile, journal);
         }
     }
@@ -120,9 +118,13 @@ final class Daemon {
             Signals.on("INT", () -> stop(agent));
             // a signal that earlier versions ignore: see regent --replace
             Signals.on("URG", agent::makeWay);
+            var log = new DecisionLog();
             return agent.run(
                     TurnSchedule.ofItsOwn(),
-                    new CombinedJournal(List.of(new DecisionLog(), journal)),
+                    (view, decision) -> {
+ log.append(view, decision);
+ journal.append(view, decision);
+ },
                     (status, operations, reloader) -> api(journal, status, operations, reloader, agent.addresses()),
                     hangup::come);
         }

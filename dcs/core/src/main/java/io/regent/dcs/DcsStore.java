@@ -3,9 +3,18 @@ package io.regent.dcs;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** One configured store, as one cluster sees it. */
-public interface DcsStore extends LeaseStore, ClusterStore, ClusterWatch, AutoCloseable {
+public interface DcsStore extends LeaseStore, ClusterStore, AutoCloseable {
+
+    /**
+     * Calls the listener with each changed key of the cluster, on a thread of the store, until the store is closed. Changes
+     * that follow each other at once may be told as one. After a gap in the stream the listener is called with
+     * {@link ClusterKey#LEADER} once, because anything may have changed. A failing stream is opened again with
+     * growing pauses and jitter. The listener must return at once.
+     */
+    void onChange(Consumer<ClusterKey> listener);
 
     /** The longest time a call may take from now on; {@code retry_timeout}. Never zero. */
     void deadline(Duration deadline);

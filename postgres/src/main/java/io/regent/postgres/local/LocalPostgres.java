@@ -52,11 +52,13 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -515,5 +517,28 @@ public final class LocalPostgres implements Postgres {
             LOG.info("Resumed the replay that PostgreSQL had stopped, the control file asks for {}", needed);
         }
         return new Outcome.Done();
+    }
+
+    /** Work that fills the data directory. Earlier work may still be clearing up, and would take the new files for its own. */
+    private static final class DataDirectoryLock {
+
+        private final Volumes volumes;
+        private final ReentrantLock turn = new ReentrantLock();
+
+        DataDirectoryLock(Volumes volumes) {
+            this.volumes = volumes;
+        }
+
+        /** Does the work when no other is under way, and when the volume of the directory is there. */
+        Outcome alone(Path dataDir, Cancellable.Work work)
+                throws IOException, SQLException, InterruptedException, PreparedSettings.Unusable {
+            turn.lockInterruptibly();
+            try {
+                Optional<String> refusal = volumes.reasonToWait(new DataDirectory(dataDir));
+                return refusal.isPresent() ? new Outcome.Failed(refusal.get()) : work.run();
+            } finally {
+                turn.unlock();
+            }
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.regent.Spec;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.SlotChange.AdvanceLogical;
+import io.regent.postgres.sql.Slots.SlowAdvances;
 import io.regent.postgres.wal.Lsn;
 import java.util.List;
 import java.util.TreeMap;

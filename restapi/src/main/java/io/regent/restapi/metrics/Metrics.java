@@ -15,6 +15,7 @@ import io.regent.postgres.WorkProgress.Amount;
 import io.regent.postgres.wal.Lsn;
 import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.DecisionTrail.SpokenRule;
+import io.regent.restapi.Heartbeat;
 import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.Takeovers;
@@ -36,13 +37,16 @@ import java.util.stream.Collectors;
 
 /**
  * The body of {@code GET /metrics}: Patroni's families under their names, and Regent's own. The clock counts here only for whether the view of the
- * cluster and the failsafe mode have ended, so that the text can be kept; what else depends on it is in {@link HeartbeatMetrics}.
+ * cluster and the failsafe mode have ended, so that the text can be kept; what else depends on it is in {@link #heartbeat}.
  */
 public final class Metrics {
 
     private static final int FIRST_WITH_RECEIVER_STATE = 90_600;
     private static final List<MemberState> STATES = List.of(MemberState.values());
     private static final int CHARACTERS = 16_384;
+
+    private static final int HEARTBEAT_CHARACTERS = 1_024;
+
 
     private final StatusSnapshot status;
     private final long nowNanos;
@@ -470,5 +474,24 @@ public final class Metrics {
                 .filter(part -> !part.isEmpty())
                 .map(part -> part.length() < 2 ? "0" + part : part)
                 .collect(Collectors.joining());
+    }
+
+    /** The families that change with the clock, at this reading of it; ends with a newline. They follow those of {@link #of}. */
+    public static String heartbeat(StatusSnapshot status, long nowNanos) {
+        var text = new Exposition(status.node(), HEARTBEAT_CHARACTERS);
+        Heartbeat heartbeat = status.heartbeat();
+        text.gauge(
+                "regent_leader",
+                "Value is 1 if this node holds a lease that is still valid, 0 otherwise.",
+                heartbeat.leadsAt(nowNanos));
+        text.gauge(
+                "regent_lease_remaining_seconds",
+                "Seconds until the lease of this node ends unless it is renewed, 0 if it holds none.",
+                heartbeat.leaderUntil().map(until -> until.leftAt(nowNanos)).orElse(Duration.ZERO));
+        text.gauge(
+                "regent_heartbeat_remaining_seconds",
+                "Seconds until /liveness fails unless the loop runs again, 0 if it fails already.",
+                heartbeat.aliveUntil().leftAt(nowNanos));
+        return text.toString();
     }
 }

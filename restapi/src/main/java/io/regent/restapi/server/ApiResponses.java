@@ -1,8 +1,10 @@
 package io.regent.restapi.server;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MonotonicClock;
+import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
 import io.regent.restapi.DecisionSource;
@@ -45,7 +47,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -333,5 +337,61 @@ final class ApiResponses {
 
     private static int code(boolean passes) {
         return passes ? OK : UNAVAILABLE;
+    }
+
+    /** A document that is made when somebody asks for it, and once for all who ask at about the same time. */
+    private static final class SharedContent {
+
+        private record Made(WebContent content, Deadline freshUntil) {}
+
+        private final Supplier<Object> document;
+        private final Duration fresh;
+        private final MonotonicClock clock;
+        private @Nullable Made last;
+
+        /** @param fresh how long it is given to others, too */
+        SharedContent(Supplier<Object> document, Duration fresh, MonotonicClock clock) {
+            this.document = document;
+            this.fresh = fresh;
+            this.clock = clock;
+        }
+
+        /** Blocks for as long as it takes to make it. */
+        synchronized WebContent get() {
+            if (last == null || last.freshUntil().passedAt(clock.nanos())) {
+                last = new Made(WebContent.json(document.get()), Deadline.after(clock.nanos(), fresh));
+            }
+            return last.content();
+        }
+    }
+
+    /**
+     * Reads the DCS for requests that need no credentials, one read at a time and once for all who wait. More reads would take the DCS client's idle
+     * connections, and a lease renewal would have to open a new one among their TLS handshakes.
+     */
+    private static final class SharedReading {
+
+        private final Supplier<ReadAnswer> dcs;
+        private final AtomicLong arrivals = new AtomicLong();
+        private long answeredUpTo;
+        private @Nullable ReadAnswer last;
+
+        SharedReading(Supplier<ReadAnswer> dcs) {
+            this.dcs = dcs;
+        }
+
+        /** A read that began after this call, or a failure that ended after it. */
+        ReadAnswer get() {
+            long arrival = arrivals.incrementAndGet();
+            synchronized (this) {
+                if (last == null || arrival > answeredUpTo) {
+                    long before = arrivals.get();
+                    ReadAnswer answer = dcs.get();
+                    answeredUpTo = answer instanceof ReadAnswer.Unreachable ? arrivals.get() : before;
+                    last = answer;
+                }
+                return last;
+            }
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.regent.restapi.server;
 import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.metrics.AgentFacts;
-import io.regent.restapi.metrics.HeartbeatMetrics;
 import io.regent.restapi.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +44,7 @@ final class PreparedMetrics {
             last = known;
         }
         return new ByteBuffer[] {
-            known.document().of(snapshot, nowNanos).duplicate(), bytes(HeartbeatMetrics.of(snapshot, nowNanos))
+            known.document().of(snapshot, nowNanos).duplicate(), bytes(Metrics.heartbeat(snapshot, nowNanos))
         };
     }
 

@@ -12,11 +12,13 @@ import io.regent.restapi.operations.ApiReply.Consent;
 import io.regent.restapi.operations.ApiReply.Document;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
 import io.regent.restapi.operations.ApiReply.Sentence;
+import io.undertow.server.AbstractServerConnection;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.DateUtils;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.StatusCodes;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,6 +26,10 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
+import org.xnio.conduits.StreamSinkConduit;
 
 /**
  * Puts a reply into bytes. The connection is closed afterwards, unless the client asks to keep it,
@@ -43,6 +49,9 @@ record ReplyWriter(HttpServerExchange exchange, RestApiSettings settings, Reques
                     + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     private static final int MOST_WARNINGS = 10;
     private static final int LONGEST_WARNING = 400;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplyWriter.class);
+
 
     void write(ApiReply apiReply) {
         switch (apiReply) {
@@ -227,5 +236,28 @@ record ReplyWriter(HttpServerExchange exchange, RestApiSettings settings, Reques
 
     private static String escaped(String text) {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+    }
+
+    /**
+     * Sends a status line and an empty line, after which the connection is closed. Undertow would add
+     * headers, so the bytes go past it, which is possible because nothing of the answer has been written yet.
+     * Must be called on the connection's I/O thread.
+     */
+    static void sendStatusLine(HttpServerExchange exchange, int code) {
+        exchange.setStatusCode(code);
+        var connection = (AbstractServerConnection) exchange.getConnection();
+        try {
+            StreamSinkConduit sink = connection.getOriginalSinkConduit();
+            ByteBuffer line = ByteBuffer.wrap("HTTP/1.0 %d %s\r\n\r\n"
+                    .formatted(code, StatusCodes.getReason(code))
+                    .getBytes(StandardCharsets.US_ASCII));
+            sink.write(line);
+            sink.terminateWrites();
+            sink.flush();
+        } catch (IOException e) {
+            LOG.debug("the client went away before the answer", e);
+        } finally {
+            IoUtils.safeClose(connection);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.regent.restapi.AccessRules;
 import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.AccessControl;
 import io.regent.restapi.access.AccessControl.Caller;
+import io.regent.restapi.access.SendingPage;
 import io.regent.restapi.health.Query;
 import io.regent.restapi.history.ClusterHistory;
 import io.regent.restapi.operations.ApiReply;
@@ -14,12 +15,18 @@ import io.undertow.attribute.ExchangeAttribute;
 import io.undertow.attribute.ResponseTimeAttribute;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.server.SSLSessionInfo;
 import io.undertow.server.handlers.HttpContinueReadHandler;
+import io.undertow.util.Headers;
+import java.net.InetAddress;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xnio.IoUtils;
@@ -90,15 +97,15 @@ final class Router implements HttpHandler, AutoCloseable {
         String segment = segment(path);
         switch (exchange.getRequestMethod().toString()) {
             case "GET" -> get(exchange, path, segment);
-            case "HEAD", "OPTIONS" -> StatusLine.send(exchange, apiResponses.healthCode(path, query(exchange)));
+            case "HEAD", "OPTIONS" -> ReplyWriter.sendStatusLine(exchange, apiResponses.healthCode(path, query(exchange)));
             default -> act(exchange, segment);
         }
     }
 
     private void get(HttpServerExchange exchange, String path, String segment) {
         switch (GetEndpoint.of(segment)) {
-            case LIVENESS -> StatusLine.send(exchange, apiResponses.livenessCode());
-            case READINESS -> StatusLine.send(exchange, apiResponses.readinessCode(query(exchange)));
+            case LIVENESS -> ReplyWriter.sendStatusLine(exchange, apiResponses.livenessCode());
+            case READINESS -> ReplyWriter.sendStatusLine(exchange, apiResponses.readinessCode(query(exchange)));
             case PATRONI -> replyLater(exchange, segment, apiResponses::status);
             case METRICS -> writer(exchange).text(apiResponses.metrics());
             case FAILSAFE -> reply(exchange, apiResponses.failsafe());
@@ -174,8 +181,8 @@ final class Router implements HttpHandler, AutoCloseable {
 
     /** Runs where it may wait; bodies are read on I/O threads, so that a slow client takes nobody's place. */
     private void admit(HttpServerExchange exchange, String segment, UnsafeAction unsafeAction) {
-        Caller caller = ClientIdentity.of(exchange);
-        Optional<ApiReply> refusal = ClientIdentity.page(exchange)
+        Caller caller = caller(exchange);
+        Optional<ApiReply> refusal = sendingPage(exchange)
                 .refusal(settings.extraHeaders())
                 .or(() -> segment.equals("failsafe")
                         ? accessControl.refusalOfLeader(caller)
@@ -259,5 +266,63 @@ final class Router implements HttpHandler, AutoCloseable {
                     LATENCY.readAttribute(done));
             next.proceed();
         });
+    }
+
+    /** Who is at the other end of a connection. */
+    private static Caller caller(HttpServerExchange exchange) {
+        InetAddress address = exchange.getSourceAddress().getAddress();
+        return new Caller(
+                address,
+                address.isLoopbackAddress()
+                        || address.equals(exchange.getDestinationAddress().getAddress()),
+                Optional.ofNullable(exchange.getConnection().getSslSessionInfo())
+                        .map(SSLSessionInfo::getSSLSession)
+                        .filter(Router::isCertified)
+                        .isPresent(),
+                Optional.ofNullable(exchange.getRequestHeaders().getFirst(Headers.AUTHORIZATION)));
+    }
+
+    /** The page for which a browser sends the request; nothing of it is there when a program does. */
+    private static SendingPage sendingPage(HttpServerExchange exchange) {
+        return new SendingPage(
+                Optional.ofNullable(exchange.getRequestHeaders().getFirst("Sec-Fetch-Site")),
+                Optional.ofNullable(exchange.getRequestHeaders().getFirst(Headers.ORIGIN)),
+                Optional.ofNullable(exchange.getRequestHeaders().getFirst(Headers.HOST)),
+                exchange.getRequestHeaders().contains(Headers.AUTHORIZATION));
+    }
+
+    /** A certificate that could not be verified has ended the handshake. */
+    private static boolean isCertified(SSLSession session) {
+        try {
+            return session.getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException e) {
+            return false;
+        }
+    }
+
+    /** What a {@code GET} shows, by the first segment of its path. Whatever has no page of its own is a health check. */
+    enum GetEndpoint {
+        LIVENESS,
+        READINESS,
+        PATRONI,
+        METRICS,
+        FAILSAFE,
+        DECISIONS,
+        CLUSTER,
+        CONFIG,
+        HISTORY,
+        CONSOLE,
+        HEALTH_CHECK;
+
+        private final String segment = name().toLowerCase(Locale.ROOT);
+
+        static GetEndpoint of(String segment) {
+            for (GetEndpoint getEndpoint : values()) {
+                if (getEndpoint.segment.equals(segment)) {
+                    return getEndpoint;
+                }
+            }
+            return HEALTH_CHECK;
+        }
     }
 }

@@ -232,6 +232,6 @@ class MetricsTest {
     }
 
     private static String text(TestNode node) {
-        return Metrics.of(node.snapshot(), DecisionTrail.EMPTY, AGENT, NOW) + HeartbeatMetrics.of(node.snapshot(), NOW);
+        return Metrics.of(node.snapshot(), DecisionTrail.EMPTY, AGENT, NOW) + Metrics.heartbeat(node.snapshot(), NOW);
     }
 }

@@ -81,7 +81,7 @@ class ClosedConnectionsTest {
     private void handle(HttpServerExchange exchange) {
         served.add(new WeakReference<>(exchange.getConnection()));
         if (exchange.getRequestPath().equals("/liveness")) {
-            StatusLine.send(exchange, 200);
+            ReplyWriter.sendStatusLine(exchange, 200);
             return;
         }
         if (exchange.getRequestPath().equals("/hurry")) {

@@ -35,6 +35,7 @@ import io.regent.restapi.TestNode;
 import io.regent.restapi.TestSettings;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.server.OpenApi.Operation;
+import io.regent.restapi.server.Router.GetEndpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -9,7 +9,6 @@ import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.history.ClusterHistory;
 import io.regent.restapi.metrics.AgentFacts;
-import io.regent.restapi.metrics.HeartbeatMetrics;
 import io.regent.restapi.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +71,7 @@ class PreparedMetricsTest {
     private String asked() {
         String answer = text(metrics.of(snapshot, decisions, agent(), now));
         assertThat(answer)
-                .isEqualTo(Metrics.of(snapshot, decisions, agent(), now) + HeartbeatMetrics.of(snapshot, now));
+                .isEqualTo(Metrics.of(snapshot, decisions, agent(), now) + Metrics.heartbeat(snapshot, now));
         return answer;
     }
 

@@ -10,6 +10,8 @@ import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.history.ClusterHistory;
+import io.regent.settings.AgentSettings;
+import io.regent.settings.LogFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +40,9 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
 
     /** An agent that is killed forgets no more of its curves. */
     private static final Duration SAVED_EVERY = Duration.ofMinutes(5);
+
+    private static final String STATE_DIRECTORY = "STATE_DIRECTORY";
+
 
     private final BackgroundQueue explaining = new BackgroundQueue("journal", CYCLES_WAITING);
     private final BackgroundQueue writing = new BackgroundQueue("journal-file", LINES_WAITING);
@@ -163,5 +168,23 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
             String line = JournalLine.again(entry);
             writing.offer(() -> known.append(line));
         });
+    }
+
+    /**
+     * The path of the journal file: beside the agent log when that is a file, else in the state directory that systemd provides. Empty without
+     * either; decisions are then kept in memory only.
+     *
+     * @param environment of the process
+     */
+    public static Optional<Path> file(AgentSettings settings, Map<String, String> environment) {
+        String name = "%s-%s.decisions.jsonl".formatted(settings.path().scope(), settings.name());
+        return settings.log()
+                .file()
+                .map(LogFile::directory)
+                .or(() -> Optional.ofNullable(environment.get(STATE_DIRECTORY))
+                        .map(directories -> directories.replaceFirst(":.*", ""))
+                        .filter(directory -> !directory.isBlank())
+                        .map(Path::of))
+                .map(directory -> directory.resolve(name.replaceAll("[^A-Za-z0-9._-]", "_")));
     }
 }

@@ -7,17 +7,23 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.regent.dcs.wire.Json;
 import io.regent.restapi.LogBacklog;
 import io.regent.settings.LogField;
+import io.regent.settings.LogFormat;
 import io.regent.settings.LogSettings;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
@@ -45,6 +51,21 @@ public final class Logging {
             "org.apache.ratis.util.JmxRegister", Level.OFF,
             "org.apache.ratis.util.LifeCycle", Level.OFF);
 
+    private static final String ALL = "io.regent";
+
+    private static final Map<String, List<String>> BY_MODULE = Map.of(
+            "patroni", List.of(ALL),
+            "patroni.api", List.of("io.regent.restapi", "io.regent.agent.operation"),
+            "patroni.config", List.of("io.regent.settings", "io.regent.agent.configuration"),
+            "patroni.dcs", List.of("io.regent.dcs"),
+            "patroni.ha", List.of("io.regent.agent.journal", "io.regent.agent.execution", "io.regent.agent.cycle"),
+            "patroni.log", List.of("io.regent.agent.logging"),
+            "patroni.postgresql", List.of("io.regent.postgres"),
+            "patroni.postmaster", List.of("io.regent.postgres.server"),
+            "patroni.request", List.of("io.regent.restapi.client"),
+            "patroni.watchdog", List.of("io.regent.watchdog"));
+
+
     private Logging() {}
 
     /** Logs to standard error, before there are settings. */
@@ -68,7 +89,7 @@ public final class Logging {
                             settings.file().orElseThrow().directory());
         }
         settings.loggers()
-                .forEach((name, level) -> LoggerNames.of(name)
+                .forEach((name, level) -> loggersOf(name)
                         .forEach(ours -> context.getLogger(ours).setLevel(level(level))));
     }
 
@@ -102,7 +123,7 @@ public final class Logging {
         root.setLevel(Level.WARN);
         root.addAppender(queue);
         EXCITED.forEach((name, level) -> context.getLogger(name).setLevel(level));
-        context.getLogger(LoggerNames.ALL).setLevel(level(settings.level()));
+        context.getLogger(ALL).setLevel(level(settings.level()));
     }
 
     private static Collection<LogField> fields(LogSettings settings) {
@@ -162,6 +183,74 @@ public final class Logging {
             boolean repeated = sentence.equals(last);
             last = sentence;
             return repeated ? FilterReply.DENY : FilterReply.NEUTRAL;
+        }
+    }
+
+    /**
+     * Our loggers for a name in {@code log.loggers}: those of that Patroni module, else of the nearest enclosing one. Any other name is that of a
+     * logger of ours or of a library.
+     */
+    static List<String> loggersOf(String name) {
+        return Stream.iterate(
+                        name,
+                        module -> !module.isEmpty(),
+                        module -> module.substring(0, Math.max(0, module.lastIndexOf('.'))))
+                .filter(BY_MODULE::containsKey)
+                .findFirst()
+                .map(BY_MODULE::get)
+                .orElse(List.of(name));
+    }
+
+    /** One JSON object a line, with the fields and names of {@code log.format} and {@code log.static_fields}. */
+    private static final class JsonLayout extends LayoutBase<ILoggingEvent> {
+
+        private static final String EXCEPTION = "exc_info";
+
+        private final LogSettings settings;
+        private final LogSettings.Json shape;
+
+        JsonLayout(LogSettings settings, LogSettings.Json shape) {
+            this.settings = settings;
+            this.shape = shape;
+        }
+
+        @Override
+        public String doLayout(ILoggingEvent written) {
+            var event = new LogEvent(written);
+            Map<String, Object> line = new LinkedHashMap<>();
+            shape.keys().forEach((field, key) -> line.put(key, event.value(field, settings.dateFormat())));
+            event.thrown(settings.showsStackTraces()).ifPresent(thrown -> line.put(EXCEPTION, thrown));
+            line.putAll(shape.staticFields());
+            return Json.compact(line) + "\n";
+        }
+    }
+
+    /** Lines of text, {@code YYYY-MM-DD HH:MM:SS,mmm LEVEL: message} unless {@code log.format} says otherwise. */
+    private static final class PlainLayout extends LayoutBase<ILoggingEvent> {
+
+        private final LogSettings settings;
+        private final LogFormat format;
+
+        PlainLayout(LogSettings settings, LogFormat format) {
+            this.settings = settings;
+            this.format = format;
+        }
+
+        @Override
+        public String doLayout(ILoggingEvent written) {
+            var event = new LogEvent(written);
+            var line = new StringBuilder();
+            for (LogFormat.Piece piece : format.pieces()) {
+                line.append(
+                        switch (piece) {
+                            case LogFormat.Text(String text) -> text;
+                            case LogFormat.Value value -> value.of(event.value(value.field(), settings.dateFormat()));
+                        });
+            }
+            boolean traces = settings.showsStackTraces();
+            event.thrown(traces)
+                    .ifPresent(thrown -> line.append(traces ? "\n" : ": ").append(thrown));
+            return line.append('\n').toString();
         }
     }
 }

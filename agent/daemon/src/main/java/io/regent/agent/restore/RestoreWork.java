@@ -1,6 +1,7 @@
 package io.regent.agent.restore;
 
 import io.regent.agent.backup.ConfiguredTool;
+import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.dcs.Cluster;
@@ -29,6 +30,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries out the orders of a restore with this member's settings, and words their results. */
 record RestoreWork(AgentComponents components, ProgressMeter meter) {
@@ -210,5 +213,47 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
 
     private PostgresSettings live() {
         return ServerConfiguration.of(components.settings());
+    }
+
+    /** Interrupts the thread that fills the live server's volume before that is full: a primary that cannot write its log ends. */
+    private static final class RoomWatch implements AutoCloseable {
+
+        private static final Logger LOG = LoggerFactory.getLogger(RestoreWork.class);
+        private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+
+        private final Thread worker = Thread.currentThread();
+        private boolean closed;
+        private boolean tripped;
+
+        /** Watches on behalf of the calling thread. */
+        RoomWatch(DataExchange data, MachineClock clock) {
+            Thread.ofVirtual().name("room for a restore").start(() -> {
+                try {
+                    while (goesOn(data.isNearlyFull())) {
+                        clock.park(BETWEEN_LOOKS);
+                    }
+                } catch (IOException e) {
+                    LOG.warn("Restore: how much room is left cannot be told: {}", e.toString());
+                }
+            });
+        }
+
+        private synchronized boolean goesOn(boolean full) {
+            if (full && !closed) {
+                tripped = true;
+                worker.interrupt();
+            }
+            return !full && !closed;
+        }
+
+        /** Whether it has interrupted. */
+        synchronized boolean hasTripped() {
+            return tripped;
+        }
+
+        @Override
+        public synchronized void close() {
+            closed = true;
+        }
     }
 }

@@ -187,10 +187,10 @@ class LoggingTest {
     @Test
     @Spec("CFG-048")
     void a_module_of_patroni_stands_for_the_loggers_that_do_its_work() {
-        assertThat(LoggerNames.of("patroni.ha")).contains("io.regent.agent.journal");
-        assertThat(LoggerNames.of("patroni.dcs.etcd3")).containsExactly("io.regent.dcs");
-        assertThat(LoggerNames.of("patroni.anything")).containsExactly("io.regent");
-        assertThat(LoggerNames.of("io.grpc")).containsExactly("io.grpc");
+        assertThat(Logging.loggersOf("patroni.ha")).contains("io.regent.agent.journal");
+        assertThat(Logging.loggersOf("patroni.dcs.etcd3")).containsExactly("io.regent.dcs");
+        assertThat(Logging.loggersOf("patroni.anything")).containsExactly("io.regent");
+        assertThat(Logging.loggersOf("io.grpc")).containsExactly("io.grpc");
     }
 
     @Test

@@ -12,6 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +30,10 @@ final class AgentSession {
 
     /** How much longer than its time a session lives, in all versions of Consul. */
     private static final int GRACE = 2;
+
+    private static final Pattern TTL_TOO_SHORT = Pattern.compile("Invalid Session TTL .* between \\[([0-9hms.]+)=");
+    private static final Pattern DURATION_PART = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ms|h|m|s)");
+
 
     private record Held(String id, Duration asked, Duration ttl) {}
 
@@ -61,8 +68,8 @@ final class AgentSession {
                 HttpCall.put(client.path("/v1/session/create", ""), description(me, time)),
                 budget,
                 answer ->
-                        answer.status() < 500 || SessionLimit.in(answer.body()).isPresent());
-        Optional<Duration> limit = SessionLimit.in(reply.body());
+                        answer.status() < 500 || minimumTtl(answer.body()).isPresent());
+        Optional<Duration> limit = minimumTtl(reply.body());
         if (limit.isPresent() && !limit.get().equals(shortest)) {
             shortest = limit.get();
             LOG.warn(
@@ -93,5 +100,26 @@ final class AgentSession {
         session.put("Checks", checks);
         session.put("NodeChecks", checks);
         return Json.compact(session);
+    }
+
+    /** The {@code session_ttl_min} that Consul names when it rejects a shorter session; empty for any other answer. */
+    static Optional<Duration> minimumTtl(String answer) {
+        Matcher refusal = TTL_TOO_SHORT.matcher(answer);
+        return refusal.find()
+                ? DURATION_PART.matcher(refusal.group(1))
+                        .results()
+                        .map(AgentSession::durationPart)
+                        .reduce(Duration::plus)
+                : Optional.empty();
+    }
+
+    private static Duration durationPart(MatchResult part) {
+        long millis = switch (part.group(2)) {
+            case "h" -> 3_600_000;
+            case "m" -> 60_000;
+            case "s" -> 1_000;
+            default -> 1;
+        };
+        return Duration.ofMillis(Math.round(Double.parseDouble(part.group(1)) * millis));
     }
 }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -126,5 +127,30 @@ final class ConsulServer implements SessionServer {
             newest = Math.max(newest, revision);
         }
         return answer;
+    }
+
+    /**
+     * Watches a cluster by requests that Consul answers when something has changed, or after a while.
+     *
+     * <p>Changes that follow each other at once are seen as one. What came and went between two answers shows in the index alone, and counts as
+     * a change of the leader key, because it may have been one.
+     */
+    private record ConsulWatch(ConsulClient client) {
+
+        private static final Duration AT_ONCE = Duration.ofSeconds(10);
+        private static final Duration HELD_BACK = Duration.ofSeconds(30);
+
+        void follow(Watch watch) throws StoreUnavailable {
+            ConsulKeys seen = client.list("", Budget.of(AT_ONCE));
+            watch.tell(ClusterKey.LEADER);
+            while (watch.isOpen()) {
+                ConsulKeys next = client.next(seen.index(), HELD_BACK);
+                Set<ClusterKey> changed = next.changedSince(seen);
+                if (next.index() != seen.index()) {
+                    (changed.isEmpty() ? Set.of(ClusterKey.LEADER) : changed).forEach(watch::tell);
+                }
+                seen = next;
+            }
+        }
     }
 }

@@ -9,10 +9,10 @@ class SessionLimitTest {
 
     @Test
     void the_limit_is_read_from_the_words_of_the_refusal() {
-        assertThat(SessionLimit.in("Invalid Session TTL '500000000', must be between [10s=24h0m0s]"))
+        assertThat(AgentSession.minimumTtl("Invalid Session TTL '500000000', must be between [10s=24h0m0s]"))
                 .contains(Duration.ofSeconds(10));
-        assertThat(SessionLimit.in("Invalid Session TTL '5', must be between [1m0.5s=24h0m0s]"))
+        assertThat(AgentSession.minimumTtl("Invalid Session TTL '5', must be between [1m0.5s=24h0m0s]"))
                 .contains(Duration.ofMillis(60_500));
-        assertThat(SessionLimit.in("No cluster leader")).isEmpty();
+        assertThat(AgentSession.minimumTtl("No cluster leader")).isEmpty();
     }
 }

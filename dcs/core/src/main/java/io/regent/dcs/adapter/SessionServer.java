@@ -55,7 +55,7 @@ public interface SessionServer extends AutoCloseable {
     /** Deletes a key, whatever it ends with. */
     WriteAnswer delete(ClusterKey key, Precondition precondition, Budget budget) throws StoreUnavailable;
 
-    /** As {@link io.regent.dcs.ClusterWatch#onChange}. */
+    /** As {@link io.regent.dcs.DcsStore#onChange}. */
     void watch(Consumer<ClusterKey> listener);
 
     /** This member's record is in the store as given; for stores that tell of members in another way, too. */

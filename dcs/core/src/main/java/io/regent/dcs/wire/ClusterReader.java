@@ -3,18 +3,26 @@ package io.regent.dcs.wire;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.History;
+import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
+import io.regent.dcs.SyncState;
 import io.regent.dcs.Versioned;
+import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
+import io.regent.postgres.wal.Timeline;
 import io.regent.transport.json.Json;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +53,11 @@ public final class ClusterReader {
                 members(),
                 text(ClusterKey.STATUS)
                         .or(() -> text(ClusterKey.LEGACY_OPTIME))
-                        .map(StatusReader::read)
+                        .map(ClusterReader::readStatus)
                         .orElse(Status.NONE),
                 versioned(ClusterKey.FAILOVER, FailoverReader::read),
-                versioned(ClusterKey.SYNC, SyncReader::read),
-                text(ClusterKey.HISTORY).map(HistoryReader::read).orElse(History.EMPTY),
+                versioned(ClusterKey.SYNC, ClusterReader::readSync),
+                text(ClusterKey.HISTORY).map(ClusterReader::readHistory).orElse(History.EMPTY),
                 failsafe(),
                 others(),
                 revision);
@@ -96,5 +104,90 @@ public final class ClusterReader {
         return entry == null
                 ? Optional.empty()
                 : reader.apply(entry.value()).map(value -> new Versioned<>(value, entry.revision()));
+    }
+
+    /** Reads {@code status}: an object, or the bare number that older members write. */
+    private static Status readStatus(String text) {
+        return Json.parseObject(text).map(ClusterReader::statusOfObject).orElseGet(() -> statusOfNumber(text));
+    }
+
+    private static Status statusOfObject(Map<String, Object> object) {
+        return new Status(
+                Fields.lsn(object.get("optime")).orElse(Lsn.NONE),
+                slots(object.get("slots")),
+                slotNames(object.get("retain_slots")));
+    }
+
+    private static Status statusOfNumber(String text) {
+        return Fields.lsn(text.strip()).map(Status.NONE::at).orElse(Status.NONE);
+    }
+
+    private static SortedMap<String, Lsn> slots(@Nullable Object value) {
+        var slots = new TreeMap<String, Lsn>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach(
+                    (slot, position) -> Fields.lsn(position).ifPresent(lsn -> slots.put(String.valueOf(slot), lsn)));
+        }
+        return slots;
+    }
+
+    private static List<String> slotNames(@Nullable Object value) {
+        return value instanceof List<?> list
+                ? list.stream().map(Fields::text).flatMap(Optional::stream).toList()
+                : List.of();
+    }
+
+    /** Reads {@code sync}; older members write no {@code quorum}. Empty when the text is no object or names no leader. */
+    private static Optional<SyncState> readSync(String text) {
+        return Json.parseObject(text)
+                .flatMap(object -> Fields.member(object.get("leader"))
+                        .map(leader -> new SyncState(leader, standbys(object.get("sync_standby")), quorum(object))));
+    }
+
+    private static SortedSet<MemberName> standbys(@Nullable Object value) {
+        var standbys = new TreeSet<MemberName>();
+        Fields.text(value).stream()
+                .flatMap(names -> Arrays.stream(names.split(",")))
+                .map(String::strip)
+                .flatMap(name -> Fields.member(name).stream())
+                .forEach(standbys::add);
+        return standbys;
+    }
+
+    private static int quorum(Map<String, Object> object) {
+        return Fields.whole(object.get("quorum"))
+                .filter(number -> number <= Integer.MAX_VALUE)
+                .map(Long::intValue)
+                .orElse(0);
+    }
+
+    /** Reads {@code history}: rows of timeline, position, reason and, since later versions, time and new leader. */
+    private static History readHistory(String text) {
+        return new History(Json.parseArray(text).orElse(List.of()).stream()
+                .map(ClusterReader::historyEntry)
+                .flatMap(Optional::stream)
+                .toList());
+    }
+
+    private static Optional<HistoryEntry> historyEntry(@Nullable Object row) {
+        if (!(row instanceof List<?> columns)) {
+            return Optional.empty();
+        }
+        Optional<Timeline> timeline = Fields.whole(column(columns, 0))
+                .filter(number -> number >= 1 && number <= Integer.MAX_VALUE)
+                .map(number -> new Timeline(number.intValue()));
+        Optional<Lsn> at = Fields.lsn(column(columns, 1));
+        return timeline.isEmpty() || at.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new HistoryEntry(
+                        timeline.get(),
+                        at.get(),
+                        column(columns, 2) instanceof String reason ? reason : "",
+                        Fields.text(column(columns, 3)),
+                        Fields.text(column(columns, 4))));
+    }
+
+    private static @Nullable Object column(List<?> columns, int index) {
+        return index < columns.size() ? columns.get(index) : null;
     }
 }

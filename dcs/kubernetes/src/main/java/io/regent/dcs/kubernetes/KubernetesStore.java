@@ -12,9 +12,11 @@ import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.Calls;
+import io.regent.dcs.adapter.HttpCall;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.dcs.adapter.Watch;
 import io.regent.dcs.wire.ClusterReader;
+import io.regent.dcs.wire.Json;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -205,5 +207,38 @@ final class KubernetesStore implements DcsStore {
 
     private Change change(Map<String, @Nullable String> annotations) {
         return new Change(objectNames.labels(), annotations, Map.of());
+    }
+
+    /** A service without an address, so that the control plane does not clear the Endpoints of its name away. */
+    private static final class ConfigService {
+
+        private final ApiServer api;
+        private final String namespace;
+        private final ObjectNames objectNames;
+        private volatile boolean settled;
+
+        ConfigService(ApiServer api, String namespace, ObjectNames objectNames) {
+            this.api = api;
+            this.namespace = namespace;
+            this.objectNames = objectNames;
+        }
+
+        /** Makes the service unless it is there, or we may not. What is written next does not depend on it, so a silence is no failure. */
+        void provide(Budget budget) {
+            if (settled) {
+                return;
+            }
+            String service = Json.compact(Map.of(
+                    "metadata",
+                    Map.of("name", objectNames.of(ClusterObject.CONFIG), "labels", objectNames.labels()),
+                    "spec",
+                    Map.of("clusterIP", "None")));
+            try {
+                api.attempt(HttpCall.post(ApiObjects.path(namespace, "services"), service), budget);
+                settled = true;
+            } catch (StoreUnavailable e) {
+                settled = false;
+            }
+        }
     }
 }

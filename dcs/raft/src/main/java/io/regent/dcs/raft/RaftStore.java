@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -18,12 +19,14 @@ import io.regent.dcs.raft.keys.KeyCommand;
 import io.regent.dcs.raft.keys.KeyListing;
 import io.regent.dcs.raft.link.Addresses;
 import io.regent.dcs.raft.link.RequestKind;
+import io.regent.dcs.raft.member.PartnerViews;
 import io.regent.dcs.wire.ClusterReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One cluster in the embedded store. Whether a lease is ours is decided in the replicated log: a member that was deposed without knowing can
@@ -145,5 +148,34 @@ final class RaftStore implements DcsStore {
 
     private static String text(byte[] answer) {
         return new String(answer, StandardCharsets.UTF_8);
+    }
+
+    /** Asks the voters for their state in the background, for as long as somebody wants to know, and keeps the latest result. */
+    private static final class QuorumProbe {
+
+        /** Longer than a probe may take, so that two never overlap. */
+        private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+        private final Supplier<PartnerViews> voters;
+        private volatile Optional<Quorum> latest = Optional.empty();
+        private Optional<Deadline> next = Optional.empty();
+
+        QuorumProbe(Supplier<PartnerViews> voters) {
+            this.voters = voters;
+        }
+
+        /** The result of the last probe; starts the next one when that is due. */
+        synchronized Optional<Quorum> latest() {
+            long now = System.nanoTime();
+            if (next.map(due -> due.passedAt(now)).orElse(true)) {
+                next = Optional.of(Deadline.after(now, INTERVAL));
+                Thread.ofVirtual().name("raft-quorum").start(this::probe);
+            }
+            return latest;
+        }
+
+        private void probe() {
+            latest = new PresentMembers(voters.get()).status().quorum();
+        }
     }
 }

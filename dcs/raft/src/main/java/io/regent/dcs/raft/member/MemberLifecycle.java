@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -212,7 +213,7 @@ public final class MemberLifecycle implements AutoCloseable {
 
     /** A member without a leader may have lost its place, or its disk may be full; or the others are just away. */
     private void lookAfter(StoreIdentity storeIdentity) {
-        Optional<String> obstacle = MembershipCheck.obstacle(self.text(), storeIdentity, askPartners());
+        Optional<String> obstacle = membershipObstacle(self.text(), storeIdentity, askPartners());
         synchronized (this) {
             Consensus joined = consensus;
             boolean isBeingAdded = joined != null && joined.isNew();
@@ -315,5 +316,57 @@ public final class MemberLifecycle implements AutoCloseable {
                     .log("raft: {}", reason);
         }
         waitsFor = reason;
+    }
+
+    /**
+     * Why a member must not take part: it was removed, or the others went on without it, while it was down. Empty when it may.
+     *
+     * @param self its address
+     * @param storeIdentity to which it belongs
+     */
+    static Optional<String> membershipObstacle(String self, StoreIdentity storeIdentity, PartnerViews partnerViews) {
+        for (Map.Entry<String, RaftMemberState> partner : partnerViews.answers().entrySet()) {
+            Optional<StoreIdentity> theirs = partner.getValue().store();
+            if (theirs.filter(successor -> successor.predecessors().contains(storeIdentity.id()))
+                    .isPresent()) {
+                return Optional.of(
+                        "the others went on without this member when the majority was lost: run regentctl raft add %s to give it a vote"
+                                .formatted(self));
+            }
+            if (theirs.filter(same -> same.id().equals(storeIdentity.id())).isPresent()
+                    && partner.getValue().leadsWithout(partner.getKey(), self)) {
+                return Optional.of("this member was removed: run regentctl raft add %s to give it a vote, or stop it"
+                        .formatted(self));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** How long a member waits before it looks after itself again: longer after each failure, and as at first when all was well for a while. */
+    static final class CheckInterval {
+
+        private static final Duration SHORTEST = Duration.ofSeconds(5);
+        private static final Duration LONGEST = Duration.ofMinutes(1);
+        /** A disk that is full lets a member begin, and ends it with the next entry. */
+        private static final int STEADY = 12;
+
+        private Duration next = SHORTEST;
+        private int successes;
+
+        /** The pause while all is well. */
+        Duration afterSuccess() {
+            successes++;
+            if (successes >= STEADY) {
+                next = SHORTEST;
+            }
+            return SHORTEST;
+        }
+
+        Duration afterFailure() {
+            successes = 0;
+            Duration pause = next;
+            next = pause.multipliedBy(2).compareTo(LONGEST) < 0 ? pause.multipliedBy(2) : LONGEST;
+            return pause;
+        }
     }
 }

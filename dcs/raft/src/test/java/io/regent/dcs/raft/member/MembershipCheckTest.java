@@ -50,7 +50,7 @@ class MembershipCheckTest {
     }
 
     private static Optional<String> obstacle(PartnerViews partnerViews) {
-        return MembershipCheck.obstacle("a:1", STORE, partnerViews);
+        return MemberLifecycle.membershipObstacle("a:1", STORE, partnerViews);
     }
 
     /** What b:1 says. */

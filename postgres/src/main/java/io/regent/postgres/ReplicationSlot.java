@@ -67,16 +67,6 @@ public record ReplicationSlot(
                 name, Optional.empty(), new TreeSet<>(List.of(traits)), restartLsn, Optional.empty());
     }
 
-    /** A logical slot whose consumer has everything from before the position that it keeps. */
-    public static ReplicationSlot logical(String name, Decoder decoder, Lsn position, Trait... traits) {
-        return new ReplicationSlot(
-                name,
-                Optional.of(decoder),
-                new TreeSet<>(List.of(traits)),
-                Optional.of(position),
-                Optional.of(position));
-    }
-
     /** Whether it is physical; logical otherwise. */
     public boolean physical() {
         return decoder.isEmpty();

@@ -45,112 +45,28 @@ public record ServerFacts(
         pendingRestart = List.copyOf(pendingRestart);
     }
 
-    /** A server of whose clients nothing is known. */
-    public ServerFacts(
-            Role role,
-            SystemIdentifier system,
-            int version,
-            OffsetDateTime postmasterStart,
-            Timeline timeline,
-            Lsn flushed,
-            Optional<ReplayProgress> replay,
-            Optional<Upstream> upstream,
-            SyncFacts sync,
-            List<WalSender> senders,
-            List<ReplicationSlot> slots,
-            List<PendingRestart> pendingRestart,
-            boolean archiveFails) {
-        this(
-                role,
-                system,
-                version,
-                postmasterStart,
-                timeline,
-                flushed,
-                replay,
-                upstream,
-                sync,
-                senders,
-                slots,
-                pendingRestart,
-                archiveFails,
-                Optional.empty());
-    }
-
     /** The same server with what is known of its clients. */
     public ServerFacts with(ClientAccess known) {
-        return new ServerFacts(
-                role,
-                system,
-                version,
-                postmasterStart,
-                timeline,
-                flushed,
-                replay,
-                upstream,
-                sync,
-                senders,
-                slots,
-                pendingRestart,
-                archiveFails,
-                Optional.of(known));
+        return with(timeline, replay, sync, archiveFails, Optional.of(known));
     }
 
     /** The same server with what is known of its synchronous replication. */
     public ServerFacts with(SyncFacts known) {
-        return new ServerFacts(
-                role,
-                system,
-                version,
-                postmasterStart,
-                timeline,
-                flushed,
-                replay,
-                upstream,
-                known,
-                senders,
-                slots,
-                pendingRestart,
-                archiveFails,
-                clients);
+        return with(timeline, replay, known, archiveFails, clients);
     }
 
     /** The same server with what is known of its WAL archiving. */
     public ServerFacts withArchiveFails(boolean fails) {
-        return new ServerFacts(
-                role,
-                system,
-                version,
-                postmasterStart,
-                timeline,
-                flushed,
-                replay,
-                upstream,
-                sync,
-                senders,
-                slots,
-                pendingRestart,
-                fails,
-                clients);
+        return with(timeline, replay, sync, fails, clients);
     }
 
     /** The same standby, whose log was found to end there. */
     public ServerFacts withLogUpTo(WalPosition end) {
-        return new ServerFacts(
-                role,
-                system,
-                version,
-                postmasterStart,
-                end.timeline(),
-                flushed,
-                replay.map(progress -> progress.withLogUpTo(end.lsn())),
-                upstream,
-                sync,
-                senders,
-                slots,
-                pendingRestart,
-                archiveFails,
-                clients);
+        return with(end.timeline(), replay.map(progress -> progress.withLogUpTo(end.lsn())), sync, archiveFails, clients);
+    }
+
+    private ServerFacts with(Timeline timeline, Optional<ReplayProgress> replay, SyncFacts sync, boolean archiveFails, Optional<ClientAccess> clients) {
+        return new ServerFacts(role, system, version, postmasterStart, timeline, flushed, replay, upstream, sync, senders, slots, pendingRestart, archiveFails, clients);
     }
 
     /** Whether the position is the end of the log, and not only how far a standby has replayed it. */

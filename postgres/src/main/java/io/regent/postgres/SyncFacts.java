@@ -13,9 +13,6 @@ import java.util.Optional;
  */
 public record SyncFacts(SyncNames names, boolean managed, CommitLevel level, Optional<Queue> queue) {
 
-    /** Commits wait for nobody, and nobody has asked for anything else. */
-    public static final SyncFacts NONE = new SyncFacts(new SyncNames.Nobody(), false, CommitLevel.FLUSHED);
-
     /**
      * Clients whose commits wait.
      *

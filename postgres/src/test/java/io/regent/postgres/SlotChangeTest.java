@@ -49,7 +49,7 @@ class SlotChangeTest {
     @Test
     void a_copy_that_the_server_would_let_expire_is_used_where_it_stands() {
         var physical = ReplicationSlot.physical("known", Optional.of(OLD), Trait.EXPIRING);
-        var app = ReplicationSlot.logical("app", SHOP, OLD, Trait.EXPIRING);
+        var app = SampleFacts.logicalSlot("app", SHOP, OLD, Trait.EXPIRING);
         SlotPlan still = plan(Map.of("known", Lsn.NONE), Map.of("app", new SlotPlan.Logical(SHOP, Lsn.NONE)));
         SlotPlan moved = plan(Map.of("known", NEW), Map.of("app", new SlotPlan.Logical(SHOP, NEW)));
 
@@ -201,7 +201,7 @@ class SlotChangeTest {
     }
 
     private static ReplicationSlot logical(String name, Decoder decoder, Trait... traits) {
-        return ReplicationSlot.logical(name, decoder, OLD, traits);
+        return SampleFacts.logicalSlot(name, decoder, OLD, traits);
     }
 
     private static SlotPattern pattern(

@@ -39,40 +39,12 @@ public record StatusSnapshot(
 
     /** The same node with another lease, or without one. */
     public StatusSnapshot with(Heartbeat other) {
-        return new StatusSnapshot(
-                node,
-                server,
-                dcs,
-                settings,
-                other,
-                safeguards,
-                scheduledRestart,
-                progress,
-                stuck,
-                problem,
-                log,
-                takeovers,
-                writesBlocked,
-                volumes);
+        return with(server, other, progress, writesBlocked);
     }
 
     /** The same node, further on. */
     public StatusSnapshot with(Optional<WorkProgress> other) {
-        return new StatusSnapshot(
-                node,
-                server,
-                dcs,
-                settings,
-                heartbeat,
-                safeguards,
-                scheduledRestart,
-                other,
-                stuck,
-                problem,
-                log,
-                takeovers,
-                writesBlocked,
-                volumes);
+        return with(server, heartbeat, other, writesBlocked);
     }
 
     /**
@@ -87,42 +59,16 @@ public record StatusSnapshot(
                 || !(crashed || server.hangs())) {
             return this;
         }
-        return new StatusSnapshot(
-                node,
-                server,
-                dcs,
-                settings,
-                heartbeat,
-                safeguards,
-                scheduledRestart,
-                progress,
-                stuck,
-                problem,
-                log,
-                takeovers,
-                Optional.of(
-                        crashed
-                                ? WritesBlocked.stopped(node.name(), MemberState.CRASHED.words())
-                                : WritesBlocked.postmasterHung(node.name())),
-                volumes);
+        WritesBlocked fault = crashed ? WritesBlocked.stopped(node.name(), MemberState.CRASHED.words()) : WritesBlocked.postmasterHung(node.name());
+        return with(server, heartbeat, progress, Optional.of(fault));
     }
 
     /** The same node with another server. */
     public StatusSnapshot with(ServerStatus other) {
-        return new StatusSnapshot(
-                node,
-                other,
-                dcs,
-                settings,
-                heartbeat,
-                safeguards,
-                scheduledRestart,
-                progress,
-                stuck,
-                problem,
-                log,
-                takeovers,
-                writesBlocked,
-                volumes);
+        return with(other, heartbeat, progress, writesBlocked);
+    }
+
+    private StatusSnapshot with(ServerStatus server, Heartbeat heartbeat, Optional<WorkProgress> progress, Optional<WritesBlocked> writesBlocked) {
+        return new StatusSnapshot(node, server, dcs, settings, heartbeat, safeguards, scheduledRestart, progress, stuck, problem, log, takeovers, writesBlocked, volumes);
     }
 }

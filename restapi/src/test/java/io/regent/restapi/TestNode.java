@@ -23,6 +23,7 @@ import io.regent.postgres.PendingRestart;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Stuck;
 import io.regent.postgres.SyncFacts;
@@ -273,7 +274,7 @@ public final class TestNode {
                 known.senders(),
                 List.of(slots),
                 known.pendingRestart(),
-                false));
+                false, Optional.empty()));
     }
 
     /** The server allows its clients this. */
@@ -329,11 +330,11 @@ public final class TestNode {
                 role == Role.PRIMARY ? LEADER_AT : Lsn.NONE,
                 replay,
                 Optional.empty(),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(senders),
                 List.of(),
                 List.of(),
-                false);
+                false, Optional.empty());
     }
 
     private static SettingsInForce settings(boolean paused, boolean standbyCluster, SynchronousMode mode) {

@@ -26,8 +26,8 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.SyncFacts;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.client.ClientAccess;
@@ -172,10 +172,10 @@ public final class StandIn {
                         Optional.of(Samples.END),
                         false)),
                 Optional.of(new Upstream(name(scope, 1), "10.0.0.11", 5432, Optional.of(slot(scope, number)))),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(),
                 List.of(),
                 List.of(),
-                false));
+                false, Optional.empty()));
     }
 }

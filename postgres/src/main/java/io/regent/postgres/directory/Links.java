@@ -25,9 +25,6 @@ public record Links(Map<Path, Path> targets) {
     private static final FileAttribute<?> FOR_OWNER =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    /** All parts are where they usually are. */
-    public static final Links NONE = new Links(Map.of());
-
     public Links {
         targets = Collections.unmodifiableMap(new TreeMap<>(targets));
     }

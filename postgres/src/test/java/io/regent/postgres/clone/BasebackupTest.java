@@ -171,7 +171,7 @@ class BasebackupTest {
     }
 
     private Basebackup backup(int version) {
-        return backup(version, Links.NONE);
+        return backup(version, new Links(Map.of()));
     }
 
     private Basebackup backup(int version, Links links) {

@@ -7,9 +7,9 @@ import io.regent.Spec;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.SampleSettings;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.SyncFacts;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.WrittenLog;
 import io.regent.postgres.wal.Lsn;
@@ -111,10 +111,10 @@ class EndOfLogTest {
                         Optional.empty(),
                         false)),
                 Optional.empty(),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(),
                 List.of(),
                 List.of(),
-                false);
+                false, Optional.empty());
     }
 }

@@ -18,6 +18,7 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.ProgramOption;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ServerProcess.Signal;
 import io.regent.postgres.ShutdownCheckpoint;
@@ -182,7 +183,7 @@ final class TwoServers {
         done(a.checkpoint());
         WaitingClient.isSeenAndEnded(a, settingsOfA);
         done(a.commitsWaitFor(Optional.empty()));
-        await(a, running -> running.sync().equals(SyncFacts.NONE));
+        await(a, running -> running.sync().equals(SampleFacts.NO_SYNC));
     }
 
     private void changeSettings() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.SlotChange.AdvanceLogical;
 import io.regent.postgres.sql.Slots.SlowAdvances;
 import io.regent.postgres.wal.Lsn;
@@ -39,7 +40,7 @@ class SlowAdvancesTest {
 
     private void turn(Lsn to) {
         List<ReplicationSlot> present = slots.entrySet().stream()
-                .map(slot -> ReplicationSlot.logical(slot.getKey(), SHOP, slot.getValue()))
+                .map(slot -> SampleFacts.logicalSlot(slot.getKey(), SHOP, slot.getValue()))
                 .toList();
         List<AdvanceLogical> wanted = slots.keySet().stream()
                 .map(name -> new AdvanceLogical(name, "shop", to))

@@ -15,7 +15,7 @@ import io.regent.agent.view.Task;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.wal.Lsn;
@@ -165,7 +165,7 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
                 facts,
                 List.of(slots).stream()
                         .map(name ->
-                                ReplicationSlot.logical(name, new Decoder("shop", "pgoutput"), Lsn.parse("0/4000000")))
+                                SampleFacts.logicalSlot(name, new Decoder("shop", "pgoutput"), Lsn.parse("0/4000000")))
                         .toList());
     }
 }

@@ -32,12 +32,15 @@ import io.regent.dcs.memory.MemoryDcs;
 import io.regent.postgres.PostgresState;
 import io.regent.settings.LeaseTiming;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /** A node with everything real but the server, the store, the fence and the clock. */
 public final class FakeNode implements AutoCloseable {
 
     public static final String PREFIX = "/service/demo/";
+
+    private static final ServerHealth HEALTHY = new ServerHealth(Duration.ZERO, 0, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty(), Optional.empty());
 
     public final ManualClock clock = new ManualClock();
     public final MemoryDcs dcs = new MemoryDcs(clock);
@@ -100,7 +103,7 @@ public final class FakeNode implements AutoCloseable {
                 agentComponents.keeper(),
                 clock,
                 asked -> {});
-        this.observer = new ViewObserver(agentComponents, leadership, seen -> ServerHealth.WELL);
+        this.observer = new ViewObserver(agentComponents, leadership, seen -> HEALTHY);
         this.effects = new ObservationEffects(agentComponents, leadership);
     }
 

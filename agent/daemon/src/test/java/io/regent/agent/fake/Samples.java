@@ -8,8 +8,8 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.SyncFacts;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
@@ -81,11 +81,11 @@ public final class Samples {
                 END,
                 Optional.empty(),
                 Optional.empty(),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(),
                 slots,
                 List.of(),
-                false);
+                false, Optional.empty());
     }
 
     /** A primary with other data, and a slot of that name. */
@@ -99,11 +99,11 @@ public final class Samples {
                 END,
                 Optional.empty(),
                 Optional.empty(),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(),
                 List.of(ReplicationSlot.physical(slot, Optional.of(END), ReplicationSlot.Trait.ACTIVE)),
                 List.of(),
-                false));
+                false, Optional.empty()));
     }
 
     /** The same server in another version. */
@@ -121,7 +121,7 @@ public final class Samples {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false));
+                false, Optional.empty()));
     }
 
     /** The same server with other replication slots. */
@@ -139,7 +139,7 @@ public final class Samples {
                 facts.senders(),
                 slots,
                 facts.pendingRestart(),
-                false));
+                false, Optional.empty()));
     }
 
     public static PostgresState standby(int timeline) {
@@ -175,11 +175,11 @@ public final class Samples {
                         Optional.of(END),
                         false)),
                 Optional.of(new Upstream("node-2", "10.0.0.12", 5432, Optional.of("node_1"))),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(),
                 List.of(),
                 List.of(new PendingRestart("max_connections", "100", "200")),
-                false));
+                false, Optional.empty()));
     }
 
     public static ControlData control(ControlData.State state, int timeline) {

@@ -121,6 +121,6 @@ class StatusLineTest {
                 Collections.nCopies(standbys, sender),
                 facts.slots(),
                 facts.pendingRestart(),
-                false));
+                false, Optional.empty()));
     }
 }

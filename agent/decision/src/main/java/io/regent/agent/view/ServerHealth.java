@@ -30,57 +30,8 @@ public record ServerHealth(
         Optional<DiskSpace> space,
         Optional<LeaderFault> leaderFault) {
 
-    /** Without the probes of disk space and of the leader. */
-    public ServerHealth(
-            Duration diskSilentFor,
-            int failedConnections,
-            Optional<Long> spaceForLog,
-            Optional<String> refusal,
-            Optional<String> replayDelay,
-            Optional<Duration> postmasterHungFor,
-            boolean postmasterStopped,
-            Optional<String> receiverFault) {
-        this(
-                diskSilentFor,
-                failedConnections,
-                spaceForLog,
-                refusal,
-                replayDelay,
-                postmasterHungFor,
-                postmasterStopped,
-                receiverFault,
-                Optional.empty(),
-                Optional.empty());
-    }
-    /** Of a server whose postmaster runs. */
-    public ServerHealth(
-            Duration diskSilentFor,
-            int failedConnections,
-            Optional<Long> spaceForLog,
-            Optional<String> refusal,
-            Optional<String> replayDelay) {
-        this(
-                diskSilentFor,
-                failedConnections,
-                spaceForLog,
-                refusal,
-                replayDelay,
-                Optional.empty(),
-                false,
-                Optional.empty());
-    }
-
-    /** Of a server that replays its log as soon as it has it. */
-    public ServerHealth(
-            Duration diskSilentFor, int failedConnections, Optional<Long> spaceForLog, Optional<String> refusal) {
-        this(diskSilentFor, failedConnections, spaceForLog, refusal, Optional.empty());
-    }
-
     /** Whether a data, WAL or tablespace volume is full. */
     public boolean isDiskFull() {
         return space.flatMap(DiskSpace::fullFor).isPresent();
     }
-
-    /** Nothing is wrong. */
-    public static final ServerHealth WELL = new ServerHealth(Duration.ZERO, 0, Optional.empty(), Optional.empty());
 }

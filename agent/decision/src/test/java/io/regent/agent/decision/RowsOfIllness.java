@@ -13,8 +13,8 @@ import io.regent.dcs.Tags;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.SyncFacts;
 import io.regent.postgres.VolumeSpace;
 import io.regent.settings.FencingSettings;
 import java.time.Duration;
@@ -29,8 +29,8 @@ import java.util.Optional;
 final class RowsOfIllness {
 
     private static final ServerHealth DISK_STALLED =
-            new ServerHealth(Duration.ofSeconds(60), 0, Optional.empty(), Optional.empty());
-    private static final ServerHealth CLOSED = new ServerHealth(Duration.ZERO, 6, Optional.empty(), Optional.empty());
+            Vitals.of(Duration.ofSeconds(60), 0, Optional.empty(), Optional.empty());
+    private static final ServerHealth CLOSED = Vitals.of(Duration.ZERO, 6, Optional.empty(), Optional.empty());
     private static final ServerHealth HUNG = postmaster(Optional.of(Duration.ofSeconds(10)));
     private static final ServerHealth JUST_STOPPED = postmaster(Optional.empty());
 
@@ -63,7 +63,7 @@ final class RowsOfIllness {
     }
 
     private static Map<String, Word> updates() {
-        var unloadable = new ServerHealth(
+        var unloadable = Vitals.of(
                 Duration.ZERO,
                 0,
                 Optional.empty(),
@@ -150,7 +150,7 @@ final class RowsOfIllness {
                 Optional.of(Duration.ZERO));
         var primary = (PostgresState.Running) views.asPrimary().view().postgres();
         ServerFacts sending = Servers.waiting(primary.facts(), "", "pg-1/async/0/3000000", "pg-3/async/0/3000000");
-        return views.with(new PostgresState.Running(sending.with(SyncFacts.NONE)))
+        return views.with(new PostgresState.Running(sending.with(SampleFacts.NO_SYNC)))
                 .answered(given -> given.with(new WriteTrial.NotMade()))
                 .withMember("pg-1", Map.of("spare_bytes", spareBytes))
                 .withMember("pg-3", Map.of("spare_bytes", spareBytes))
@@ -176,7 +176,7 @@ final class RowsOfIllness {
     }
 
     private static ServerHealth postmaster(Optional<Duration> hungFor) {
-        return new ServerHealth(
+        return Vitals.of(
                 Duration.ZERO,
                 0,
                 Optional.empty(),

@@ -10,6 +10,7 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.SlotName;
@@ -49,11 +50,11 @@ public final class Servers {
                 Lsn.parse(lsn),
                 Optional.empty(),
                 Optional.empty(),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(sender("pg-1", "async", Lsn.parse(lsn)), sender("pg-3", "async", Lsn.parse(lsn))),
                 List.of(slots),
                 List.of(),
-                false));
+                false, Optional.empty()));
     }
 
     public static PostgresState standby(SystemIdentifier system, int timeline, String lsn) {
@@ -111,11 +112,11 @@ public final class Servers {
                 Lsn.NONE,
                 Optional.of(progress),
                 upstream,
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(),
                 List.of(),
                 List.of(),
-                false));
+                false, Optional.empty()));
     }
 
     /** A standby whose replay stands still. */
@@ -132,11 +133,11 @@ public final class Servers {
                 Lsn.NONE,
                 Optional.of(progress),
                 Optional.empty(),
-                SyncFacts.NONE,
+                SampleFacts.NO_SYNC,
                 List.of(),
                 List.of(),
                 List.of(),
-                false));
+                false, Optional.empty()));
     }
 
     /** The same server, whose commits wait for the names, and from which these stream: {@code name/state/position}. */
@@ -158,7 +159,7 @@ public final class Servers {
                 senders,
                 facts.slots(),
                 facts.pendingRestart(),
-                false);
+                false, Optional.empty());
     }
 
     /** The same server in another version. */
@@ -176,7 +177,7 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false);
+                false, Optional.empty());
     }
 
     /** The same server with other replication slots. */
@@ -194,7 +195,7 @@ public final class Servers {
                 facts.senders(),
                 List.of(slots),
                 facts.pendingRestart(),
-                false);
+                false, Optional.empty());
     }
 
     private static WalSender sender(String name, String state, Lsn reached) {
@@ -218,7 +219,7 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false));
+                false, Optional.empty()));
     }
 
     public static PostgresState unresponsive(SystemIdentifier system, Role lastKnown, boolean toldToStop) {
@@ -278,7 +279,7 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false));
+                false, Optional.empty()));
     }
 
     /** A standby that should stream from the member and does not, with these pending restarts. */
@@ -299,7 +300,7 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 List.of(pending),
-                false));
+                false, Optional.empty()));
     }
 
     /** A standby on timeline 3 that has received more than it has replayed. */

@@ -69,7 +69,7 @@ public final class Views {
     private Answers answers = Answers.NONE.with(new WriteTrial.Taken());
     private Optional<FailsafeNotice> notice = Optional.empty();
     private Optional<OperatorRequest> request = Optional.empty();
-    private ServerHealth serverHealth = ServerHealth.WELL;
+    private ServerHealth serverHealth = Vitals.of(Duration.ZERO, 0, Optional.empty(), Optional.empty());
     private boolean stopping;
 
     private Views(String me) {

@@ -10,6 +10,7 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
+import io.regent.agent.decision.Vitals;
 import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.view.Demotion;
@@ -26,8 +27,8 @@ import org.junit.jupiter.api.Test;
 class UnhealthyServerTest {
 
     private static final ServerHealth STALLED =
-            new ServerHealth(Duration.ofSeconds(60), 0, Optional.empty(), Optional.empty());
-    private static final ServerHealth CLOSED = new ServerHealth(Duration.ZERO, 6, Optional.empty(), Optional.empty());
+            Vitals.of(Duration.ofSeconds(60), 0, Optional.empty(), Optional.empty());
+    private static final ServerHealth CLOSED = Vitals.of(Duration.ZERO, 6, Optional.empty(), Optional.empty());
 
     @Test
     void a_leader_whose_disk_hangs_asks_who_could_take_over_before_it_renews() {
@@ -55,7 +56,7 @@ class UnhealthyServerTest {
     @Test
     void a_disk_that_is_slow_for_less_than_the_limit_is_no_reason() {
         is(
-                leader(new ServerHealth(Duration.ofMillis(59_999), 0, Optional.empty(), Optional.empty()))
+                leader(Vitals.of(Duration.ofMillis(59_999), 0, Optional.empty(), Optional.empty()))
                         .whileLeaseIsClaimed(),
                 new Action.RenewLease(),
                 Rule.CONFIRM_LEASE);
@@ -64,7 +65,7 @@ class UnhealthyServerTest {
     @Test
     void with_a_limit_of_zero_nothing_is() {
         is(
-                leader(new ServerHealth(Duration.ofDays(1), 0, Optional.empty(), Optional.empty()))
+                leader(Vitals.of(Duration.ofDays(1), 0, Optional.empty(), Optional.empty()))
                         .with(with ->
                                 with.fencing = new FencingSettings(Duration.ZERO, 0, with.fencing.crashes(), true))
                         .whileLeaseIsClaimed(),
@@ -105,7 +106,7 @@ class UnhealthyServerTest {
     }
 
     private static Views hung(int connectionFailures) {
-        var health = new ServerHealth(
+        var health = Vitals.of(
                 Duration.ZERO,
                 0,
                 Optional.empty(),

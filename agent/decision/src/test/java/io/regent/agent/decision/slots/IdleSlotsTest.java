@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
+import io.regent.agent.decision.Vitals;
 import io.regent.agent.decision.turn.EndOfTurnTasks;
-import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.View;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplicationSlot;
@@ -97,7 +97,7 @@ class IdleSlotsTest {
         Views views = seenBy("pg-2").asPrimary().whileLeaseIsMine();
         ServerFacts facts = ((PostgresState.Running) views.view().postgres()).facts();
         return views.with(new PostgresState.Running(Servers.withSlots(facts, slots)))
-                .with(new ServerHealth(Duration.ZERO, 0, Optional.of(space), Optional.empty()));
+                .with(Vitals.of(Duration.ZERO, 0, Optional.of(space), Optional.empty()));
     }
 
     private static ReplicationSlot slot(String name, Trait... traits) {

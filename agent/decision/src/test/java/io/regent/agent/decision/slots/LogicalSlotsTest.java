@@ -25,6 +25,7 @@ import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotPlan;
 import io.regent.postgres.wal.Lsn;
@@ -263,7 +264,7 @@ public class LogicalSlotsTest {
 
     /** An idle logical slot. */
     public static ReplicationSlot slot(String name, String confirmed, Trait... traits) {
-        return ReplicationSlot.logical(name, SHOP, Lsn.parse(confirmed), traits);
+        return SampleFacts.logicalSlot(name, SHOP, Lsn.parse(confirmed), traits);
     }
 
     private static Views withOther() {

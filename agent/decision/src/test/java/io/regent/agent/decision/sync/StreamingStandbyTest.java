@@ -149,6 +149,6 @@ class StreamingStandbyTest {
                 List.of(senders),
                 List.of(),
                 List.of(),
-                false);
+                false, Optional.empty());
     }
 }

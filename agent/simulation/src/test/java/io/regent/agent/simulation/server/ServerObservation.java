@@ -7,6 +7,7 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SyncFacts;
 import io.regent.postgres.Upstream;
@@ -84,7 +85,7 @@ public final class ServerObservation {
         Stream<ReplicationSlot> physical = server.slots().physical().entrySet().stream()
                 .map(entry -> ReplicationSlot.physical(entry.getKey(), Optional.of(entry.getValue())));
         Stream<ReplicationSlot> logical = server.slots().logical().entrySet().stream()
-                .map(entry -> ReplicationSlot.logical(entry.getKey(), entry.getValue(), end));
+                .map(entry -> SampleFacts.logicalSlot(entry.getKey(), entry.getValue(), end));
         return Stream.concat(physical, logical).toList();
     }
 
@@ -127,6 +128,6 @@ public final class ServerObservation {
                 senders(server),
                 slots(server, end),
                 server.isOutdated() ? List.of(new PendingRestart(PendingRestart.RELEASE, "15.4", "15.5")) : List.of(),
-                false));
+                false, Optional.empty()));
     }
 }

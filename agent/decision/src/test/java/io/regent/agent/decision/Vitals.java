@@ -1,0 +1,59 @@
+package io.regent.agent.decision;
+
+import io.regent.agent.view.ServerHealth;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Short ways to write a {@link ServerHealth}. */
+public final class Vitals {
+
+    private Vitals() {}
+
+    /** Without the probes of disk space and of the leader. */
+    public static ServerHealth of(
+            Duration diskSilentFor,
+            int failedConnections,
+            Optional<Long> spaceForLog,
+            Optional<String> refusal,
+            Optional<String> replayDelay,
+            Optional<Duration> postmasterHungFor,
+            boolean postmasterStopped,
+            Optional<String> receiverFault) {
+        return new ServerHealth(
+                diskSilentFor,
+                failedConnections,
+                spaceForLog,
+                refusal,
+                replayDelay,
+                postmasterHungFor,
+                postmasterStopped,
+                receiverFault,
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /** Of a server whose postmaster runs. */
+    public static ServerHealth of(
+            Duration diskSilentFor,
+            int failedConnections,
+            Optional<Long> spaceForLog,
+            Optional<String> refusal,
+            Optional<String> replayDelay) {
+        return of(
+                diskSilentFor,
+                failedConnections,
+                spaceForLog,
+                refusal,
+                replayDelay,
+                Optional.empty(),
+                false,
+                Optional.empty());
+    }
+
+    /** Of a server that replays its log as soon as it has it. */
+    public static ServerHealth of(
+            Duration diskSilentFor, int failedConnections, Optional<Long> spaceForLog, Optional<String> refusal) {
+        return of(diskSilentFor, failedConnections, spaceForLog, refusal, Optional.empty());
+    }
+
+}

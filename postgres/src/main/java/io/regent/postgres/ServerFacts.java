@@ -62,11 +62,31 @@ public record ServerFacts(
 
     /** The same standby, whose log was found to end there. */
     public ServerFacts withLogUpTo(WalPosition end) {
-        return with(end.timeline(), replay.map(progress -> progress.withLogUpTo(end.lsn())), sync, archiveFails, clients);
+        return with(
+                end.timeline(), replay.map(progress -> progress.withLogUpTo(end.lsn())), sync, archiveFails, clients);
     }
 
-    private ServerFacts with(Timeline timeline, Optional<ReplayProgress> replay, SyncFacts sync, boolean archiveFails, Optional<ClientAccess> clients) {
-        return new ServerFacts(role, system, version, postmasterStart, timeline, flushed, replay, upstream, sync, senders, slots, pendingRestart, archiveFails, clients);
+    private ServerFacts with(
+            Timeline timeline,
+            Optional<ReplayProgress> replay,
+            SyncFacts sync,
+            boolean archiveFails,
+            Optional<ClientAccess> clients) {
+        return new ServerFacts(
+                role,
+                system,
+                version,
+                postmasterStart,
+                timeline,
+                flushed,
+                replay,
+                upstream,
+                sync,
+                senders,
+                slots,
+                pendingRestart,
+                archiveFails,
+                clients);
     }
 
     /** Whether the position is the end of the log, and not only how far a standby has replayed it. */

@@ -23,5 +23,4 @@ public final class SampleFacts {
                 Optional.of(position),
                 Optional.of(position));
     }
-
 }

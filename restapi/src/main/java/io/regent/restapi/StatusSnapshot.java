@@ -59,7 +59,9 @@ public record StatusSnapshot(
                 || !(crashed || server.hangs())) {
             return this;
         }
-        WritesBlocked fault = crashed ? WritesBlocked.stopped(node.name(), MemberState.CRASHED.words()) : WritesBlocked.postmasterHung(node.name());
+        WritesBlocked fault = crashed
+                ? WritesBlocked.stopped(node.name(), MemberState.CRASHED.words())
+                : WritesBlocked.postmasterHung(node.name());
         return with(server, heartbeat, progress, Optional.of(fault));
     }
 
@@ -68,7 +70,25 @@ public record StatusSnapshot(
         return with(other, heartbeat, progress, writesBlocked);
     }
 
-    private StatusSnapshot with(ServerStatus server, Heartbeat heartbeat, Optional<WorkProgress> progress, Optional<WritesBlocked> writesBlocked) {
-        return new StatusSnapshot(node, server, dcs, settings, heartbeat, safeguards, scheduledRestart, progress, stuck, problem, log, takeovers, writesBlocked, volumes);
+    private StatusSnapshot with(
+            ServerStatus server,
+            Heartbeat heartbeat,
+            Optional<WorkProgress> progress,
+            Optional<WritesBlocked> writesBlocked) {
+        return new StatusSnapshot(
+                node,
+                server,
+                dcs,
+                settings,
+                heartbeat,
+                safeguards,
+                scheduledRestart,
+                progress,
+                stuck,
+                problem,
+                log,
+                takeovers,
+                writesBlocked,
+                volumes);
     }
 }

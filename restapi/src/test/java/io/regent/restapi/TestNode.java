@@ -274,7 +274,8 @@ public final class TestNode {
                 known.senders(),
                 List.of(slots),
                 known.pendingRestart(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     /** The server allows its clients this. */
@@ -334,7 +335,8 @@ public final class TestNode {
                 List.of(senders),
                 List.of(),
                 List.of(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 
     private static SettingsInForce settings(boolean paused, boolean standbyCluster, SynchronousMode mode) {

@@ -267,7 +267,8 @@ public class Agent implements AutoCloseable {
     }
 
     /** The cycle over what looks and what acts. */
-    protected HaCycle cycle(Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
+    protected HaCycle cycle(
+            Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
         return new HaCycle(observer, effects, performer, journal, memory);
     }
 

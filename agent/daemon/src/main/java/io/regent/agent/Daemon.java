@@ -122,9 +122,9 @@ final class Daemon {
             return agent.run(
                     TurnSchedule.ofItsOwn(),
                     (view, decision) -> {
- log.append(view, decision);
- journal.append(view, decision);
- },
+                        log.append(view, decision);
+                        journal.append(view, decision);
+                    },
                     (status, operations, reloader) -> api(journal, status, operations, reloader, agent.addresses()),
                     hangup::come);
         }

@@ -112,10 +112,14 @@ public final class Main {
         if (agentArguments.has("--validate-config")) {
             Ports ports = agentArguments.has("--ignore-listen-port") ? Ports.MAY_BE_IN_USE : Ports.MUST_BE_FREE;
             boolean print = agentArguments.has("--print");
-            return answered(() -> ValidateConfig.run(agentArguments.file(), ports, print, environment, out, err) ? 0 : FAILED, err);
+            return answered(
+                    () -> ValidateConfig.run(agentArguments.file(), ports, print, environment, out, err) ? 0 : FAILED,
+                    err);
         }
         if (agentArguments.has("--generate-config") || agentArguments.has("--generate-sample-config")) {
-            Optional<String> dsn = agentArguments.has("--generate-config") ? Optional.of(agentArguments.dsn().orElse("")) : Optional.empty();
+            Optional<String> dsn = agentArguments.has("--generate-config")
+                    ? Optional.of(agentArguments.dsn().orElse(""))
+                    : Optional.empty();
             return answered(
                     () -> {
                         GenerateConfig.run(dsn, agentArguments.file(), environment, out);

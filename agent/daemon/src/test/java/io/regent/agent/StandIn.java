@@ -176,6 +176,7 @@ public final class StandIn {
                 List.of(),
                 List.of(),
                 List.of(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 }

@@ -137,7 +137,8 @@ public record CtlConfiguration(
         return Stream.of("connect_address", "listen")
                 .flatMap(key -> restapi.value(key).stream())
                 .flatMap(address ->
-                        ListenAddress.parseOne(address.toString().replace("*", "localhost"), OptionalInt.empty()).stream())
+                        ListenAddress.parseOne(address.toString().replace("*", "localhost"), OptionalInt.empty())
+                                .stream())
                 .findFirst()
                 .map(address -> scheme + address + "/patroni");
     }

@@ -82,7 +82,8 @@ final class KnownStoreSettings {
                         : Stream.of(value.toString().split(",")))
                 .map(address -> address.replaceAll("['\"]", "").strip())
                 .filter(address -> !address.isEmpty())
-                .filter(address -> ListenAddress.parseOne(address, OptionalInt.of(1)).isEmpty())
+                .filter(address ->
+                        ListenAddress.parseOne(address, OptionalInt.of(1)).isEmpty())
                 .forEach(address -> section.problems()
                         .notAllowed(section.at(key), address, "host:port with a port from 1 to 65535"));
     }

@@ -114,17 +114,16 @@ final class RestApiSection {
         return username.flatMap(name -> password.map(secret -> new BasicCredentials(name, secret)));
     }
 
-        private static Optional<Tls> tls(Section section) {
-            Optional<String> keyfile = section.text("keyfile");
-            Optional<String> password = section.secret("keyfile_password");
-            Optional<String> cafile = section.text("cafile");
-            Optional<String> ciphers = section.text("ciphers");
-            VerifyClient verify = section.choice("verify_client", VerifyClient.NONE, VerifyClient.class);
-            Optional<String> certfile = section.text("certfile");
-            if (certfile.isEmpty() && verify != VerifyClient.NONE) {
-                section.problems().missing(section.at("certfile"), "given beside verify_client");
-            }
-            return certfile.map(file -> new Tls(file, keyfile, password, cafile, ciphers, verify));
+    private static Optional<Tls> tls(Section section) {
+        Optional<String> keyfile = section.text("keyfile");
+        Optional<String> password = section.secret("keyfile_password");
+        Optional<String> cafile = section.text("cafile");
+        Optional<String> ciphers = section.text("ciphers");
+        VerifyClient verify = section.choice("verify_client", VerifyClient.NONE, VerifyClient.class);
+        Optional<String> certfile = section.text("certfile");
+        if (certfile.isEmpty() && verify != VerifyClient.NONE) {
+            section.problems().missing(section.at("certfile"), "given beside verify_client");
         }
-
+        return certfile.map(file -> new Tls(file, keyfile, password, cafile, ciphers, verify));
+    }
 }

@@ -39,7 +39,10 @@ public record StandbyClusterSettings(
     static Optional<StandbyClusterSettings> from(Section document) {
         Section section = document.section("standby_cluster");
         var settings = new StandbyClusterSettings(
-                HostPort.ofLists(section.text("host"), section.text("port"), (port, allowed) -> section.problems().notAllowed(section.at("port"), port, allowed)),
+                HostPort.ofLists(
+                        section.text("host"),
+                        section.text("port"),
+                        (port, allowed) -> section.problems().notAllowed(section.at("port"), port, allowed)),
                 section.text("primary_slot_name"),
                 section.lines("create_replica_methods")
                         .or(() -> section.lines("create_replica_method"))

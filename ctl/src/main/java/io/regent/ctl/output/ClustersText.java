@@ -87,7 +87,8 @@ public final class ClustersText {
     }
 
     private static Glance glance(String name, Part part) {
-        var troubles = new Troubles(part.cluster(), new Advice(name, part.group()), ClusterSettings.maximumLagOnFailover(part.cluster()));
+        var troubles = new Troubles(
+                part.cluster(), new Advice(name, part.group()), ClusterSettings.maximumLagOnFailover(part.cluster()));
         return new Glance(name, part.group(), part.cluster(), troubles.all(Store.ANSWERS, Map.of()));
     }
 

@@ -20,7 +20,8 @@ final class TroublesText {
     /** Each line ended; nothing for a cluster that is well. */
     static String of(Cluster cluster, Advice advice, Store store, int columns) {
         var text = new StringBuilder();
-        for (Trouble trouble : new Troubles(cluster, advice, ClusterSettings.maximumLagOnFailover(cluster)).all(store, Map.of())) {
+        for (Trouble trouble :
+                new Troubles(cluster, advice, ClusterSettings.maximumLagOnFailover(cluster)).all(store, Map.of())) {
             var lines =
                     new StringBuilder(" %s: %s\n".formatted(trouble.severity(), ClusterText.onOneLine(trouble.text())));
             trouble.details().forEach(detail -> lines.append("   - %s\n".formatted(ClusterText.onOneLine(detail))));

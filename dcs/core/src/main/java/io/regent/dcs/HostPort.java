@@ -53,7 +53,8 @@ public record HostPort(String host, int port) {
      *
      * @param invalid called with each port that cannot be used, and what is allowed instead
      */
-    public static List<HostPort> ofLists(Optional<String> hosts, Optional<String> ports, BiConsumer<String, String> invalid) {
+    public static List<HostPort> ofLists(
+            Optional<String> hosts, Optional<String> ports, BiConsumer<String, String> invalid) {
         if (hosts.isEmpty() && ports.isEmpty()) {
             return List.of();
         }

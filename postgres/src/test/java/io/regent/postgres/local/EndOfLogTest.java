@@ -115,6 +115,7 @@ class EndOfLogTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 }

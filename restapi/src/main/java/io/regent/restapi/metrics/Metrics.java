@@ -47,7 +47,6 @@ public final class Metrics {
 
     private static final int HEARTBEAT_CHARACTERS = 1_024;
 
-
     private final StatusSnapshot status;
     private final long nowNanos;
     private final Exposition text;

@@ -52,7 +52,6 @@ record ReplyWriter(HttpServerExchange exchange, RestApiSettings settings, Reques
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplyWriter.class);
 
-
     void write(ApiReply apiReply) {
         switch (apiReply) {
             case Sentence(int code, String text, var reason) -> {

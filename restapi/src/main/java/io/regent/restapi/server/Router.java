@@ -97,7 +97,8 @@ final class Router implements HttpHandler, AutoCloseable {
         String segment = segment(path);
         switch (exchange.getRequestMethod().toString()) {
             case "GET" -> get(exchange, path, segment);
-            case "HEAD", "OPTIONS" -> ReplyWriter.sendStatusLine(exchange, apiResponses.healthCode(path, query(exchange)));
+            case "HEAD", "OPTIONS" ->
+                ReplyWriter.sendStatusLine(exchange, apiResponses.healthCode(path, query(exchange)));
             default -> act(exchange, segment);
         }
     }

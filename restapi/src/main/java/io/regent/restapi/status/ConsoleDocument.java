@@ -41,7 +41,10 @@ public final class ConsoleDocument {
     public static Map<String, @Nullable Object> of(StatusSnapshot status, ClusterHistory history, long nowNanos) {
         Cluster cluster = withOwnFacts(status.dcs().lastRead().orElse(Cluster.EMPTY), status);
         var modes = ClusterModes.of(cluster);
-        var troubles = new Troubles(cluster, new Advice(status.node().scope(), Optional.empty()), status.settings().maximumLagOnFailover());
+        var troubles = new Troubles(
+                cluster,
+                new Advice(status.node().scope(), Optional.empty()),
+                status.settings().maximumLagOnFailover());
         Optional<Trouble> silence = withStore(status, nowNanos);
         Store store = silence.isPresent() ? Store.SILENT : Store.ANSWERS;
         Optional<WritesBlocked> blocked =
@@ -172,7 +175,9 @@ public final class ConsoleDocument {
     /** Where a standby cluster has its log from, in words. */
     private static String otherSite(Cluster cluster) {
         List<String> hosts = cluster.config()
-                .map(config -> config.value().standbyClusterHosts().stream().map(HostPort::text).toList())
+                .map(config -> config.value().standbyClusterHosts().stream()
+                        .map(HostPort::text)
+                        .toList())
                 .orElse(List.of());
         return hosts.isEmpty() ? "an archive" : String.join(", ", hosts);
     }

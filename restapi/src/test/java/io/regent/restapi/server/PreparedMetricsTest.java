@@ -70,8 +70,7 @@ class PreparedMetricsTest {
     /** The answer, which is always what would be written from scratch. */
     private String asked() {
         String answer = text(metrics.of(snapshot, decisions, agent(), now));
-        assertThat(answer)
-                .isEqualTo(Metrics.of(snapshot, decisions, agent(), now) + Metrics.heartbeat(snapshot, now));
+        assertThat(answer).isEqualTo(Metrics.of(snapshot, decisions, agent(), now) + Metrics.heartbeat(snapshot, now));
         return answer;
     }
 

@@ -77,7 +77,8 @@ public final class DynamicConfigFile {
             boolean groupReads = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory))
                     .startsWith("r", 3);
             Files.writeString(fresh, text);
-            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString(groupReads ? "rw-r-----" : "rw-------"));
+            Files.setPosixFilePermissions(
+                    fresh, PosixFilePermissions.fromString(groupReads ? "rw-r-----" : "rw-------"));
             Files.move(fresh, file(), StandardCopyOption.ATOMIC_MOVE);
         }
 

@@ -82,7 +82,20 @@ public final class ActionExecutor implements Performer {
         this.sync = new SyncSteps(agentComponents);
         this.takeovers = new TakeoverCount(agentComponents.clocks().wall());
         this.ownRecord = new OwnRecord(agentComponents, endOfTurnWrites, checkpoint, beside);
-        this.endOfCycle = new EndOfCycle(agentComponents, leadership, board, new EndOfCycle.ServerDuties(new ServerAdoption(reload), callbacks, citus, checkpoint, sync, new CommitWaitTimeout(agentComponents)), endOfTurnWrites, ownRecord, takeovers);
+        this.endOfCycle = new EndOfCycle(
+                agentComponents,
+                leadership,
+                board,
+                new EndOfCycle.ServerDuties(
+                        new ServerAdoption(reload),
+                        callbacks,
+                        citus,
+                        checkpoint,
+                        sync,
+                        new CommitWaitTimeout(agentComponents)),
+                endOfTurnWrites,
+                ownRecord,
+                takeovers);
     }
 
     @Override

@@ -43,7 +43,13 @@ final class EndOfCycle {
     private static final Logger LOG = LoggerFactory.getLogger(EndOfCycle.class);
 
     /** What follows the state of PostgreSQL in each cycle. */
-    record ServerDuties(ServerAdoption adoption, Callbacks callbacks, Citus citus, PromotionCheckpoint checkpoint, SyncSteps sync, CommitWaitTimeout commitWaits) {}
+    record ServerDuties(
+            ServerAdoption adoption,
+            Callbacks callbacks,
+            Citus citus,
+            PromotionCheckpoint checkpoint,
+            SyncSteps sync,
+            CommitWaitTimeout commitWaits) {}
 
     private final AgentComponents agentComponents;
     private final Leadership leadership;
@@ -56,7 +62,14 @@ final class EndOfCycle {
     private final StoreAlarm storeAlarm = new StoreAlarm();
     private boolean failsafeActive;
 
-    EndOfCycle(AgentComponents agentComponents, Leadership leadership, PublishedStatus board, ServerDuties duties, EndOfTurnWrites writes, OwnRecord ownRecord, TakeoverCount takeovers) {
+    EndOfCycle(
+            AgentComponents agentComponents,
+            Leadership leadership,
+            PublishedStatus board,
+            ServerDuties duties,
+            EndOfTurnWrites writes,
+            OwnRecord ownRecord,
+            TakeoverCount takeovers) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
         this.board = board;
@@ -109,7 +122,8 @@ final class EndOfCycle {
     }
 
     /** A DCS that was unreachable in this cycle is not asked again. */
-    private void writeToDcs(View view, Decision decision, EndOfTurnTasks tasks, Tags tags, Optional<WorkProgress> progress) {
+    private void writeToDcs(
+            View view, Decision decision, EndOfTurnTasks tasks, Tags tags, Optional<WorkProgress> progress) {
         storeAlarm.look(view);
         if (view.dcs() instanceof DcsView.Seen && !(view.lease() instanceof Lease.Unanswered)) {
             writes.fulfil(view, tasks, ownRecord.fields(view, tags, progress, Replacement.isAnnounced(view, decision)));
@@ -158,5 +172,4 @@ final class EndOfCycle {
                         .turnTimer()
                         .wakeAt(agentComponents.clocks().at(at)));
     }
-
 }

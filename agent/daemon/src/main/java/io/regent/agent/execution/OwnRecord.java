@@ -22,7 +22,11 @@ final class OwnRecord {
     /**
      * @param beside the fields of work beside the loop: backups, and a restore
      */
-    OwnRecord(AgentComponents agentComponents, EndOfTurnWrites writes, PromotionCheckpoint checkpoint, Supplier<Map<String, Object>> beside) {
+    OwnRecord(
+            AgentComponents agentComponents,
+            EndOfTurnWrites writes,
+            PromotionCheckpoint checkpoint,
+            Supplier<Map<String, Object>> beside) {
         this.agentComponents = agentComponents;
         this.writes = writes;
         this.checkpoint = checkpoint;
@@ -66,5 +70,4 @@ final class OwnRecord {
                 agentComponents.postgres().progress();
         };
     }
-
 }

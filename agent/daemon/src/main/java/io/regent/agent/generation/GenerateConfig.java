@@ -26,7 +26,8 @@ public final class GenerateConfig {
      * @param dsn how to connect to the server whose configuration is wanted; empty for a sample
      * @throws CannotStart when the server or the file cannot be used
      */
-    public static void run(Optional<String> dsn, Optional<Path> file, Map<String, String> environment, PrintStream out) {
+    public static void run(
+            Optional<String> dsn, Optional<Path> file, Map<String, String> environment, PrintStream out) {
         try {
             ThisHost host = ThisHost.found();
             Map<String, Object> draft = dsn.isPresent()

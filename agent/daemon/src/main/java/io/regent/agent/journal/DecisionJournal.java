@@ -43,7 +43,6 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
 
     private static final String STATE_DIRECTORY = "STATE_DIRECTORY";
 
-
     private final BackgroundQueue explaining = new BackgroundQueue("journal", CYCLES_WAITING);
     private final BackgroundQueue writing = new BackgroundQueue("journal-file", LINES_WAITING);
     private final Optional<JournalFile> file;

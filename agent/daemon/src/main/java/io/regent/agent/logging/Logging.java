@@ -12,11 +12,11 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.regent.dcs.wire.Json;
 import io.regent.restapi.LogBacklog;
 import io.regent.settings.LogField;
 import io.regent.settings.LogFormat;
 import io.regent.settings.LogSettings;
+import io.regent.transport.json.Json;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -65,7 +65,6 @@ public final class Logging {
             "patroni.request", List.of("io.regent.restapi.client"),
             "patroni.watchdog", List.of("io.regent.watchdog"));
 
-
     private Logging() {}
 
     /** Logs to standard error, before there are settings. */
@@ -89,8 +88,8 @@ public final class Logging {
                             settings.file().orElseThrow().directory());
         }
         settings.loggers()
-                .forEach((name, level) -> loggersOf(name)
-                        .forEach(ours -> context.getLogger(ours).setLevel(level(level))));
+                .forEach((name, level) ->
+                        loggersOf(name).forEach(ours -> context.getLogger(ours).setLevel(level(level))));
     }
 
     /** How far the log is behind. */

@@ -61,7 +61,8 @@ public final class ViewObserver implements Observer {
         Deadline limit = Deadline.after(began, server.limit(settings.lease().unhurried()));
         BackgroundWork work = agentComponents.slot().look();
         var probe = new Probe(began, limit, work, isShutDown(work) ? TimeLimitedCall.notAsked(clock) : server.look());
-        ReleaseView known = ReleaseView.of(work, memory, settings.lease().ttl(), began).orElse(null);
+        ReleaseView known =
+                ReleaseView.of(work, memory, settings.lease().ttl(), began).orElse(null);
         if (known != null) {
             return new Observation(Optional.empty(), () -> view(probe, known.dcs(), known.lease(), memory));
         }
@@ -110,8 +111,11 @@ public final class ViewObserver implements Observer {
 
     /** Like every wait of the loop it goes through the lease keeper, which cannot renew a short lease while the DCS is unreachable. */
     private PostgresState await(Probe probe, DcsView dcs) {
-        boolean leaseRunsOut = dcs instanceof DcsView.Silent && leadership.until().isPresent() && settings.lease().isShort();
-        Deadline limit = leaseRunsOut ? Deadline.after(probe.began(), settings.lease().retryTimeout()) : probe.limit();
+        boolean leaseRunsOut = dcs instanceof DcsView.Silent
+                && leadership.until().isPresent()
+                && settings.lease().isShort();
+        Deadline limit =
+                leaseRunsOut ? Deadline.after(probe.began(), settings.lease().retryTimeout()) : probe.limit();
         return server.answer(probe.call(), agentComponents.keeper().waitFor(probe.call(), limit.leftAt(clock.nanos())));
     }
 

@@ -43,8 +43,7 @@ record PauseNote(Map<HostPort, Integer> poolers, Duration atMost) {
     /** The text of the key. */
     String text() {
         var object = new LinkedHashMap<String, Object>();
-        object.put(
-                "paused", poolers.keySet().stream().map(HostPort::toString).toList());
+        object.put("paused", poolers.keySet().stream().map(HostPort::toString).toList());
         object.put("seconds", atMost.toSeconds());
         var processes = new LinkedHashMap<String, Object>();
         poolers.forEach((pooler, count) -> processes.put(pooler.toString(), count));

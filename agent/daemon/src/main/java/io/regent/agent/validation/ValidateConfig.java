@@ -39,7 +39,12 @@ public final class ValidateConfig {
 
     /** Nothing is printed about a valid configuration unless it is asked for. Whether the configuration is valid. */
     public static boolean run(
-            Optional<Path> source, Ports ports, boolean print, Map<String, String> environment, PrintStream out, PrintStream err) {
+            Optional<Path> source,
+            Ports ports,
+            boolean print,
+            Map<String, String> environment,
+            PrintStream out,
+            PrintStream err) {
         try {
             ExaminedConfiguration examinedConfiguration = Validation.of(source, environment, ports);
             Problems problems = examinedConfiguration.problems();

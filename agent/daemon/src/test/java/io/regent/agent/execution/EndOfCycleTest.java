@@ -94,7 +94,8 @@ class EndOfCycleTest {
     void the_status_is_published_after_the_writes_to_the_dcs() {
         var publishedBefore = new ArrayList<Boolean>();
         View view = given.leading();
-        given.beforeRecordIsWritten = () -> publishedBefore.add(node.board.snapshot().server().isRunning());
+        given.beforeRecordIsWritten =
+                () -> publishedBefore.add(node.board.snapshot().server().isRunning());
 
         given.finish(view);
 
@@ -104,7 +105,8 @@ class EndOfCycleTest {
 
     @Test
     void a_scheduled_restart_is_checked_against_the_status_of_this_cycle() {
-        var ifPrimary = new RestartConditions(Optional.of(MemberRole.PRIMARY), Optional.empty(), false, Optional.empty());
+        var ifPrimary =
+                new RestartConditions(Optional.of(MemberRole.PRIMARY), Optional.empty(), false, Optional.empty());
         var now = new ScheduledRestart(node.clock.instant().atOffset(ZoneOffset.UTC), ifPrimary);
         node.requests.schedule(new RestartPlan(now, Optional.of(Samples.STARTED)));
 

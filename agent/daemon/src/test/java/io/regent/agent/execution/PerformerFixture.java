@@ -54,9 +54,9 @@ final class PerformerFixture implements AutoCloseable {
                 new Callbacks(node.settings, new LocalPrograms(), node.clock),
                 citus,
                 () -> {
- beforeRecordIsWritten.run();
- return Map.of();
- });
+                    beforeRecordIsWritten.run();
+                    return Map.of();
+                });
     }
 
     /** With one more line in the section {@code postgresql}, and a server in that state. */

@@ -40,7 +40,17 @@ public final class FakeNode implements AutoCloseable {
 
     public static final String PREFIX = "/service/demo/";
 
-    private static final ServerHealth HEALTHY = new ServerHealth(Duration.ZERO, 0, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty(), Optional.empty());
+    private static final ServerHealth HEALTHY = new ServerHealth(
+            Duration.ZERO,
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
 
     public final ManualClock clock = new ManualClock();
     public final MemoryDcs dcs = new MemoryDcs(clock);

@@ -85,7 +85,8 @@ public final class Samples {
                 List.of(),
                 slots,
                 List.of(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 
     /** A primary with other data, and a slot of that name. */
@@ -103,7 +104,8 @@ public final class Samples {
                 List.of(),
                 List.of(ReplicationSlot.physical(slot, Optional.of(END), ReplicationSlot.Trait.ACTIVE)),
                 List.of(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     /** The same server in another version. */
@@ -121,7 +123,8 @@ public final class Samples {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     /** The same server with other replication slots. */
@@ -139,7 +142,8 @@ public final class Samples {
                 facts.senders(),
                 slots,
                 facts.pendingRestart(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     public static PostgresState standby(int timeline) {
@@ -179,7 +183,8 @@ public final class Samples {
                 List.of(),
                 List.of(),
                 List.of(new PendingRestart("max_connections", "100", "200")),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     public static ControlData control(ControlData.State state, int timeline) {

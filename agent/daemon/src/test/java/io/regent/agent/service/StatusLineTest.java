@@ -121,6 +121,7 @@ class StatusLineTest {
                 Collections.nCopies(standbys, sender),
                 facts.slots(),
                 facts.pendingRestart(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 }

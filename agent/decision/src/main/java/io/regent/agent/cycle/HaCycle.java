@@ -42,11 +42,13 @@ public final class HaCycle {
      */
     public Decision run() {
         Observer.Observation observation = observer.observe(memory);
-        // Before the wait for PostgreSQL, which may hang: a member that has lost the leader lease fails its health checks and drops the
+        // Before the wait for PostgreSQL, which may hang: a member that has lost the leader lease fails its health
+        // checks and drops the
         // VIP at once. And before the view is built, so that it has the settings of this reading.
         observation.reading().ifPresent(effects::adopt);
         View view = observation.view().get();
-        // Before the first question: acquiring the lease arms the fence for a standby that is about to be promoted, and it must stay armed.
+        // Before the first question: acquiring the lease arms the fence for a standby that is about to be promoted, and
+        // it must stay armed.
         effects.relaxFence(view);
         return decideAndPerform(FailsafeNotice.kept(view));
     }

@@ -30,9 +30,11 @@ class HaCycleTest {
     private final HaCycle cycle = new HaCycle(world, world, world, world, Memory.NEW);
 
     @Test
-    void the_dcs_reading_is_adopted_before_the_wait_for_postgres_and_the_fence_is_relaxed_before_the_lease_is_acquired() {
+    void
+            the_dcs_reading_is_adopted_before_the_wait_for_postgres_and_the_fence_is_relaxed_before_the_lease_is_acquired() {
         world.sees(seenBy("pg-2").asStandby().withoutAnswers().whileLeaseIsVacant());
-        world.answers((question, view) -> view.with(new Lease.Mine(Deadline.after(view.now(), Duration.ofSeconds(30)))));
+        world.answers(
+                (question, view) -> view.with(new Lease.Mine(Deadline.after(view.now(), Duration.ofSeconds(30)))));
 
         cycle.run();
 

@@ -156,8 +156,7 @@ final class RowsOfLeaders {
         var replication = new LinkedHashMap<String, Word>();
         replication.put("asynchronous", Situations.NOTHING);
         replication.put(
-                "synchronous",
-                views -> views.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1)));
+                "synchronous", views -> views.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1)));
         return replication;
     }
 

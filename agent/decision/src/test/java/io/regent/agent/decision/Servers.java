@@ -54,7 +54,8 @@ public final class Servers {
                 List.of(sender("pg-1", "async", Lsn.parse(lsn)), sender("pg-3", "async", Lsn.parse(lsn))),
                 List.of(slots),
                 List.of(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     public static PostgresState standby(SystemIdentifier system, int timeline, String lsn) {
@@ -116,7 +117,8 @@ public final class Servers {
                 List.of(),
                 List.of(),
                 List.of(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     /** A standby whose replay stands still. */
@@ -137,7 +139,8 @@ public final class Servers {
                 List.of(),
                 List.of(),
                 List.of(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     /** The same server, whose commits wait for the names, and from which these stream: {@code name/state/position}. */
@@ -159,7 +162,8 @@ public final class Servers {
                 senders,
                 facts.slots(),
                 facts.pendingRestart(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 
     /** The same server in another version. */
@@ -177,7 +181,8 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 
     /** The same server with other replication slots. */
@@ -195,7 +200,8 @@ public final class Servers {
                 facts.senders(),
                 List.of(slots),
                 facts.pendingRestart(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 
     private static WalSender sender(String name, String state, Lsn reached) {
@@ -219,7 +225,8 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     public static PostgresState unresponsive(SystemIdentifier system, Role lastKnown, boolean toldToStop) {
@@ -279,7 +286,8 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 facts.pendingRestart(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     /** A standby that should stream from the member and does not, with these pending restarts. */
@@ -300,7 +308,8 @@ public final class Servers {
                 facts.senders(),
                 facts.slots(),
                 List.of(pending),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 
     /** A standby on timeline 3 that has received more than it has replayed. */

@@ -55,5 +55,4 @@ public final class Vitals {
             Duration diskSilentFor, int failedConnections, Optional<Long> spaceForLog, Optional<String> refusal) {
         return of(diskSilentFor, failedConnections, spaceForLog, refusal, Optional.empty());
     }
-
 }

@@ -250,8 +250,7 @@ class HandOverScenariosTest {
     @ParameterizedTest
     @CsvSource({"ON,false", "ON,true", "QUORUM,false", "QUORUM,true"})
     @Spec("LES-054")
-    void a_promotion_that_does_not_end_gives_way_to_who_has_every_commit(
-            SynchronousMode mode, boolean strict) {
+    void a_promotion_that_does_not_end_gives_way_to_who_has_every_commit(SynchronousMode mode, boolean strict) {
         play(Wiring.synchronous(new SynchronousSettings(mode, strict, 1, -1)), stage -> {
             SimulatedNode first = leader(stage);
             stage.runFor(MINUTES);

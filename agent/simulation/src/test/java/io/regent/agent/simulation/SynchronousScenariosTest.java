@@ -35,7 +35,8 @@ class SynchronousScenariosTest {
 
     private static final Wiring ON = Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, false, 1, -1));
     private static final Wiring STRICT = Wiring.synchronous(new SynchronousSettings(SynchronousMode.ON, true, 1, -1));
-    private static final Wiring QUORUM = Wiring.synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1));
+    private static final Wiring QUORUM =
+            Wiring.synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1));
 
     @Test
     @Spec("HA-136")

@@ -34,7 +34,6 @@ final class AgentSession {
     private static final Pattern TTL_TOO_SHORT = Pattern.compile("Invalid Session TTL .* between \\[([0-9hms.]+)=");
     private static final Pattern DURATION_PART = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ms|h|m|s)");
 
-
     private record Held(String id, Duration asked, Duration ttl) {}
 
     private final ConsulClient client;
@@ -67,8 +66,7 @@ final class AgentSession {
         HttpReply reply = client.ask(
                 HttpCall.put(client.path("/v1/session/create", ""), description(me, time)),
                 budget,
-                answer ->
-                        answer.status() < 500 || minimumTtl(answer.body()).isPresent());
+                answer -> answer.status() < 500 || minimumTtl(answer.body()).isPresent());
         Optional<Duration> limit = minimumTtl(reply.body());
         if (limit.isPresent() && !limit.get().equals(shortest)) {
             shortest = limit.get();
@@ -106,7 +104,8 @@ final class AgentSession {
     static Optional<Duration> minimumTtl(String answer) {
         Matcher refusal = TTL_TOO_SHORT.matcher(answer);
         return refusal.find()
-                ? DURATION_PART.matcher(refusal.group(1))
+                ? DURATION_PART
+                        .matcher(refusal.group(1))
                         .results()
                         .map(AgentSession::durationPart)
                         .reduce(Duration::plus)

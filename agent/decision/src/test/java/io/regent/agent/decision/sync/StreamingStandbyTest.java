@@ -149,6 +149,7 @@ class StreamingStandbyTest {
                 List.of(senders),
                 List.of(),
                 List.of(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 }

@@ -128,6 +128,7 @@ public final class ServerObservation {
                 senders(server),
                 slots(server, end),
                 server.isOutdated() ? List.of(new PendingRestart(PendingRestart.RELEASE, "15.4", "15.5")) : List.of(),
-                false, Optional.empty()));
+                false,
+                Optional.empty()));
     }
 }

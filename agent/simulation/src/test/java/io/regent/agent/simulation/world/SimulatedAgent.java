@@ -75,13 +75,11 @@ public final class SimulatedAgent {
         }
 
         @Override
-        protected HaCycle cycle(Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
+        protected HaCycle cycle(
+                Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
             var distorted = new Distorted(observer, effects, world.wiring().distortion());
             return super.cycle(
-                    distorted, distorted,
-                    world.wiring().performer(recorder.recording(performer)),
-                    journal,
-                    memory);
+                    distorted, distorted, world.wiring().performer(recorder.recording(performer)), journal, memory);
         }
 
         @Override
@@ -187,8 +185,7 @@ public final class SimulatedAgent {
         node.ended(this, true);
     }
 
-    private Agent.Entrance.Open open(
-            PresentStatusSource status, Operations operations, Reloader reloader) {
+    private Agent.Entrance.Open open(PresentStatusSource status, Operations operations, Reloader reloader) {
         api = Optional.of(new Api(process, clock, status, operations));
         return () -> api = Optional.empty();
     }

@@ -1,0 +1,48 @@
+package io.regent.restapi.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.regex.Pattern;
+import org.xnio.conduits.AbstractStreamSourceConduit;
+import org.xnio.conduits.StreamSourceConduit;
+
+/**
+ * What a client sends, when it may speak HTTP/1.1 and name no {@code Host}, as HAProxy does after
+ * {@code option httpchk OPTIONS /primary HTTP/1.1}. Undertow refuses such a request, whatever its options say, and every
+ * server would be taken for dead. It is handed on as one of HTTP/1.0, which needs no {@code Host}.
+ *
+ * <p>This goes for the first request of a connection, when its head comes in one piece.
+ */
+final class WithoutHost extends AbstractStreamSourceConduit<StreamSourceConduit> {
+
+    private static final Pattern HEAD = Pattern.compile(
+            "[^ \r\n]++ [^ \r\n]++ HTTP/1\\.(1)\r\n(?:(?!host[ \t]*:)[^\r\n]++\r\n)*+\r\n", Pattern.CASE_INSENSITIVE);
+
+    private boolean begun;
+
+    WithoutHost(StreamSourceConduit client) {
+        super(client);
+    }
+
+    @Override
+    public int read(ByteBuffer into) throws IOException {
+        int start = into.position();
+        int count = super.read(into);
+        if (count > 0 && !begun) {
+            begun = true;
+            lowerVersion(into, start, count);
+        }
+        return count;
+    }
+
+    private static void lowerVersion(ByteBuffer request, int start, int count) {
+        var bytes = new byte[count];
+        request.get(start, bytes);
+        var head = HEAD.matcher(new String(bytes, ISO_8859_1));
+        if (head.lookingAt()) {
+            request.put(start + head.start(1), (byte) '0');
+        }
+    }
+}

@@ -2,7 +2,6 @@ package io.regent.agent.execution;
 
 import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
-import io.regent.agent.decision.slots.IdleSlots;
 import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.decision.turn.EndOfTurnTasks;
 import io.regent.agent.view.BackgroundWork;
@@ -27,9 +26,6 @@ import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -199,31 +195,5 @@ final class EndOfTurnWrites {
                         store.write(ClusterKey.HISTORY, Wire.history(history), new Precondition.Anything());
                     }
                 });
-    }
-
-    /**
-     * Tells an operator of each replication slot that needs one, once for as long as it does, and once more when a pause
-     * begins or ends, because what comes of the slot is another thing then.
-     */
-    static final class SlotAlarm {
-
-        private Set<String> told = Set.of();
-        private boolean paused;
-
-        void look(View view) {
-            news(view).forEach((slot, concern) -> LOG.warn("Replication slot {} {}", slot, concern));
-        }
-
-        /** What has not been told yet, a sentence by each slot's name. */
-        SortedMap<String, String> news(View view) {
-            SortedMap<String, String> concerns = IdleSlots.concerns(view);
-            var news = new TreeMap<>(concerns);
-            if (view.paused() == paused) {
-                news.keySet().removeAll(told);
-            }
-            paused = view.paused();
-            told = Set.copyOf(concerns.keySet());
-            return news;
-        }
     }
 }

@@ -13,8 +13,6 @@ import io.regent.dcs.WriteAnswer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -187,27 +185,5 @@ public final class PatientStore implements DcsStore {
                 .orElse(retryTimeout);
         Duration fitting = left.compareTo(retryTimeout) < 0 ? left : retryTimeout;
         return fitting.compareTo(LEAST) < 0 ? LEAST : fitting;
-    }
-
-    /** Tells what the store does not write, and why, once for each key, and when it has written one of them again. Safe for use by several threads. */
-    static final class WriteAlarm {
-
-        private final Set<ClusterKey> refused = ConcurrentHashMap.newKeySet();
-
-        /** The answer to a request that writes, or finds what it would write. */
-        void refused(ClusterKey key, WriteAnswer answer) {
-            if (answer instanceof WriteAnswer.Rejected(String cause) && refused.add(key)) {
-                LOG.warn("The DCS does not write {}, and what it holds goes on holding: {}", key, cause);
-            }
-        }
-
-        /** The answer to a request that always writes. */
-        void written(ClusterKey key, WriteAnswer answer) {
-            refused(key, answer);
-            if (answer instanceof WriteAnswer.Done && refused.contains(key)) {
-                refused.clear();
-                LOG.info("The DCS writes {} again", key);
-            }
-        }
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.regent.Spec;
-import io.regent.agent.execution.EndOfTurnWrites.SlotAlarm;
 import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.LogLines;
 import io.regent.agent.fake.Samples;

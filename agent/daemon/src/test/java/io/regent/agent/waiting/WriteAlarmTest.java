@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.regent.agent.fake.LogLines;
-import io.regent.agent.waiting.PatientStore.WriteAlarm;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.WriteAnswer;
 import org.junit.jupiter.api.AutoClose;

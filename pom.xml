@@ -56,6 +56,7 @@
     <jackson.version>2.22.4</jackson.version>
     <postgresql.version>42.7.15</postgresql.version>
     <undertow.version>2.4.4.Final</undertow.version>
+    <httpcore.version>5.4.4</httpcore.version>
     <uplot.version>1.6.30</uplot.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
@@ -223,6 +224,11 @@
         <groupId>io.undertow</groupId>
         <artifactId>undertow-core</artifactId>
         <version>${undertow.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -19,6 +19,10 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.regent</groupId>
       <artifactId>regent-postgres</artifactId>
       <type>test-jar</type>

@@ -187,6 +187,7 @@ class ArchitectureTest {
                 library("io.grpc..", "io.regent.dcs.etcd3.."),
                 library("io.netty..", "io.regent.dcs.etcd3.."),
                 library("org.apache.ratis..", "io.regent.dcs.raft.member"),
+                library("org.apache.hc..", "io.regent.transport.http"),
                 library("io.undertow..", "io.regent.restapi.."),
                 library("picocli..", "io.regent.ctl.usage..", "io.regent.agent"),
                 library(

@@ -1,7 +1,14 @@
 package io.regent.restapi.client;
 
+import io.regent.transport.tls.Identity;
+import io.regent.transport.tls.InvalidTls;
+import io.regent.transport.tls.PemFile;
+import io.regent.transport.tls.TlsContexts;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
  * How members with an {@code https} address are asked.
@@ -21,6 +28,21 @@ public record ClientTls(
 
     public static final ClientTls DEFAULT =
             new ClientTls(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /**
+     * Reads the files.
+     *
+     * @throws InvalidTls when one cannot be used
+     */
+    SSLContext context() {
+        Optional<Identity> own = certificate.map(file -> Identity.read(
+                new PemFile("ctl.certfile", file), new PemFile("ctl.keyfile", key.orElse(file)), keyPassword));
+        try {
+            return TlsContexts.client(own, !insecure, authorities.map(file -> new PemFile("ctl.cacert", file)));
+        } catch (GeneralSecurityException | IOException e) {
+            throw new InvalidTls("ctl.certfile", "the files cannot be used: " + e);
+        }
+    }
 
     @Override
     public String toString() {

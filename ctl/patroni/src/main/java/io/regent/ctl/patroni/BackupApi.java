@@ -1,10 +1,10 @@
 package io.regent.ctl.patroni;
 
 import io.regent.transport.http.HttpCall;
+import io.regent.transport.http.HttpFailure;
+import io.regent.transport.http.HttpResponse;
 import io.regent.transport.json.Json;
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -93,15 +93,15 @@ record BackupApi(URI address, WebRequests requests, int attempts, Duration betwe
                 surroundings.pause().accept(between);
             }
             try {
-                HttpResponse<String> response = requests.send(method, place, headers, body);
+                HttpResponse response = requests.send(method, place, headers, body);
                 Optional<T> found = usable.apply(response.body());
                 if (found.isPresent()) {
                     return found.get();
                 }
-                cause = response.statusCode() + " " + shortened(response.body());
-            } catch (IOException e) {
-                cause = WebRequests.reason(e);
-                if (method.equals("POST") && !WebRequests.wasNotSent(e)) {
+                cause = response.status() + " " + shortened(response.body());
+            } catch (HttpFailure e) {
+                cause = e.reason();
+                if (method.equals("POST") && e.mayBeApplied()) {
                     break;
                 }
             }

@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -182,17 +181,13 @@ final class Barman {
         }
     }
 
-    private static KeyManager @Nullable [] identity(Given global) throws GeneralSecurityException, IOException {
-        Optional<String> certificate = global.text("--cert-file");
-        if (certificate.isEmpty()) {
-            return null;
-        }
-        String key = global.text("--key-file").or(() -> certificate).orElseThrow();
-        return Identity.read(
-                        new PemFile("--cert-file", Path.of(certificate.get())),
-                        new PemFile("--key-file", Path.of(key)),
-                        Optional.empty())
-                .keyManagers();
+    private static Optional<Identity> identity(Given global) {
+        return global.text("--cert-file")
+                .map(certificate -> Identity.read(
+                        new PemFile("--cert-file", Path.of(certificate)),
+                        new PemFile(
+                                "--key-file", Path.of(global.text("--key-file").orElse(certificate))),
+                        Optional.empty()));
     }
 
     private static @Nullable PrintStream file(Given global, Syntax program) {

@@ -1,9 +1,10 @@
 package io.regent.ctl.patroni;
 
+import io.regent.transport.http.HttpFailure;
+import io.regent.transport.http.HttpResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -99,13 +100,13 @@ record Ec2(URI address, String region, WebRequests requests, Login login) {
         URI place = URI.create(address + "/");
         Map<String, String> headers = new AwsSignature(login.find(), region, "ec2")
                 .headers("POST", place, Map.of("Content-Type", FORM), body, Instant.now());
-        HttpResponse<String> response;
+        HttpResponse response;
         try {
             response = requests.send("POST", place, headers, body);
-        } catch (IOException e) {
-            throw new IOException("%s does not answer: %s".formatted(address, WebRequests.reason(e)), e);
+        } catch (HttpFailure e) {
+            throw new IOException("%s does not answer: %s".formatted(address, e.reason()), e);
         }
-        if (response.statusCode() != OK) {
+        if (response.status() != OK) {
             Matcher refusal = REFUSAL.matcher(response.body());
             throw new IOException("%s refuses %s: %s"
                     .formatted(
@@ -113,7 +114,7 @@ record Ec2(URI address, String region, WebRequests requests, Login login) {
                             action,
                             refusal.find()
                                     ? refusal.group(1) + ", " + refusal.group(2)
-                                    : String.valueOf(response.statusCode())));
+                                    : String.valueOf(response.status())));
         }
         return response.body();
     }

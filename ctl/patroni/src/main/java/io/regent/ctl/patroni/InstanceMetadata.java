@@ -1,9 +1,10 @@
 package io.regent.ctl.patroni;
 
+import io.regent.transport.http.HttpFailure;
+import io.regent.transport.http.HttpResponse;
 import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,27 +80,26 @@ record InstanceMetadata(URI address, WebRequests requests) {
 
     /** Empty when there is nothing at that path. */
     private Optional<String> get(String path) throws IOException {
-        HttpResponse<String> token =
-                send("PUT", "/latest/api/token", Map.of("X-aws-ec2-metadata-token-ttl-seconds", "300"));
-        if (token.statusCode() != OK && !WITHOUT_TOKENS.contains(token.statusCode())) {
-            throw new IOException("the metadata service gives no token: " + token.statusCode());
+        HttpResponse token = send("PUT", "/latest/api/token", Map.of("X-aws-ec2-metadata-token-ttl-seconds", "300"));
+        if (token.status() != OK && !WITHOUT_TOKENS.contains(token.status())) {
+            throw new IOException("the metadata service gives no token: " + token.status());
         }
-        HttpResponse<String> response = send(
+        HttpResponse response = send(
                 "GET",
                 path,
-                token.statusCode() == OK
+                token.status() == OK
                         ? Map.of("X-aws-ec2-metadata-token", token.body().strip())
                         : Map.of());
-        return Optional.of(response.body()).filter(_ -> response.statusCode() == OK);
+        return Optional.of(response.body()).filter(_ -> response.status() == OK);
     }
 
-    private HttpResponse<String> send(String method, String path, Map<String, String> headers) throws IOException {
+    private HttpResponse send(String method, String path, Map<String, String> headers) throws IOException {
         try {
             return requests.send(method, URI.create(address + path), headers, "");
-        } catch (IOException e) {
+        } catch (HttpFailure e) {
             throw new IOException(
                     "no metadata service at %s, so this is no EC2 instance, or it may not ask: %s"
-                            .formatted(address, WebRequests.reason(e)),
+                            .formatted(address, e.reason()),
                     e);
         }
     }

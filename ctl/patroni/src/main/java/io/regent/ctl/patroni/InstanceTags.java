@@ -81,7 +81,7 @@ final class InstanceTags {
         Stream<String> bundles =
                 Stream.of("AWS_CA_BUNDLE", "SSL_CERT_FILE").flatMap(name -> surroundings.variable(name).stream());
         try {
-            return Optional.of(WebRequests.tls(bundles, null));
+            return Optional.of(WebRequests.tls(bundles, Optional.empty()));
         } catch (InvalidTls | GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -159,7 +159,7 @@ class BarmanTest {
         Path key = TestCertificates.file(folder, "client.key");
         call.with("SSL_CERT_FILE", authority.toString());
         try (var api = StandIn.secure(
-                WebRequests.tls(Stream.of(authority.toString()), server.keyManagers()),
+                WebRequests.tls(Stream.of(authority.toString()), Optional.of(server)),
                 rule(WELL, BEGUN, status("DONE")))) {
             assertThat(run(api, "--max-retries 1", RECOVER))
                     .as("without a certificate")

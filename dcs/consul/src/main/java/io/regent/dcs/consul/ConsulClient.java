@@ -175,10 +175,7 @@ final class ConsulClient implements AutoCloseable {
     private static boolean isAnswer(HttpReply reply) {
         return reply.status() < FAULT
                 && reply.status() != TOO_MANY
-                && reply.headers()
-                        .firstValue(KNOWS_LEADER)
-                        .filter("false"::equals)
-                        .isEmpty();
+                && reply.header(KNOWS_LEADER).filter("false"::equals).isEmpty();
     }
 
     private static List<Map<?, ?>> entries(HttpReply reply) throws StoreUnavailable {

@@ -2,35 +2,19 @@ package io.regent.dcs.adapter;
 
 import io.regent.dcs.HostPort;
 import io.regent.transport.http.HttpCall;
+import io.regent.transport.http.HttpClient;
+import io.regent.transport.http.HttpClient.Timeouts;
+import io.regent.transport.http.HttpFailure;
+import io.regent.transport.http.HttpResponse;
 import io.regent.transport.net.Dialer;
 import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.Flow.Subscription;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
@@ -66,13 +50,14 @@ public final class HttpServers implements AutoCloseable {
      * @param headers sent with every request
      */
     public HttpServers(List<URI> servers, Optional<SSLContext> tls, Map<String, String> headers) {
+        this(servers, HttpClient.withKeepAlive(tls, Optional.empty()), headers);
+    }
+
+    /** The same with a given client, which is closed together with this. */
+    public HttpServers(List<URI> servers, HttpClient client, Map<String, String> headers) {
         this.servers = List.copyOf(servers);
+        this.client = client;
         this.headers = Map.copyOf(headers);
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .executor(Executors.newVirtualThreadPerTaskExecutor());
-        tls.ifPresent(builder::sslContext);
-        this.client = builder.build();
     }
 
     /** Sends these with every request from now on, in the place of those before. */
@@ -115,14 +100,15 @@ public final class HttpServers implements AutoCloseable {
      * @throws StoreUnavailable when the connection fails
      */
     public Optional<HttpReply> poll(HttpCall call, Duration atMost) throws StoreUnavailable {
-        List<URI> known = servers;
-        URI server = known.get(preferred % known.size());
+        URI server = lastOfUse();
         try {
-            HttpResponse<String> response = send(request(server, call, atMost), BodyHandlers.ofString(), atMost);
-            return Optional.of(new HttpReply(response.statusCode(), response.headers(), response.body(), false, false));
-        } catch (HttpTimeoutException e) {
-            return Optional.empty();
-        } catch (IOException e) {
+            HttpResponse response = send(server, call, atMost);
+            return Optional.of(new HttpReply(response.status(), response.headers(), response.body(), false, false));
+        } catch (HttpFailure e) {
+            endIfInterrupted();
+            if (e.isTimeout()) {
+                return Optional.empty();
+            }
             throw new StoreUnavailable(described(server, e));
         }
     }
@@ -135,84 +121,66 @@ public final class HttpServers implements AutoCloseable {
      * @throws StoreUnavailable when the connection fails, or the server refuses
      */
     public void follow(HttpCall call, Duration atMost, Consumer<String> line) throws StoreUnavailable {
-        List<URI> known = servers;
-        URI server = known.get(preferred % known.size());
-        List<String> refusal = new CopyOnWriteArrayList<>();
+        URI server = lastOfUse();
         try {
-            int status = send(
-                            request(server, call, atMost),
-                            response -> BodySubscribers.fromLineSubscriber(
-                                    new LineReader(response.statusCode() == OK ? line : refusal::add)),
-                            atMost)
-                    .statusCode();
-            if (status != OK) {
-                throw new StoreUnavailable(server + ": " + status + " " + reason(String.join(" ", refusal)));
+            Budget budget = Budget.of(atMost);
+            HttpResponse response =
+                    client.stream(place(server, budget), withHeaders(call), Timeouts.of(budget.left()), line);
+            if (response.status() != OK) {
+                throw new StoreUnavailable(server + ": " + response.status() + " "
+                        + reason(response.body().replace('\n', ' ')));
             }
-        } catch (HttpTimeoutException e) {
-            throw new StoreUnavailable(server + ": the answer does not end");
-        } catch (IOException e) {
-            throw new StoreUnavailable(described(server, e));
+        } catch (HttpFailure e) {
+            endIfInterrupted();
+            throw new StoreUnavailable(e.isTimeout() ? server + ": the answer does not end" : described(server, e));
         }
     }
 
     @Override
     public void close() {
         closed = true;
-        client.shutdownNow();
+        client.close();
     }
 
-    private HttpRequest request(URI server, HttpCall call, Duration atMost) throws IOException {
-        BodyPublisher body = call.body().map(BodyPublishers::ofString).orElseGet(BodyPublishers::noBody);
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(place(server, atMost) + call.path()))
-                .method(call.method(), body);
-        headers.forEach(request::header);
-        call.headers().forEach(request::header);
-        call.type().ifPresent(type -> request.header("Content-Type", type));
-        return request.build();
+    private URI lastOfUse() {
+        List<URI> known = servers;
+        return known.get(preferred % known.size());
     }
 
-    /** Java's client takes no name with an underscore, as containers often have one, but the address behind it. */
-    private static URI place(URI server, Duration atMost) throws IOException {
+    private HttpResponse send(URI server, HttpCall call, Duration atMost) throws HttpFailure {
+        Budget budget = Budget.of(atMost);
+        return client.send(place(server, budget), withHeaders(call), Timeouts.of(budget.left()));
+    }
+
+    private HttpCall withHeaders(HttpCall call) {
+        var all = new HashMap<>(headers);
+        all.putAll(call.headers());
+        return call.with(all);
+    }
+
+    /** Java's TLS cannot verify a name with an underscore, as containers often have one, but it can verify the address behind it. */
+    private static String place(URI server, Budget budget) throws HttpFailure {
         if (server.getHost() != null) {
-            return server;
+            return server.toString();
         }
-        HostPort named = HostPort.ofUrl(server.toString()).orElseThrow(() -> new IOException("no address of a server"));
-        String address = Dialer.lookUp(named.host(), atMost)[0].getHostAddress();
-        return URI.create(server.getScheme() + "://" + new HostPort(address, named.port()).text());
-    }
-
-    /** The whole answer in time; the client's own limit ends with the first byte. */
-    private <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> body, Duration atMost)
-            throws IOException, StoreUnavailable {
-        CompletableFuture<HttpResponse<T>> answer = client.sendAsync(request, body);
         try {
-            return answer.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            throw new HttpTimeoutException("no answer in time");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StoreUnavailable("interrupted");
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
-        } finally {
-            answer.cancel(true);
+            HostPort named =
+                    HostPort.ofUrl(server.toString()).orElseThrow(() -> new IOException("no address of a server"));
+            String address = Dialer.lookUp(named.host(), budget.left())[0].getHostAddress();
+            return server.getScheme() + "://" + new HostPort(address, named.port()).text();
+        } catch (IOException e) {
+            throw HttpFailure.notSent(e);
         }
     }
 
-    private static String described(URI server, IOException failure) {
-        boolean nameless =
-                failure instanceof UnknownHostException || failure.getCause() instanceof UnresolvedAddressException;
-        String what = isUnreached(failure)
-                ? (nameless ? "the name is not known" : "no connection")
-                : reason(String.valueOf(failure.getMessage()));
-        return server + ": " + what;
+    private static void endIfInterrupted() throws StoreUnavailable {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new StoreUnavailable("interrupted");
+        }
     }
 
-    /** Whether nothing was asked of the server. */
-    private static boolean isUnreached(IOException failure) {
-        return failure instanceof ConnectException
-                || failure instanceof HttpConnectTimeoutException
-                || failure instanceof UnknownHostException;
+    private static String described(URI server, HttpFailure failure) {
+        return server + ": " + reason(failure.reason());
     }
 
     private static String reason(String text) {
@@ -247,17 +215,17 @@ public final class HttpServers implements AutoCloseable {
 
         Optional<HttpReply> ask(URI server, Budget share) throws StoreUnavailable {
             try {
-                HttpResponse<String> response =
-                        send(request(server, call, share.left()), BodyHandlers.ofString(), share.left());
+                HttpResponse response = send(server, call, share.left());
                 var reply = new HttpReply(
-                        response.statusCode(), response.headers(), response.body(), inDoubt, rotation.hadTrouble());
+                        response.status(), response.headers(), response.body(), inDoubt, rotation.hadTrouble());
                 if (usable.test(reply)) {
                     served = true;
                     preferred = Math.max(0, servers.indexOf(server));
                     return Optional.of(reply);
                 }
                 note(server, reply);
-            } catch (IOException e) {
+            } catch (HttpFailure e) {
+                endIfInterrupted();
                 failed(server, e);
             }
             return Optional.empty();
@@ -271,14 +239,13 @@ public final class HttpServers implements AutoCloseable {
             inDoubt |= !reply.isRefusal();
         }
 
-        private void failed(URI server, IOException failure) {
-            boolean isLate = failure instanceof HttpTimeoutException && !isUnreached(failure);
+        private void failed(URI server, HttpFailure failure) {
             // that the time ran out says little where something better is known
-            if (!isLate || cause.equals(NO_TIME)) {
+            if (!failure.isTimeout() || cause.equals(NO_TIME)) {
                 cause = described(server, failure);
             }
             refusals = !served && TlsContexts.isRefusal(failure) ? refusals + 1 : 0;
-            inDoubt |= !isUnreached(failure);
+            inDoubt |= failure.mayBeApplied();
         }
 
         /** A server that is busy, or does not know the place, says nothing of the request. */
@@ -289,30 +256,5 @@ public final class HttpServers implements AutoCloseable {
         StoreUnavailable failure() {
             return refusal.map(said -> RequestRefused.of(said, inDoubt)).orElseGet(() -> new StoreUnavailable(cause));
         }
-    }
-
-    /**
-     * The lines of an answer, each as soon as it is there.
-     *
-     * @param reader must return at once
-     */
-    private record LineReader(Consumer<String> reader) implements Subscriber<String> {
-
-        @Override
-        public void onSubscribe(Subscription lines) {
-            lines.request(Long.MAX_VALUE);
-        }
-
-        @Override
-        public void onNext(String line) {
-            reader.accept(line);
-        }
-
-        /** Whoever waits for the end of the answer is told. */
-        @Override
-        public void onError(Throwable failure) {}
-
-        @Override
-        public void onComplete() {}
     }
 }

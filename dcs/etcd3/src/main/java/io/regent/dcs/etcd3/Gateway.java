@@ -5,10 +5,16 @@ import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.adapter.StoreTls;
 import io.regent.dcs.adapter.etcd.EtcdCredentials;
 import io.regent.dcs.adapter.etcd.EtcdSettings;
 import io.regent.dcs.wire.ClusterReader;
-import java.io.IOException;
+import io.regent.transport.http.HttpCall;
+import io.regent.transport.http.HttpClient;
+import io.regent.transport.http.HttpClient.Timeouts;
+import io.regent.transport.http.HttpFailure;
+import io.regent.transport.http.HttpResponse;
+import io.regent.transport.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -16,9 +22,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
- * Reads a cluster through etcd's JSON gateway with nothing but the JDK, so that a program that reads once is done before
+ * Reads a cluster through etcd's JSON gateway with plain HTTP requests, so that a program that reads once is done before
  * gRPC would have started (decision 30).
  *
  * <p>Readings are linearizable, as the store's are. Whatever is in the way, a gateway that is switched off among it, is no
@@ -26,10 +33,17 @@ import java.util.Optional;
  */
 final class Gateway {
 
+    private static final Duration CONNECT = Duration.ofSeconds(1);
+    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final int OK = 200;
+
     private final EtcdSettings settings;
+    private final HttpClient client;
 
     Gateway(EtcdSettings settings) {
         this.settings = settings;
+        Optional<SSLContext> tls = settings.tls().map(StoreTls::context);
+        this.client = HttpClient.withoutKeepAlive(() -> tls);
     }
 
     /**
@@ -40,32 +54,48 @@ final class Gateway {
     Optional<Cluster> read(ClusterPath path, Duration atMost) {
         List<HostPort> endpoints = settings.endpoints();
         Duration share = atMost.dividedBy(Math.max(1, endpoints.size()));
+        Duration connect = shorter(CONNECT, share);
+        Duration all = connect.plus(shorter(ANSWER, share));
+        var timeouts = new Timeouts(connect, all, all);
         return endpoints.stream()
-                .flatMap(endpoint ->
-                        read(new GatewayEndpoint(endpoint, settings.tls(), share), new Prefix(path)).stream())
+                .flatMap(endpoint -> read(endpoint, timeouts, new Prefix(path)).stream())
                 .findFirst();
     }
 
-    private Optional<Cluster> read(GatewayEndpoint endpoint, Prefix prefix) {
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private Optional<Cluster> read(HostPort endpoint, Timeouts timeouts, Prefix prefix) {
         try {
-            Optional<String> token = settings.credentials().isEmpty() ? Optional.empty() : token(endpoint);
-            return endpoint.ask(
-                            "kv/range",
-                            Map.of("key", encoded(prefix.first()), "range_end", encoded(prefix.end())),
-                            token)
+            HttpCall range = HttpCall.post(
+                    "/v3/kv/range",
+                    Json.compact(Map.of("key", encoded(prefix.first()), "range_end", encoded(prefix.end()))));
+            return ask(endpoint, range.with(login(endpoint, timeouts)), timeouts)
                     .flatMap(answer -> cluster(answer, prefix));
-        } catch (IOException e) {
+        } catch (HttpFailure e) {
             return Optional.empty();
         }
     }
 
-    private Optional<String> token(GatewayEndpoint endpoint) throws IOException {
+    /** The header with a token, where there are credentials and etcd takes them. */
+    private Map<String, String> login(HostPort endpoint, Timeouts timeouts) throws HttpFailure {
+        if (settings.credentials().isEmpty()) {
+            return Map.of();
+        }
         EtcdCredentials own = settings.credentials().orElseThrow();
-        return endpoint.ask(
-                        "auth/authenticate",
-                        Map.of("name", own.username(), "password", own.password()),
-                        Optional.empty())
-                .flatMap(answer -> text(answer, "token"));
+        String question = Json.compact(Map.of("name", own.username(), "password", own.password()));
+        return ask(endpoint, HttpCall.post("/v3/auth/authenticate", question), timeouts)
+                .flatMap(answer -> text(answer, "token"))
+                .map(token -> Map.of("Authorization", token))
+                .orElse(Map.of());
+    }
+
+    /** What the gateway says with status 200; empty when it says anything else. */
+    private Optional<Map<String, Object>> ask(HostPort endpoint, HttpCall call, Timeouts timeouts) throws HttpFailure {
+        String scheme = settings.tls().isPresent() ? "https://" : "http://";
+        HttpResponse response = client.send(scheme + endpoint.text(), call, timeouts);
+        return response.status() == OK ? Json.parseObject(response.body()) : Optional.empty();
     }
 
     private static Optional<Cluster> cluster(Map<String, Object> answer, Prefix prefix) {

@@ -5,10 +5,12 @@ import io.regent.dcs.adapter.HttpReply;
 import io.regent.dcs.adapter.HttpServers;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.transport.http.HttpCall;
+import io.regent.transport.http.HttpClient;
 import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -36,11 +38,10 @@ final class ApiServer implements AutoCloseable {
     ApiServer(ApiAccess apiAccess, KubernetesSettings settings) {
         this.apiAccess = apiAccess;
         this.settings = settings;
+        // The servers behind the service are connected to by their addresses, which their certificates need not name.
         String service = apiAccess.server().getHost().replaceAll("[\\[\\]]", "");
         this.servers = new HttpServers(
-                List.of(apiAccess.server()),
-                apiAccess.tls().map(context -> new ServiceTls(context, service)),
-                Map.of());
+                List.of(apiAccess.server()), HttpClient.withKeepAlive(apiAccess.tls(), Optional.of(service)), Map.of());
     }
 
     /**
@@ -85,7 +86,7 @@ final class ApiServer implements AutoCloseable {
             return reply.status() != UNAUTHORIZED
                     && reply.status() != alsoRetriable
                     && !settings.retriable().contains(reply.status())
-                    && reply.headers().firstValue("Retry-After").isEmpty();
+                    && reply.header("Retry-After").isEmpty();
         });
     }
 

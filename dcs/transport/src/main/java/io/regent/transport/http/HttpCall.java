@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A request over HTTP.
  *
- * @param path with the query, relative to a server's address, encoded; begins with a slash
+ * @param path with the query, relative to a server's address, encoded; begins with a slash, or is empty
  * @param body JSON unless its type says else
  * @param type of the body, when the server must be told
  * @param headers beside those of every request

@@ -1,17 +1,16 @@
-package io.regent.restapi.client;
+package io.regent.transport.http;
 
-import io.regent.dcs.HostPort;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a request goes.
+ * Where a request goes. {@link java.net.URI} finds no host in a URL with an underscore, as names of containers often have one.
  *
  * @param host a name or an address, IPv6 without brackets
  * @param port 1 to 65535
  * @param path with a leading slash, and the query
  */
-record MemberAddress(boolean secure, String host, int port, String path) {
+public record HttpAddress(boolean secure, String host, int port, String path) {
 
     private static final Pattern URL =
             Pattern.compile("(?i)(https?)://(?:[^@/]*@)?(\\[[^]/]+]|[^:/?#\\s]+)(?::([0-9]{1,5}))?(/?[^#\\s]*)");
@@ -23,7 +22,7 @@ record MemberAddress(boolean secure, String host, int port, String path) {
      *
      * @throws IllegalArgumentException when it is not one of HTTP
      */
-    static MemberAddress of(String url) {
+    public static HttpAddress of(String url) {
         Matcher matcher = URL.matcher(url);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + url + "' is no URL like http://10.0.0.1:8008/patroni");
@@ -35,12 +34,13 @@ record MemberAddress(boolean secure, String host, int port, String path) {
             throw new IllegalArgumentException("'" + url + "' has port " + port + ", allowed is 1 to 65535");
         }
         String path = matcher.group(4);
-        return new MemberAddress(
+        return new HttpAddress(
                 secure, matcher.group(2).replaceAll("[\\[\\]]", ""), port, path.startsWith("/") ? path : "/" + path);
     }
 
-    /** What the {@code Host} header says. */
+    /** What the {@code Host} header says: without the default port. */
     String authority() {
-        return new HostPort(host, port).text();
+        String name = host.contains(":") ? "[" + host + "]" : host;
+        return port == (secure ? HTTPS : HTTP) ? name : name + ":" + port;
     }
 }

@@ -1,0 +1,247 @@
+package io.regent.transport.http;
+
+import io.regent.transport.net.Dialer;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The HTTP/1.1 client for members, the DCS and other services (decision 11). Safe for use by several threads.
+ *
+ * <p>A timeout covers the whole exchange, from the name look-up to the last byte of the body; an interrupt ends it early. No proxy is used, no
+ * redirect is followed, and no request but a GET is ever sent twice. An idle client has no thread.
+ */
+public final class HttpClient implements AutoCloseable {
+
+    /**
+     * By when each step has to be done, all counted from the start of the request.
+     *
+     * @param connect name look-up and TCP connection
+     * @param handshake of TLS
+     * @param response with all of its body
+     */
+    public record Timeouts(Duration connect, Duration handshake, Duration response) {
+
+        public static Timeouts of(Duration all) {
+            return new Timeouts(all, all, all);
+        }
+    }
+
+    private final Supplier<Optional<SSLContext>> tls;
+    private final Optional<String> certifiedName;
+    private final boolean keepAlive;
+    private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
+    private final Deque<HttpConnection> idle = new ConcurrentLinkedDeque<>();
+    private volatile boolean closed;
+
+    private HttpClient(Supplier<Optional<SSLContext>> tls, Optional<String> certifiedName, boolean keepAlive) {
+        this.tls = tls;
+        this.certifiedName = certifiedName;
+        this.keepAlive = keepAlive;
+    }
+
+    /**
+     * A client that opens a connection for each request, and need not be closed.
+     *
+     * @param tls asked for each {@code https} connection; Java's default when absent
+     */
+    public static HttpClient withoutKeepAlive(Supplier<Optional<SSLContext>> tls) {
+        return new HttpClient(tls, Optional.empty(), false);
+    }
+
+    /**
+     * A client that keeps connections for later requests.
+     *
+     * @param tls Java's default when absent
+     * @param certifiedName what the certificates of all servers must name; the host of each when absent
+     */
+    public static HttpClient withKeepAlive(Optional<SSLContext> tls, Optional<String> certifiedName) {
+        return new HttpClient(() -> tls, certifiedName, true);
+    }
+
+    /**
+     * Sends a request and reads the whole response.
+     *
+     * @param server a URL, to which the path of the call is appended
+     */
+    public HttpResponse send(String server, HttpCall call, Timeouts timeouts) throws HttpFailure {
+        return new Exchange(server, call, timeouts, Optional.empty()).response();
+    }
+
+    /**
+     * Sends a request and follows the response to its end. With status 200 the body is passed on line by line and not kept.
+     *
+     * @param lines called on another thread; an exception ends the exchange
+     */
+    public HttpResponse stream(String server, HttpCall call, Timeouts timeouts, Consumer<String> lines)
+            throws HttpFailure {
+        return new Exchange(server, call, timeouts, Optional.of(lines)).response();
+    }
+
+    /** Also ends the requests that are under way. */
+    @Override
+    public void close() {
+        closed = true;
+        open.forEach(this::discard);
+    }
+
+    /** The most recently used connection to the server that is still good. Those that were idle for too long are closed on the way. */
+    private Optional<HttpConnection> takeIdle(HttpAddress address) {
+        for (HttpConnection connection : List.copyOf(idle)) {
+            if (connection.isExpired() && idle.remove(connection)) {
+                discard(connection);
+            }
+        }
+        for (HttpConnection connection : List.copyOf(idle)) {
+            if (connection.leadsTo(address) && idle.remove(connection)) {
+                if (!connection.isStale()) {
+                    return Optional.of(connection);
+                }
+                discard(connection);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void discard(HttpConnection connection) {
+        open.remove(connection);
+        connection.abort();
+    }
+
+    /** One request and its response. */
+    private final class Exchange {
+
+        private final long start = System.nanoTime();
+        private final HttpAddress address;
+        private final HttpCall call;
+        private final Timeouts timeouts;
+        private final Optional<Consumer<String>> lines;
+
+        Exchange(String server, HttpCall call, Timeouts timeouts, Optional<Consumer<String>> lines) throws HttpFailure {
+            try {
+                this.address = HttpAddress.of(server + call.path());
+            } catch (IllegalArgumentException e) {
+                throw HttpFailure.notSent(e);
+            }
+            this.call = call;
+            this.timeouts = timeouts;
+            this.lines = lines;
+        }
+
+        HttpResponse response() throws HttpFailure {
+            Optional<HttpConnection> kept = takeIdle(address);
+            if (kept.isPresent()) {
+                try {
+                    return over(kept.get());
+                } catch (HttpFailure e) {
+                    // A server may close an idle connection just as a request is on its way. Only a read is safe to
+                    // repeat.
+                    boolean gaveUp = e.getCause() instanceof InterruptedIOException;
+                    if (!call.method().equals("GET") || gaveUp || kept.get().isResponding()) {
+                        throw e;
+                    }
+                }
+            }
+            return over(connect());
+        }
+
+        private HttpConnection connect() throws HttpFailure {
+            HttpConnection connection;
+            try {
+                requireTime(timeouts.connect());
+                connection = new HttpConnection(
+                        address, Dialer.connect(address.host(), address.port(), left(timeouts.connect())));
+            } catch (IOException e) {
+                throw HttpFailure.notSent(e);
+            }
+            open.add(connection);
+            try {
+                if (address.secure()) {
+                    within(timeouts.handshake(), () -> {
+                        connection.secure(context(), certifiedName.orElse(address.host()));
+                        return connection;
+                    });
+                }
+                return connection;
+            } catch (IOException e) {
+                discard(connection);
+                throw HttpFailure.notSent(e);
+            }
+        }
+
+        private SSLContext context() throws NoSuchAlgorithmException {
+            Optional<SSLContext> given = tls.get();
+            return given.isPresent() ? given.get() : SSLContext.getDefault();
+        }
+
+        private HttpResponse over(HttpConnection connection) throws HttpFailure {
+            try {
+                requireTime(timeouts.response());
+            } catch (IOException e) {
+                discard(connection);
+                throw HttpFailure.notSent(e);
+            }
+            try {
+                HttpResponse response =
+                        within(timeouts.response(), () -> connection.exchange(address, call, keepAlive, lines));
+                if (connection.isReusable()) {
+                    idle.addFirst(connection);
+                } else {
+                    discard(connection);
+                }
+                return response;
+            } catch (IOException e) {
+                discard(connection);
+                throw HttpFailure.unanswered(e);
+            }
+        }
+
+        private void requireTime(Duration timeout) throws IOException {
+            if (closed) {
+                throw new IOException("the client was closed");
+            }
+            if (!left(timeout).isPositive()) {
+                throw new SocketTimeoutException();
+            }
+        }
+
+        /**
+         * A socket's own timeout holds for one read and for no write. So the step runs on another thread, and ends when the caller, who has
+         * stopped waiting, discards the connection.
+         */
+        private <T> T within(Duration timeout, Callable<T> step) throws IOException {
+            var result = new FutureTask<>(step);
+            Thread.ofVirtual().name("http").start(result);
+            try {
+                return result.get(left(timeout).toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                throw new SocketTimeoutException();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted");
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+            }
+        }
+
+        private Duration left(Duration timeout) {
+            return timeout.minusNanos(System.nanoTime() - start);
+        }
+    }
+}

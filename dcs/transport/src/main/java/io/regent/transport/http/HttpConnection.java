@@ -1,0 +1,252 @@
+package io.regent.transport.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.regent.transport.tls.TlsContexts;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ConnectionClosedException;
+import org.apache.hc.core5.http.ContentLengthStrategy;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.TruncatedChunkException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
+import org.apache.hc.core5.http.impl.DefaultContentLengthStrategy;
+import org.apache.hc.core5.http.impl.io.ChunkedInputStream;
+import org.apache.hc.core5.http.impl.io.ContentLengthInputStream;
+import org.apache.hc.core5.http.impl.io.DefaultHttpRequestWriter;
+import org.apache.hc.core5.http.impl.io.DefaultHttpResponseParser;
+import org.apache.hc.core5.http.impl.io.IdentityInputStream;
+import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
+import org.apache.hc.core5.http.impl.io.SessionOutputBufferImpl;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.message.MessageSupport;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+
+/** One connection, on which Apache HttpCore writes requests and parses responses. It blocks until it is done or {@link #abort}ed. */
+final class HttpConnection {
+
+    private static final int BUFFER = 8 * 1024;
+    private static final int LINE_LIMIT = 16 * 1024;
+    private static final int HEADER_LIMIT = 200;
+    /** For a body, and for each line of a stream. */
+    private static final int BODY_LIMIT = 16 * 1024 * 1024;
+
+    private static final Http1Config LIMITS = Http1Config.custom()
+            .setMaxLineLength(LINE_LIMIT)
+            .setMaxHeaderCount(HEADER_LIMIT)
+            .build();
+
+    /** Firewalls and load balancers drop idle connections without telling either end. */
+    private static final Duration LONGEST_IDLE = Duration.ofSeconds(30);
+
+    private final HttpAddress server;
+    private final Socket plain;
+    private final SessionInputBufferImpl input = new SessionInputBufferImpl(BUFFER, LINE_LIMIT);
+    private volatile Socket socket;
+    private volatile boolean responding;
+    private volatile long idleSince;
+
+    HttpConnection(HttpAddress server, Socket plain) {
+        this.server = server;
+        this.plain = plain;
+        this.socket = plain;
+    }
+
+    void secure(SSLContext context, String name) throws IOException {
+        SSLSocket secured = TlsContexts.over(plain, context, name);
+        secured.startHandshake();
+        socket = secured;
+    }
+
+    /**
+     * Writes the request and reads the response. Afterwards the connection is closed unless it can take another request.
+     *
+     * @param lines takes the body of a response with status 200
+     */
+    HttpResponse exchange(HttpAddress address, HttpCall call, boolean keepAlive, Optional<Consumer<String>> lines)
+            throws IOException {
+        responding = false;
+        try {
+            ClassicHttpRequest request = write(address, call, keepAlive);
+            ClassicHttpResponse head = head();
+            responding = true;
+            InputStream content = content(call, head);
+            String body = "";
+            if (lines.isPresent() && head.getCode() == HttpStatus.SC_OK) {
+                passOn(content, lines.get());
+            } else {
+                body = whole(content);
+            }
+            idleSince = System.nanoTime();
+            if (!keepAlive
+                    || input.length() > 0
+                    || !DefaultConnectionReuseStrategy.INSTANCE.keepAlive(request, head, HttpCoreContext.create())) {
+                close(socket);
+            }
+            return response(head, body);
+        } catch (ConnectionClosedException | TruncatedChunkException e) {
+            throw new EOFException("the connection was closed within the answer");
+        } catch (HttpException e) {
+            throw new ProtocolException("the answer is no HTTP");
+        }
+    }
+
+    /** Whether the head of a response to the last request has come. */
+    boolean isResponding() {
+        return responding;
+    }
+
+    boolean isReusable() {
+        return !socket.isClosed();
+    }
+
+    boolean leadsTo(HttpAddress address) {
+        return server.secure() == address.secure()
+                && server.port() == address.port()
+                && server.host().equals(address.host());
+    }
+
+    boolean isExpired() {
+        return System.nanoTime() - idleSince > LONGEST_IDLE.toNanos();
+    }
+
+    /** Whether the server has closed the idle connection, or has sent what nobody asked for. Takes a millisecond. */
+    boolean isStale() {
+        try {
+            plain.setSoTimeout(1);
+            try {
+                int _ = plain.getInputStream().read();
+                return true;
+            } catch (SocketTimeoutException e) {
+                plain.setSoTimeout(0);
+                return false;
+            }
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** Closes the socket beneath TLS, which never waits for the server. */
+    void abort() {
+        close(plain);
+    }
+
+    private static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // the outcome of the request is known already
+        }
+    }
+
+    private ClassicHttpRequest write(HttpAddress address, HttpCall call, boolean keepAlive)
+            throws IOException, HttpException {
+        byte[] body = call.body().orElse("").getBytes(UTF_8);
+        var request = new BasicClassicHttpRequest(call.method(), null, null, address.path());
+        request.setHeader("Host", address.authority());
+        request.setHeader("User-Agent", "regent");
+        request.setHeader("Accept", "*/*");
+        if (!keepAlive) {
+            request.setHeader("Connection", "close");
+        }
+        call.headers().forEach(request::setHeader);
+        call.type().ifPresent(type -> request.setHeader("Content-Type", type));
+        if (call.body().isPresent()) {
+            request.setHeader("Content-Length", body.length);
+        }
+        OutputStream stream = socket.getOutputStream();
+        var output = new SessionOutputBufferImpl(BUFFER, UTF_8.newEncoder());
+        new DefaultHttpRequestWriter().write(request, output, stream);
+        output.write(body, stream);
+        output.flush(stream);
+        return request;
+    }
+
+    private ClassicHttpResponse head() throws IOException, HttpException {
+        // HttpCore would take the end of the connection for the end of the headers
+        var stream = new FilterInputStream(socket.getInputStream()) {
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                int count = super.read(into, offset, length);
+                if (count < 0) {
+                    throw new EOFException("the connection was closed before the answer");
+                }
+                return count;
+            }
+        };
+        ClassicHttpResponse head;
+        do {
+            head = new DefaultHttpResponseParser(LIMITS).parse(input, stream);
+        } while (head.getCode() < HttpStatus.SC_OK);
+        return head;
+    }
+
+    private InputStream content(HttpCall call, ClassicHttpResponse head) throws IOException, HttpException {
+        long length = MessageSupport.canResponseHaveBody(call.method(), head)
+                ? DefaultContentLengthStrategy.INSTANCE.determineLength(head)
+                : 0;
+        refuseBeyondLimit(length);
+        InputStream stream = socket.getInputStream();
+        if (length == ContentLengthStrategy.CHUNKED) {
+            return new ChunkedInputStream(input, stream, LIMITS);
+        }
+        return length < 0
+                ? new IdentityInputStream(input, stream)
+                : new ContentLengthInputStream(input, stream, length);
+    }
+
+    private static String whole(InputStream content) throws IOException {
+        byte[] body = content.readNBytes(BODY_LIMIT + 1);
+        refuseBeyondLimit(body.length);
+        return new String(body, UTF_8);
+    }
+
+    private static void passOn(InputStream content, Consumer<String> lines) throws IOException {
+        var line = new ByteArrayOutputStream();
+        for (int next = content.read(); next >= 0; next = content.read()) {
+            if (next == '\n') {
+                lines.accept(line.toString(UTF_8));
+                line.reset();
+            } else {
+                line.write(next);
+                refuseBeyondLimit(line.size());
+            }
+        }
+        if (line.size() > 0) {
+            lines.accept(line.toString(UTF_8));
+        }
+    }
+
+    private static void refuseBeyondLimit(long size) throws IOException {
+        if (size > BODY_LIMIT) {
+            throw new ProtocolException("the answer is longer than " + BODY_LIMIT + " bytes");
+        }
+    }
+
+    private static HttpResponse response(ClassicHttpResponse head, String body) {
+        var headers = new HashMap<String, String>();
+        for (Header header : head.getHeaders()) {
+            headers.putIfAbsent(header.getName().toLowerCase(Locale.ROOT), header.getValue());
+        }
+        return new HttpResponse(head.getCode(), headers, body);
+    }
+}

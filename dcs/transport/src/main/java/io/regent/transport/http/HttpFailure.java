@@ -1,0 +1,49 @@
+package io.regent.transport.http;
+
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.Objects;
+
+/** A request that got no complete response. The message is that of the cause. */
+public final class HttpFailure extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final boolean sent;
+
+    private HttpFailure(Exception cause, boolean sent) {
+        super(Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()), cause);
+        this.sent = sent;
+    }
+
+    /** No byte of the request was written. */
+    public static HttpFailure notSent(Exception cause) {
+        return new HttpFailure(cause, false);
+    }
+
+    static HttpFailure unanswered(IOException cause) {
+        return new HttpFailure(cause, true);
+    }
+
+    /** Whether the server may have applied the request. If not, it is safe to send it again. */
+    public boolean mayBeApplied() {
+        return sent;
+    }
+
+    public boolean isTimeout() {
+        return getCause() instanceof SocketTimeoutException;
+    }
+
+    /** What went wrong, in a few words that can follow the server's address. */
+    public String reason() {
+        if (isTimeout()) {
+            return "no answer in time";
+        }
+        if (getCause() instanceof UnknownHostException) {
+            return "the name is not known";
+        }
+        return !sent && getCause() instanceof SocketException ? "no connection" : String.valueOf(getMessage());
+    }
+}

@@ -65,13 +65,16 @@ public final class Main {
     /** Runs one command and tells how it ended. */
     int run(List<String> arguments) {
         try {
-            Invocation asked = Invocation.read(arguments, environment);
-            if (asked instanceof Invocation.Run(GlobalOptions options, Command command, Given own)) {
-                CtlConfig config = CtlConfig.load(options, environment, terminal);
-                return command.runToCode(own, new CommandContext(terminal, config, environment, backends));
-            }
-            terminal.print(((Invocation.Help) asked).text());
-            return DONE;
+            return switch (Invocation.read(arguments, environment)) {
+                case Invocation.Help(String text) -> {
+                    terminal.print(text);
+                    yield DONE;
+                }
+                case Invocation.Run(GlobalOptions options, Command command, Given own) -> {
+                    CtlConfig config = CtlConfig.load(options, environment, terminal);
+                    yield command.runToCode(own, new CommandContext(terminal, config, environment, backends));
+                }
+            };
         } catch (Misuse e) {
             terminal.complain(String.valueOf(e.getMessage()));
             return MISUSED;

@@ -88,22 +88,20 @@ public final class ClusterText {
 
     /** In the head of the table, where scripts look for name and identity. */
     private static String title(NamedCluster shown) {
-        if (shown instanceof NamedCluster.Plain(String name, Cluster cluster)) {
-            return " Cluster: %s (%s) ".formatted(name, identity(cluster.initialization()));
-        }
-        if (shown instanceof NamedCluster.OneGroup(String name, int number, Cluster cluster)) {
-            return " Citus cluster: %s (group: %d, %s) ".formatted(name, number, identity(cluster.initialization()));
-        }
-        return " Citus cluster: %s ".formatted(shown.name());
+        return switch (shown) {
+            case NamedCluster.Plain(String name, Cluster cluster) ->
+                " Cluster: %s (%s) ".formatted(name, identity(cluster.initialization()));
+            case NamedCluster.OneGroup(String name, int number, Cluster cluster) ->
+                " Citus cluster: %s (group: %d, %s) ".formatted(name, number, identity(cluster.initialization()));
+            case NamedCluster.AllGroups all -> " Citus cluster: %s ".formatted(all.name());
+        };
     }
 
     /** What there is to say of each cluster; below a table of several with the number of its group. */
     private static String below(NamedCluster shown, Function<Cluster, String> footer) {
-        var text = new StringBuilder();
-        for (Part part : shown.parts()) {
-            text.append(headed(shown, part, footer.apply(part.cluster())));
-        }
-        return text.toString();
+        return shown.parts().stream()
+                .map(part -> headed(shown, part, footer.apply(part.cluster())))
+                .collect(Collectors.joining());
     }
 
     private static String headed(NamedCluster shown, Part part, String own) {
@@ -114,13 +112,12 @@ public final class ClusterText {
 
     /** The system identifier, or what there is in its place. */
     private static String identity(Initialization initialization) {
-        if (initialization instanceof Initialization.Done(SystemIdentifier system)) {
-            return system.digits();
-        }
-        if (initialization instanceof Initialization.Garbage(String text)) {
-            return text;
-        }
-        return initialization instanceof Initialization.InProgress ? "initializing" : "uninitialized";
+        return switch (initialization) {
+            case Initialization.Absent _ -> "uninitialized";
+            case Initialization.InProgress _ -> "initializing";
+            case Initialization.Done(SystemIdentifier system) -> system.digits();
+            case Initialization.Garbage(String text) -> text;
+        };
     }
 
     /** What holds for the whole cluster. */

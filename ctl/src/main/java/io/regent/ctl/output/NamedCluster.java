@@ -11,33 +11,13 @@ import java.util.function.Function;
 public sealed interface NamedCluster {
 
     /** A cluster without Citus. */
-    record Plain(String name, Cluster cluster) implements NamedCluster {
-
-        @Override
-        public List<Part> parts() {
-            return List.of(new Part(Optional.empty(), cluster));
-        }
-    }
+    record Plain(String name, Cluster cluster) implements NamedCluster {}
 
     /** One group of a Citus cluster. */
-    record OneGroup(String name, int number, Cluster cluster) implements NamedCluster {
-
-        @Override
-        public List<Part> parts() {
-            return List.of(new Part(Optional.of(number), cluster));
-        }
-    }
+    record OneGroup(String name, int number, Cluster cluster) implements NamedCluster {}
 
     /** A Citus cluster as a whole; its coordinator is group 0. */
-    record AllGroups(String name, SortedMap<Integer, Cluster> groups) implements NamedCluster {
-
-        @Override
-        public List<Part> parts() {
-            return groups.entrySet().stream()
-                    .map(group -> new Part(Optional.of(group.getKey()), group.getValue()))
-                    .toList();
-        }
-    }
+    record AllGroups(String name, SortedMap<Integer, Cluster> groups) implements NamedCluster {}
 
     /**
      * A cluster that keeps a leader of its own.
@@ -50,7 +30,16 @@ public sealed interface NamedCluster {
     String name();
 
     /** The clusters, the coordinator's first. */
-    List<Part> parts();
+    default List<Part> parts() {
+        return switch (this) {
+            case Plain(String _, Cluster cluster) -> List.of(new Part(Optional.empty(), cluster));
+            case OneGroup(String _, int number, Cluster cluster) -> List.of(new Part(Optional.of(number), cluster));
+            case AllGroups(String _, SortedMap<Integer, Cluster> groups) ->
+                groups.entrySet().stream()
+                        .map(group -> new Part(Optional.of(group.getKey()), group.getValue()))
+                        .toList();
+        };
+    }
 
     /** The members that are chosen in each of the clusters, in the order of these. */
     default List<Member> members(Function<Cluster, List<Member>> chosen) {

@@ -1,6 +1,7 @@
 package io.regent.ctl.output;
 
 import io.regent.settings.yaml.Spelling;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,8 +81,7 @@ public final class YamlText {
                 new MappingNode(
                         Tag.MAP,
                         map.entrySet().stream()
-                                .sorted((one, other) ->
-                                        String.valueOf(one.getKey()).compareTo(String.valueOf(other.getKey())))
+                                .sorted(Comparator.comparing(entry -> String.valueOf(entry.getKey())))
                                 .map(entry -> new NodeTuple(
                                         plain(Tag.STR, String.valueOf(entry.getKey())), node(entry.getValue(), style)))
                                 .toList(),

@@ -143,15 +143,16 @@ public final class CommandContext {
             terminal.pause(HEAD_START);
             word.run();
         });
-        ReadAnswer answer = recorded.read(SHORT_WAIT);
-        if (answer instanceof ReadAnswer.Seen seen) {
-            word.cancel(false);
-            return new Sighting(recorded.whole(seen.cluster()), Optional.empty());
-        }
-        String cause = ((ReadAnswer.Unreachable) answer).cause();
-        return result(word)
-                .map(cluster -> new Sighting(recorded.named(cluster), Optional.of(recorded.complaint(cause))))
-                .orElseThrow(() -> recorded.nothingKnown(cause));
+        return switch (recorded.read(SHORT_WAIT)) {
+            case ReadAnswer.Seen seen -> {
+                word.cancel(false);
+                yield new Sighting(recorded.whole(seen.cluster()), Optional.empty());
+            }
+            case ReadAnswer.Unreachable(String cause) ->
+                result(word)
+                        .map(cluster -> new Sighting(recorded.named(cluster), Optional.of(recorded.complaint(cause))))
+                        .orElseThrow(() -> recorded.nothingKnown(cause));
+        };
     }
 
     /** Begins at once with what has not begun yet. */

@@ -106,11 +106,10 @@ public final class RecordedCluster implements AutoCloseable {
      * @throws Refusal when the store cannot vouch for its answer
      */
     public NamedCluster readAll() {
-        ReadAnswer answer = read(DEADLINE);
-        if (answer instanceof ReadAnswer.Unreachable(String cause)) {
-            throw nothingKnown(cause);
-        }
-        return whole(((ReadAnswer.Seen) answer).cluster());
+        return switch (read(DEADLINE)) {
+            case ReadAnswer.Seen(Cluster cluster) -> whole(cluster);
+            case ReadAnswer.Unreachable(String cause) -> throw nothingKnown(cause);
+        };
     }
 
     /** The names of all clusters in its namespace. */

@@ -26,9 +26,9 @@ import java.util.function.Supplier;
  */
 public final class Terminal {
 
-    private static final String SECONDS = "uuuu-MM-dd HH:mm:ss";
-    private static final String LOG_TIME = SECONDS + ",SSS";
-    private static final String NOTICE_TIME = SECONDS + ".SSSSS";
+    private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
+    private static final DateTimeFormatter LOG_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss,SSS");
+    private static final DateTimeFormatter NOTICE_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSS");
 
     /** Whether a person looks at the output. */
     public enum Audience {
@@ -239,7 +239,7 @@ public final class Terminal {
         }
     }
 
-    private static String now(String form) {
-        return LocalDateTime.now(ZoneId.systemDefault()).format(DateTimeFormatter.ofPattern(form));
+    private static String now(DateTimeFormatter form) {
+        return LocalDateTime.now(ZoneId.systemDefault()).format(form);
     }
 }

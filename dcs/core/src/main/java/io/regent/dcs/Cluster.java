@@ -1,6 +1,7 @@
 package io.regent.dcs;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,9 +49,7 @@ public record Cluster(
             0);
 
     public Cluster {
-        members = members.stream()
-                .sorted((one, other) -> one.name().compareTo(other.name()))
-                .toList();
+        members = members.stream().sorted(Comparator.comparing(Member::name)).toList();
         failsafe = Collections.unmodifiableSortedMap(new TreeMap<>(failsafe));
         others = Map.copyOf(others);
     }

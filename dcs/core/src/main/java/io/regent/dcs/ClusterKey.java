@@ -2,7 +2,6 @@ package io.regent.dcs;
 
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A key below a cluster's prefix.
@@ -54,17 +53,6 @@ public record ClusterKey(String path) {
                 .map(member -> member.substring(MEMBERS.length()))
                 .filter(name -> !name.isBlank())
                 .map(MemberName::new);
-    }
-
-    /** Written out, because the first use of what a record brings takes a noticeable part of a short command's time (decision 30). */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ClusterKey that && path.equals(that.path);
-    }
-
-    @Override
-    public int hashCode() {
-        return path.hashCode();
     }
 
     @Override

@@ -22,17 +22,6 @@ public record HostPort(String host, int port) {
     private static final int POSTGRES = 5432;
     private static final int LAST_PORT = 65535;
 
-    /** Written out, as for the keys of maps: what Java makes for a record takes its time when it is first asked (decision 30). */
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof HostPort that && port == that.port && host.equals(that.host);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * host.hashCode() + port;
-    }
-
     /** As in a URL: {@code 10.0.0.1:5432} or {@code [fd00::1]:5432}. */
     public String text() {
         return hostText() + ":" + port;

@@ -10,19 +10,12 @@ public final class ScalarText {
 
     /** Booleans as on and off, numbers without an exponent, text as it is; empty for a list or a map. */
     public static Optional<String> of(Object value) {
-        if (value instanceof Boolean flag) {
-            return Optional.of(flag ? "on" : "off");
-        }
-        if (value instanceof Double number) {
-            return Optional.of(number)
-                    .filter(Double::isFinite)
-                    .map(finite -> BigDecimal.valueOf(finite).toPlainString());
-        }
-        if (value instanceof BigDecimal number) {
-            return Optional.of(number.toPlainString());
-        }
-        return value instanceof Number || value instanceof CharSequence
-                ? Optional.of(value.toString())
-                : Optional.empty();
+        return switch (value) {
+            case Boolean flag -> Optional.of(flag ? "on" : "off");
+            case Double number -> Double.isFinite(number) ? of(BigDecimal.valueOf(number)) : Optional.empty();
+            case BigDecimal number -> Optional.of(number.toPlainString());
+            case Number _, CharSequence _ -> Optional.of(value.toString());
+            default -> Optional.empty();
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.ctl.output;
 
+import io.regent.dcs.wire.Json;
 import io.regent.settings.yaml.Spelling;
 import java.util.List;
 import java.util.Map;
@@ -37,20 +38,8 @@ public final class JsonText {
         return Double.isFinite(number) ? Spelling.written(number).replace(".0e", "e") : Double.toString(number);
     }
 
+    /** Python escapes DEL, too. */
     private static String quoted(CharSequence text) {
-        return text.chars().mapToObj(unit -> escaped((char) unit)).collect(Collectors.joining("", "\"", "\""));
-    }
-
-    private static String escaped(char unit) {
-        return switch (unit) {
-            case '"' -> "\\\"";
-            case '\\' -> "\\\\";
-            case '\n' -> "\\n";
-            case '\r' -> "\\r";
-            case '\t' -> "\\t";
-            case '\b' -> "\\b";
-            case '\f' -> "\\f";
-            default -> unit >= ' ' && unit <= '~' ? String.valueOf(unit) : "\\u%04x".formatted((int) unit);
-        };
+        return Json.compact(text.toString()).replace("\177", "\\u007f");
     }
 }

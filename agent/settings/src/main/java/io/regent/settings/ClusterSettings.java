@@ -48,7 +48,8 @@ public record ClusterSettings(
         RegentSettings regent,
         ServerSettings server) {
 
-    private static final long DEFAULT_MAXIMUM_LAG_ON_FAILOVER = 1L << 20;
+    public static final long DEFAULT_MAXIMUM_LAG_ON_FAILOVER = 1L << 20;
+
     private static final Duration DEFAULT_PRIMARY_START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration DEFAULT_MEMBER_SLOTS_TTL = Duration.ofMinutes(30);
 
@@ -60,6 +61,11 @@ public record ClusterSettings(
      */
     public static EffectiveSettings effective(DynamicConfig dynamic, PostgresqlSettings local) {
         return effective(dynamic, local.overrides());
+    }
+
+    /** Reads a dynamic document as an agent does, for a reader that must go on after a fault: an invalid value counts as its default. */
+    public static ClusterSettings lenient(Map<String, Object> document) {
+        return read(new Section("", document, new Problems()), Map.of(), new Problems());
     }
 
     /** How many bytes a member may lag and take over, as a reading of the cluster says; the default where it says so wrongly. */
@@ -185,6 +191,11 @@ public record ClusterSettings(
         synchronous = standbyCluster.isPresent() ? SynchronousSettings.NONE : synchronous;
         permanentSlots = List.copyOf(permanentSlots);
         foreignSlots = List.copyOf(foreignSlots);
+    }
+
+    /** The {@code ttl} of the leader lease when every member can keep a short one. */
+    public Duration preferredTtl() {
+        return shortLease.map(ShortLease::ttl).orElse(timing.ttl());
     }
 
     /** How long a server may take to come back that an operator restarts. A start timeout of zero is meant for crashes only. */

@@ -2,6 +2,7 @@ package io.regent.settings;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * How long the leader's lease lasts and how often it is renewed. An ordinary one keeps Patroni's limits, and {@code loop_wait + 2 *
@@ -58,13 +59,32 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
         return BigDecimal.valueOf(time.toMillis(), 3).stripTrailingZeros().toPlainString();
     }
 
+    /** What a dynamic document asks for, before any limit is applied; the default in place of an invalid value. */
+    public static LeaseTiming requested(Map<String, Object> document) {
+        return requested(new Section("", document, new Problems()));
+    }
+
+    private static LeaseTiming requested(Section document) {
+        return new LeaseTiming(
+                document.seconds("ttl", DEFAULT.ttl(), Section.NO_MINIMUM),
+                document.seconds("loop_wait", DEFAULT.loopWait(), Section.NO_MINIMUM),
+                document.seconds("retry_timeout", DEFAULT.retryTimeout(), Section.NO_MINIMUM));
+    }
+
+    /** The shortest ordinary lease that leaves these waits unshortened. */
+    public Duration minimumTtl() {
+        Duration retries = longer(retryTimeout, SHORTEST_RETRY_TIMEOUT).multipliedBy(2);
+        return longer(longer(loopWait, SHORTEST_LOOP_WAIT).plus(retries), SHORTEST_TTL);
+    }
+
     /**
      * Keeps the lease as asked, and shortens what does not fit into it: the wait first, then the retries. Each change is warned about.
      */
     static LeaseTiming from(Section document) {
-        Duration lease = atLeast(SHORTEST_TTL, document, "ttl", DEFAULT.ttl());
-        Duration wait = atLeast(SHORTEST_LOOP_WAIT, document, "loop_wait", DEFAULT.loopWait());
-        Duration retry = atLeast(SHORTEST_RETRY_TIMEOUT, document, "retry_timeout", DEFAULT.retryTimeout());
+        LeaseTiming asked = requested(document);
+        Duration lease = atLeast(SHORTEST_TTL, document, "ttl", asked.ttl());
+        Duration wait = atLeast(SHORTEST_LOOP_WAIT, document, "loop_wait", asked.loopWait());
+        Duration retry = atLeast(SHORTEST_RETRY_TIMEOUT, document, "retry_timeout", asked.retryTimeout());
         LeaseTiming fitting = fitted(lease, wait, retry);
         if (fitting.equals(new LeaseTiming(lease, wait, retry))) {
             return fitting;
@@ -91,8 +111,7 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
                 shorter(retry, wholeSeconds(lease.minus(fittingWait).dividedBy(2))));
     }
 
-    private static Duration atLeast(Duration minimum, Section document, String key, Duration otherwise) {
-        Duration asked = document.seconds(key, otherwise, Section.NO_MINIMUM);
+    private static Duration atLeast(Duration minimum, Section document, String key, Duration asked) {
         if (asked.compareTo(minimum) >= 0) {
             return asked;
         }

@@ -6,6 +6,7 @@ import io.regent.watchdog.WatchdogPlan.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,11 @@ public record WatchdogSettings(Mode mode, Path device, Driver driver, Optional<D
 
     private static final int DEFAULT_SAFETY_MARGIN = 5;
     private static final int HALF_OF_THE_LEASE = -1;
+
+    /** Whether an agent with this section uses no watchdog. */
+    public static boolean isOff(Map<String, Object> section) {
+        return from(new Section("watchdog", section, new Problems())).mode() == Mode.OFF;
+    }
 
     static WatchdogSettings from(Section section) {
         Mode mode = section.value("mode").map(value -> mode(section, value)).orElse(Mode.AUTOMATIC);

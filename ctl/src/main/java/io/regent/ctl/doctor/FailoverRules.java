@@ -7,6 +7,7 @@ import static io.regent.ctl.doctor.finding.Check.NO_CANDIDATE;
 import static io.regent.ctl.doctor.finding.Check.NO_LEADER;
 import static io.regent.ctl.doctor.finding.Check.PAUSED;
 import static io.regent.ctl.doctor.finding.Check.RESTORE_OPEN;
+import static io.regent.settings.ClusterSettings.DEFAULT_MAXIMUM_LAG_ON_FAILOVER;
 
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
@@ -16,8 +17,8 @@ import io.regent.dcs.Member;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.postgres.wal.ByteCount;
-import io.regent.settings.LeaseTiming;
 import io.regent.settings.ShortLease;
+import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +36,6 @@ final class FailoverRules {
             FailoverRules::paused,
             FailoverRules::failsafe,
             FailoverRules::lagLimit);
-
-    private static final long DEFAULT_LAG_LIMIT = 1L << 20;
 
     private FailoverRules() {}
 
@@ -63,7 +62,7 @@ final class FailoverRules {
         }
         var evidence = new ArrayList<String>();
         var remedy = new ArrayList<RemedyStep>();
-        long limit = seen.shared().bytes("maximum_lag_on_failover", DEFAULT_LAG_LIMIT);
+        long limit = seen.settings().maximumLagOnFailover();
         for (Member member : led.get().members()) {
             if (led.get().isLedBy(member.name())) {
                 continue;
@@ -121,34 +120,34 @@ final class FailoverRules {
                 .map(RestoreRecord::in)
                 .filter(RestoreRecord::ownsPause)
                 .isPresent();
-        return seen.isLive() && !restores && seen.shared().flag("pause", false)
+        return seen.isLive() && !restores && seen.settings().paused()
                 ? Optional.of(new Finding(PAUSED, "pause: true", new Remedies(seen).run("resume", "")))
                 : Optional.empty();
     }
 
     private static Optional<Finding> failsafe(Observations seen) {
-        if (!seen.knowsShared() || seen.shared().flag("failsafe_mode", false)) {
+        if (!seen.knowsShared() || seen.settings().failsafe()) {
             return Optional.empty();
         }
         RemedyStep remedy = new Remedies(seen).share(new SuggestedSetting("failsafe_mode", true));
-        long ttl = seen.shared().seconds("ttl", LeaseTiming.DEFAULT.ttl().toSeconds());
-        String found = ShortLease.isShort(Duration.ofSeconds(ttl))
+        Duration ttl = seen.settings().preferredTtl();
+        String found = ShortLease.isShort(ttl)
                 ? ("ttl is %d s and failsafe_mode is off: an election in the DCS, a slow disk there or a"
                                 + " defragmentation of etcd can outlast the leader lease")
-                        .formatted(ttl)
+                        .formatted(ttl.toSeconds())
                 : "failsafe_mode is off: without the DCS the primary goes read-only, even if all members are well";
         return Optional.of(new Finding(FAILSAFE_OFF, found, remedy));
     }
 
     /** A synchronous standby is level whatever the limit says. */
     private static Optional<Finding> lagLimit(Observations seen) {
-        long limit = seen.shared().bytes("maximum_lag_on_failover", DEFAULT_LAG_LIMIT);
-        return limit < DEFAULT_LAG_LIMIT && !seen.shared().flag("synchronous_mode", false)
+        long limit = seen.settings().maximumLagOnFailover();
+        return limit < DEFAULT_MAXIMUM_LAG_ON_FAILOVER && seen.settings().synchronous().mode() == Mode.OFF
                 ? Optional.of(new Finding(
                         LAG_LIMIT,
                         "maximum_lag_on_failover is %s: a busy cluster writes more between two looks"
                                 .formatted(ByteCount.words(limit)),
-                        new Remedies(seen).share(new SuggestedSetting("maximum_lag_on_failover", DEFAULT_LAG_LIMIT))))
+                        new Remedies(seen).share(new SuggestedSetting("maximum_lag_on_failover", DEFAULT_MAXIMUM_LAG_ON_FAILOVER))))
                 : Optional.empty();
     }
 }

@@ -35,23 +35,19 @@ final class LeaseRules {
 
     /** Members keep the rule by themselves, with shorter waits than were asked for. */
     private static Optional<Finding> timing(Observations seen) {
-        long ttl = seconds("ttl", LeaseTiming.DEFAULT.ttl(), seen);
-        long wait = seconds("loop_wait", LeaseTiming.DEFAULT.loopWait(), seen);
-        long retry = seconds("retry_timeout", LeaseTiming.DEFAULT.retryTimeout(), seen);
-        long usedWait = Math.max(wait, LeaseTiming.SHORTEST_LOOP_WAIT.toSeconds());
-        long usedRetry = Math.max(retry, LeaseTiming.SHORTEST_RETRY_TIMEOUT.toSeconds());
-        long needed = Math.max(usedWait + 2 * usedRetry, LeaseTiming.SHORTEST_TTL.toSeconds());
-        return ttl >= needed || ShortLease.isShort(Duration.ofSeconds(ttl))
+        LeaseTiming asked = LeaseTiming.requested(seen.shared().values());
+        long needed = asked.minimumTtl().toSeconds();
+        return asked.ttl().toSeconds() >= needed || ShortLease.isShort(asked.ttl())
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         LEASE_TIMING,
                         "ttl is %d s; with loop_wait %d s and retry_timeout %d s it must be at least %d s"
-                                .formatted(ttl, wait, retry, needed),
+                                .formatted(asked.ttl().toSeconds(), asked.loopWait().toSeconds(), asked.retryTimeout().toSeconds(), needed),
                         new Remedies(seen).share(new SuggestedSetting("ttl", needed))));
     }
 
     private static Optional<Finding> pauses(Observations seen) {
-        Duration ttl = ttl(seen);
+        Duration ttl = seen.settings().preferredTtl();
         SortedMap<MemberName, RenewalDelay> delays = delays(seen);
         Duration wanted = ShortLease.outlasting(longest(delays)).orElse(LeaseTiming.DEFAULT.ttl());
         return ShortLease.isShort(ttl) && wanted.compareTo(ttl) > 0
@@ -64,11 +60,11 @@ final class LeaseRules {
                 || seen.cluster().seen().stream()
                         .flatMap(cluster -> cluster.members().stream())
                         .anyMatch(member -> member.data().containsKey("vip"));
-        return used && ShortLease.letsVipLapse(ttl(seen))
+        return used && ShortLease.letsVipLapse(seen.settings().preferredTtl())
                 ? Optional.of(new Finding(
                         VIP_SHORT_LEASE,
                         "ttl is %d s: the kernel removes the virtual IP when a renewal of the lease is a second late"
-                                .formatted(ttl(seen).toSeconds()),
+                                .formatted(seen.settings().preferredTtl().toSeconds()),
                         new Remedies(seen).share(new SuggestedSetting("ttl", ShortLease.RECOMMENDED_TTL.toSeconds()))))
                 : Optional.empty();
     }
@@ -81,14 +77,14 @@ final class LeaseRules {
                 && delays.values().stream().allMatch(delay -> delay.watched().compareTo(A_DAY) >= 0);
         return ShortLease.outlasting(longest(delays))
                 .filter(_ ->
-                        known && !ShortLease.isShort(ttl(seen)) && !seen.file().has("consul"))
+                        known && !ShortLease.isShort(seen.settings().preferredTtl()) && !seen.file().has("consul"))
                 .map(least -> Collections.max(List.of(least, ShortLease.RECOMMENDED_TTL)))
                 .map(wanted -> finding(LEASE_LONG, delays, wanted, seen));
     }
 
     private static Finding finding(
             Check check, SortedMap<MemberName, RenewalDelay> delays, Duration wanted, Observations seen) {
-        var evidence = new ArrayList<>(List.of("ttl is %d s".formatted(ttl(seen).toSeconds())));
+        var evidence = new ArrayList<>(List.of("ttl is %d s".formatted(seen.settings().preferredTtl().toSeconds())));
         delays.forEach((member, delay) -> evidence.add("%s was up to %d ms late for the DCS within %d minutes"
                 .formatted(member, delay.longest().toMillis(), delay.watched().toMinutes())));
         return new Finding(
@@ -110,13 +106,5 @@ final class LeaseRules {
                 .map(RenewalDelay::longest)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-    }
-
-    private static Duration ttl(Observations seen) {
-        return Duration.ofSeconds(seconds("ttl", LeaseTiming.DEFAULT.ttl(), seen));
-    }
-
-    private static long seconds(String setting, Duration otherwise, Observations seen) {
-        return seen.shared().seconds(setting, otherwise.toSeconds());
     }
 }

@@ -6,9 +6,9 @@ import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;
 import io.regent.ctl.doctor.observation.Observations;
+import io.regent.settings.WatchdogSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -17,14 +17,12 @@ final class WatchdogRules {
 
     static final List<Function<Observations, Optional<Finding>>> RULES = List.of(WatchdogRules::absent);
 
-    private static final List<String> OFF = List.of("off", "false", "disable", "disabled");
-
     private WatchdogRules() {}
 
     private static Optional<Finding> absent(Observations seen) {
         var evidence = new ArrayList<String>();
         var remedy = new ArrayList<RemedyStep>();
-        if (OFF.contains(seen.file().text("watchdog.mode").orElse("automatic").toLowerCase(Locale.ROOT))) {
+        if (WatchdogSettings.isOff(seen.file().below("watchdog").values())) {
             evidence.add("watchdog.mode is off in " + seen.site().file());
             remedy.addAll(new Remedies(seen).configure(new SuggestedSetting("watchdog.mode", "automatic")));
         }

@@ -222,6 +222,11 @@ class DiagnosisTest {
                         "maximum_lag_on_failover is 0 bytes",
                         "-s maximum_lag_on_failover=1048576"),
                 new Ill(
+                        Check.LAG_LIMIT,
+                        ill -> ill.shared("maximum_lag_on_failover", -1),
+                        "maximum_lag_on_failover is 0 bytes",
+                        "-s maximum_lag_on_failover=1048576"),
+                new Ill(
                         Check.LEASE_TIMING,
                         ill -> ill.shared("retry_timeout", 15),
                         "with loop_wait 10 s and retry_timeout 15 s it must be at least 40 s",
@@ -521,6 +526,11 @@ class DiagnosisTest {
         return List.of(
                 new Ill(
                         Check.WATCHDOG_ABSENT,
+                        ill -> ill.file("watchdog.mode", "requierd"),
+                        "watchdog.mode is off",
+                        "mode: automatic"),
+                new Ill(
+                        Check.WATCHDOG_ABSENT,
                         ill -> ill.file("watchdog.mode", false),
                         "watchdog.mode is off",
                         "mode: automatic"),
@@ -565,6 +575,20 @@ class DiagnosisTest {
     void nothing_is_found_where_nothing_is_wrong() {
         assertThat(Diagnosis.of(new Patient().seen())).isEmpty();
         assertThat(Diagnosis.of(new Patient().offline().seen())).isEmpty();
+    }
+
+    @Test
+    void quorum_commit_is_synchronous_replication_as_it_is_to_the_agent() {
+        var patient = new Patient().shared("maximum_lag_on_failover", 0).shared("synchronous_mode", "quorum");
+
+        assertThat(Diagnosis.of(patient.seen())).isEmpty();
+    }
+
+    @Test
+    void an_invalid_setting_does_not_hide_the_others() {
+        var patient = new Patient().shared("ttl", "soon").shared("slots", 1).shared("pause", "on");
+
+        assertThat(Diagnosis.of(patient.seen())).extracting(Finding::check).containsExactly(Check.PAUSED);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.raft.RaftStatus;
 import io.regent.postgres.sql.survey.Survey;
+import io.regent.settings.ClusterSettings;
 import java.time.LocalDate;
 import java.util.Collections;
 import java.util.Optional;
@@ -67,6 +68,11 @@ public record Observations(
                 .map(config -> new Document(config.value().document()))
                 .or(host::lastShared)
                 .orElseGet(() -> exists() ? Document.EMPTY : file.below("bootstrap.dcs"));
+    }
+
+    /** What an agent makes of the {@link #shared} settings. */
+    public ClusterSettings settings() {
+        return ClusterSettings.lenient(shared().values());
     }
 
     /** The servers that answered. */

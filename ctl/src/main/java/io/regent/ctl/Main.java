@@ -8,14 +8,15 @@ import io.regent.ctl.session.GlobalOptions;
 import io.regent.ctl.session.LibraryLog;
 import io.regent.ctl.session.LogLevel;
 import io.regent.ctl.session.Refusal;
-import io.regent.ctl.session.ScreenWidth;
 import io.regent.ctl.session.Terminal;
 import io.regent.ctl.session.Terminal.Audience;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Misuse;
 import io.regent.dcs.DcsBackend;
 import java.io.Console;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.util.List;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The program {@code regentctl}. */
 public final class Main {
@@ -31,6 +34,11 @@ public final class Main {
     private static final int DONE = 0;
     private static final int REFUSED = 1;
     private static final int MISUSED = 2;
+
+    /** For a terminal that does not know its size, like a serial line. */
+    private static final int USUAL_COLUMNS = 80;
+
+    private static final Pattern ROWS_AND_COLUMNS = Pattern.compile("[0-9]+ ([1-9][0-9]{0,4})\\s*");
 
     private final Terminal terminal;
     private final Map<String, String> environment;
@@ -53,7 +61,7 @@ public final class Main {
                 utf8(System.out),
                 utf8(System.err),
                 Main::audience,
-                ScreenWidth::now,
+                Main::columns,
                 LogLevel.of(System.getenv()));
         var ended = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> endInterrupted(ended, terminal)));
@@ -105,6 +113,19 @@ public final class Main {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
                 ? Audience.PERSON
                 : Audience.PROGRAM;
+    }
+
+    /** How wide the terminal is. Java does not tell, and {@code stty} does. */
+    private static int columns() {
+        var stty = new ProcessBuilder("stty", "size")
+                .redirectInput(Redirect.INHERIT)
+                .redirectError(Redirect.DISCARD);
+        try (var said = stty.start().getInputStream()) {
+            Matcher size = ROWS_AND_COLUMNS.matcher(new String(said.readAllBytes(), StandardCharsets.US_ASCII));
+            return size.matches() ? Integer.parseInt(size.group(1)) : USUAL_COLUMNS;
+        } catch (IOException e) {
+            return USUAL_COLUMNS;
+        }
     }
 
     private static PrintStream utf8(PrintStream stream) {

@@ -41,6 +41,22 @@ public record AgentSettings(
         List<UnsupportedSetting> unsupported,
         RevealedConfiguration configuration) {
 
+    /**
+     * The section {@code regent} of the file: what only this product has, and what concerns this host. Read at the start of the agent;
+     * Patroni passes the section over.
+     *
+     * @param supervisor whether a process of its own ends the server when the agent does not renew the lease in time
+     * @param runtimeDirectory where agent and supervisor meet; absent for a directory of the agent's user in shared memory
+     */
+    public record HostSettings(boolean supervisor, Optional<Path> runtimeDirectory) {
+
+        private static HostSettings from(Section section) {
+            var settings = new HostSettings(section.flag("supervisor", true), section.file("runtime_dir"));
+            section.reportUnknown();
+            return settings;
+        }
+    }
+
     static final String DEFAULT_NAMESPACE = "/service";
 
     private static final String SYNCHRONOUS_MODE = "synchronous_mode";

@@ -1,6 +1,6 @@
 package io.regent.settings;
 
-import io.regent.settings.values.MethodArguments;
+import io.regent.settings.values.ScalarText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ public record OperatorPrograms(
         });
     }
 
-    /** The other keys of a method's section, as arguments of its command. */
+    /** The other keys of a method's section, as arguments of its command: {@code --key=value}. */
     static List<String> arguments(Section section, Map<String, Object> others) {
         others.forEach((key, value) -> {
             if (value instanceof Number) {
@@ -54,10 +54,20 @@ public record OperatorPrograms(
             }
         });
         try {
-            return MethodArguments.of(others);
+            return others.entrySet().stream()
+                    .map(other -> "--%s=%s".formatted(other.getKey(), text(other.getKey(), other.getValue())))
+                    .toList();
         } catch (IllegalArgumentException e) {
             section.problems().fault(section.at("*"), String.valueOf(e.getMessage()));
             return List.of();
         }
+    }
+
+    /** Booleans are {@code True} and {@code False}, as the scripts in the field expect them. */
+    private static String text(String key, Object value) {
+        Optional<String> text =
+                value instanceof Boolean flag ? Optional.of(flag ? "True" : "False") : ScalarText.of(value);
+        return text.orElseThrow(() -> new IllegalArgumentException(
+                "%s: %s is not allowed, it must be a text, a number or a boolean".formatted(key, value)));
     }
 }

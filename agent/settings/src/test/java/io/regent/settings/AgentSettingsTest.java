@@ -16,6 +16,7 @@ import io.regent.postgres.Credentials;
 import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.RestApiSettings.ServerTokens;
 import io.regent.restapi.client.BasicCredentials;
+import io.regent.settings.AgentSettings.HostSettings;
 import io.regent.settings.values.ListenAddress;
 import io.regent.watchdog.WatchdogPlan;
 import java.nio.file.Path;

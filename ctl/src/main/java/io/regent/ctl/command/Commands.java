@@ -1,5 +1,6 @@
 package io.regent.ctl.command;
 
+import io.regent.ctl.command.PauseCommand.Direction;
 import io.regent.ctl.usage.Misuse;
 import io.regent.ctl.usage.Syntax;
 import io.regent.settings.NearestName;
@@ -19,7 +20,7 @@ public final class Commands {
             new FlushCommand(),
             new HistoryCommand(),
             new ListCommand(),
-            new PauseCommand(),
+            new PauseCommand(Direction.PAUSE),
             new PromoteClusterCommand(),
             new QueryCommand(),
             new RaftCommand(),
@@ -28,7 +29,7 @@ public final class Commands {
             new RemoveCommand(),
             new RestartCommand(),
             new RestoreCommand(),
-            new ResumeCommand(),
+            new PauseCommand(Direction.RESUME),
             new RolloutCommand(),
             new RotatePasswordCommand(),
             new ShowConfigCommand(),

@@ -1,30 +1,149 @@
 package io.regent.ctl.command;
 
-import io.regent.ctl.command.Pausing.Direction;
+import io.regent.ctl.output.Roles;
 import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.MemberApis;
+import io.regent.ctl.session.RecordedCluster;
+import io.regent.ctl.session.Refusal;
+import io.regent.ctl.session.Terminal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
+import io.regent.dcs.Member;
+import io.regent.dcs.wire.RestoreRecord;
+import io.regent.restapi.client.MemberRequest.Method;
+import io.regent.restapi.client.RestAnswer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** {@code pause}: the maintenance mode begins. */
+/** {@code pause} and {@code resume}: switch the maintenance mode on or off. */
 final class PauseCommand implements Command {
+
+    /** Where to. */
+    enum Direction {
+        PAUSE("pause", "paused"),
+        RESUME("resume", "resumed");
+
+        private final String word;
+        private final String done;
+
+        Direction(String word, String done) {
+            this.word = word;
+            this.done = done;
+        }
+    }
+
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final Direction direction;
+
+    PauseCommand(Direction direction) {
+        this.direction = direction;
+    }
 
     @Override
     public String name() {
-        return "pause";
+        return direction.word;
     }
 
     @Override
     public String purpose() {
-        return "Stop failing over and restarting, for maintenance by hand";
+        return wanted() ? "Stop failing over and restarting, for maintenance by hand" : "End the pause";
     }
 
     @Override
     public void describe(Syntax syntax) {
-        Pausing.describe(syntax, "Wait until pause is applied on all nodes");
+        CommonArguments.optionalCluster(syntax);
+        CommonArguments.group(syntax);
+        syntax.flag("Wait until pause is %s on all nodes".formatted(wanted() ? "applied" : "cleared"), "--wait");
     }
 
     @Override
     public void run(Given arguments, CommandContext commandContext) {
-        new Pausing(Direction.PAUSE).run(arguments, commandContext);
+        try (var recorded = ClusterNames.openOwn(arguments, commandContext)) {
+            Cluster cluster = recorded.read();
+            boolean paused = new Roles(cluster).isPaused();
+            if (paused == wanted()) {
+                throw new Refusal(paused ? "Cluster is already paused" : "Cluster is not paused");
+            }
+            RestoreDialogue.refuseBeside(recorded.name(), cluster, RestoreRecord::ownsPause);
+            RestAnswer.Replied reply = request(recorded, cluster, commandContext);
+            if (reply.status() != 200) {
+                commandContext
+                        .terminal()
+                        .say("Failed: %s cluster management status code=%d, (%s)"
+                                .formatted(direction.word, reply.status(), reply.body()));
+                return;
+            }
+            if (arguments.has("--wait")) {
+                await(recorded, cluster, commandContext.terminal());
+            }
+            commandContext.terminal().say("Success: cluster management is " + direction.done);
+        }
+    }
+
+    private boolean wanted() {
+        return direction == Direction.PAUSE;
+    }
+
+    /** The first member that answers decides; the leader is asked first. */
+    private RestAnswer.Replied request(RecordedCluster recorded, Cluster cluster, CommandContext commandContext) {
+        MemberApis rest = commandContext.members();
+        List<Member> members = withAddress(cluster).stream()
+                .sorted(Comparator.comparing(member -> !cluster.isLedBy(member.name())))
+                .toList();
+        for (Member member : members) {
+            RestAnswer answer = rest.act(member, Method.PATCH, "config", patch());
+            if (answer instanceof RestAnswer.Replied reply) {
+                return reply;
+            }
+            commandContext.terminal().warn("Member " + member.name() + " is not accessible");
+        }
+        throw new Refusal(
+                "Can not find accessible cluster member",
+                members.isEmpty()
+                        ? new Selection(recorded.named(cluster), recorded.place(), RoleFilter.ANY).nobody()
+                        : "No member of %1$s answers. Write to the DCS instead: regentctl edit-config %1$s -s pause=%2$s"
+                                .formatted(recorded.name(), wanted() ? "true" : "null"));
+    }
+
+    /** The setting is removed to resume, as its absence is its default. */
+    private Map<String, @Nullable Object> patch() {
+        return Collections.singletonMap("pause", wanted() ? true : null);
+    }
+
+    private void await(RecordedCluster recorded, Cluster before, Terminal terminal) {
+        terminal.say("'" + direction.word + "' request sent, waiting until it is recognized by all nodes");
+        Duration patience = LoopWait.of(before).plus(GRACE);
+        var deadline = Deadline.after(System.nanoTime(), patience);
+        List<Member> left = unaware(recorded.read(), before);
+        while (!left.isEmpty() && !deadline.passedAt(System.nanoTime())) {
+            terminal.pause(POLL);
+            left = unaware(recorded.read(), before);
+        }
+        if (!left.isEmpty()) {
+            terminal.say(
+                    "Not recognized within %d seconds by: %s".formatted(patience.toSeconds(), Selection.names(left)));
+        }
+    }
+
+    /** Members that are still there, could be asked before, and publish the old mode. */
+    private List<Member> unaware(Cluster cluster, Cluster before) {
+        return withAddress(before).stream()
+                .flatMap(member -> cluster.member(member.name()).stream())
+                .filter(member -> member.pause() != wanted())
+                .toList();
+    }
+
+    private static List<Member> withAddress(Cluster cluster) {
+        return cluster.members().stream()
+                .filter(member -> member.apiUrl().isPresent())
+                .toList();
     }
 }

@@ -1,21 +1,39 @@
 package io.regent.ctl.doctor;
 
 import static io.regent.ctl.doctor.finding.Check.CONNECTIONS_EXHAUSTED;
+import static io.regent.ctl.doctor.finding.Check.PGBOUNCER_PROBLEM;
 import static io.regent.ctl.doctor.finding.Check.READ_ONLY;
+import static io.regent.ctl.doctor.finding.Check.VIP_PROBLEM;
 
+import io.regent.ctl.doctor.finding.Check;
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
+import io.regent.dcs.Member;
 import io.regent.dcs.WritesBlocked;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What members report of settings with which a healthy server turns clients away. */
+/** What keeps clients from a healthy server, as members report it: its settings, PgBouncer, the virtual IPs. */
 final class ClientRules {
 
     static final List<Function<Observations, Optional<Finding>>> RULES =
-            List.of(ClientRules::readOnly, ClientRules::connectionsExhausted);
+            List.of(ClientRules::readOnly, ClientRules::connectionsExhausted,
+            seen -> finding(
+                    PGBOUNCER_PROBLEM,
+                    seen,
+                    Member::pgbouncerProblem,
+                    new RemedyStep(
+                            "on the host of that PgBouncer, check that it runs, and read its log",
+                            "systemctl status pgbouncer")),
+            seen -> finding(
+                    VIP_PROBLEM,
+                    seen,
+                    Member::vipProblem,
+                    new RemedyStep(
+                            "on that host, check vip.interface, and that the service has CAP_NET_ADMIN",
+                            "ip address && systemctl show regent -p AmbientCapabilities")));
 
     private ClientRules() {}
 
@@ -37,15 +55,18 @@ final class ClientRules {
     }
 
     private static Optional<Finding> connectionsExhausted(Observations seen) {
-        List<String> evidence = seen.cluster().seen().stream()
-                .flatMap(cluster -> cluster.members().stream())
-                .flatMap(member -> member.connectionsProblem().map(text -> member.name() + ": " + text).stream())
-                .toList();
         var remedy = new RemedyStep(
                 "end idle sessions, shrink the applications' pools, or raise max_connections; to see who holds the slots, as a superuser",
                 "SELECT usename, application_name, state, count(*) FROM pg_stat_activity GROUP BY 1, 2, 3;");
-        return evidence.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Finding(CONNECTIONS_EXHAUSTED, evidence, List.of(remedy)));
+        return finding(CONNECTIONS_EXHAUSTED, seen, Member::connectionsProblem, remedy);
+    }
+
+    private static Optional<Finding> finding(
+            Check check, Observations seen, Function<Member, Optional<String>> problem, RemedyStep remedy) {
+        List<String> evidence = seen.cluster().seen().stream()
+                .flatMap(cluster -> cluster.members().stream())
+                .flatMap(member -> problem.apply(member).map(text -> member.name() + ": " + text).stream())
+                .toList();
+        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, List.of(remedy)));
     }
 }

@@ -20,7 +20,6 @@ public final class Diagnosis {
                     ServerRules.RULES,
                     ClientRules.RULES,
                     DiskRules.RULES,
-                    RouteRules.RULES,
                     BackupRules.RULES,
                     LoginRules.RULES,
                     HostRules.RULES,

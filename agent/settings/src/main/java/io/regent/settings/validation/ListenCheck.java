@@ -5,6 +5,7 @@ import io.regent.dcs.StoreSetting.Kind;
 import io.regent.settings.DcsSection;
 import io.regent.settings.ExaminedConfiguration;
 import io.regent.settings.Problems;
+import io.regent.settings.validation.Validation.Ports;
 import io.regent.settings.values.ListenAddress;
 import java.io.IOException;
 import java.net.InetAddress;

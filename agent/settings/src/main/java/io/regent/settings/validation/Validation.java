@@ -9,6 +9,14 @@ import java.util.Optional;
 /** All rules for a configuration file, applied at once. */
 public final class Validation {
 
+    /** What is expected of the ports that the agent and its server listen on. */
+    public enum Ports {
+        /** Nothing runs here yet. */
+        MUST_BE_FREE,
+        /** The agent may be running. */
+        MAY_BE_IN_USE
+    }
+
     private Validation() {}
 
     /**

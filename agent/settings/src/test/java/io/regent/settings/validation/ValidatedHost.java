@@ -3,6 +3,7 @@ package io.regent.settings.validation;
 import io.regent.FreePorts;
 import io.regent.Script;
 import io.regent.settings.ExaminedConfiguration;
+import io.regent.settings.validation.Validation.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

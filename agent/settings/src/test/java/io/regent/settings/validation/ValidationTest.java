@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FreePorts;
 import io.regent.Spec;
+import io.regent.settings.validation.Validation.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,5 +1,6 @@
 package io.regent.ctl.doctor.examination;
 
+import io.regent.ctl.doctor.observation.DebianCluster;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.HostView;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;
@@ -10,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Looks at the host that this program runs on.
@@ -20,12 +23,15 @@ import java.util.Optional;
  */
 record HostExamination(Path root, Document file, Optional<Path> source) {
 
+    private static final Pattern DATA_DIRECTORY = Pattern.compile("(?m)^\\s*data_directory\\s*=\\s*'([^']*)'");
+    private static final Pattern START_MODE = Pattern.compile("(?m)^\\s*(auto|manual|disabled)\\b");
+
     HostView look() {
         boolean isMembers = file.has("postgresql.data_dir");
         return new HostView(
                 new SecretFiles(file, source).all(),
                 isMembers ? new ServiceUnits(root).enabled() : List.of(),
-                isMembers ? new DebianClusters(root).all() : List.of(),
+                isMembers ? debianClusters() : List.of(),
                 isMembers ? watchdog() : WatchdogDevice.NOT_LOOKED_AT,
                 isMembers && Files.exists(data()),
                 isMembers ? lastShared() : Optional.empty());
@@ -68,5 +74,31 @@ record HostExamination(Path root, Document file, Optional<Path> source) {
 
     private static String relative(String path) {
         return path.replaceFirst("^/+", "");
+    }
+
+    /** The servers that Debian's {@code postgresql-common} knows. */
+    private List<DebianCluster> debianClusters() {
+        return Folder.entries(root.resolve("etc/postgresql")).stream()
+                .flatMap(version -> Folder.entries(version).stream()
+                        .flatMap(folder -> debianCluster(Folder.name(version), folder).stream()))
+                .toList();
+    }
+
+    private static Optional<DebianCluster> debianCluster(String version, Path folder) {
+        return found(DATA_DIRECTORY, folder.resolve("postgresql.conf"))
+                .map(data -> new DebianCluster(
+                        version,
+                        Folder.name(folder),
+                        data,
+                        found(START_MODE, folder.resolve("start.conf")).orElse("auto")));
+    }
+
+    private static Optional<String> found(Pattern pattern, Path file) {
+        try {
+            Matcher matcher = pattern.matcher(Files.readString(file));
+            return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -16,8 +16,8 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
             new LeaseTiming(Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(10));
 
     public static final Duration SHORTEST_TTL = Duration.ofSeconds(20);
-    public static final Duration SHORTEST_LOOP_WAIT = Duration.ofSeconds(1);
-    public static final Duration SHORTEST_RETRY_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration SHORTEST_LOOP_WAIT = Duration.ofSeconds(1);
+    static final Duration SHORTEST_RETRY_TIMEOUT = Duration.ofSeconds(3);
 
     /** Time enough to end every process of a server on a busy machine. */
     private static final Duration LEAST_FENCE_MARGIN = Duration.ofMillis(500);

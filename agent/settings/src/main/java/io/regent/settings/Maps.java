@@ -7,18 +7,19 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Changes to nested maps, as new maps. The order of keys is kept. */
-final class Maps {
+public final class Maps {
 
     private Maps() {}
 
-    static Map<String, Object> withTextKeys(Map<?, ?> map) {
+    /** A copy of a map that was read from JSON or YAML, with its keys as text. */
+    public static Map<String, Object> withTextKeys(Map<?, ?> map) {
         Map<String, Object> result = new LinkedHashMap<>();
         map.forEach((key, value) -> result.put(String.valueOf(key), value));
         return result;
     }
 
     /** The document with one value put at a path; what is in the way and no map is replaced. */
-    static Map<String, Object> with(Map<String, Object> document, List<String> path, Object value) {
+    public static Map<String, Object> with(Map<String, Object> document, List<String> path, Object value) {
         Map<String, Object> result = new LinkedHashMap<>(document);
         String key = path.getFirst();
         if (path.size() == 1) {

@@ -66,4 +66,8 @@ final class CommonArguments {
     static Optional<Integer> group(Given arguments) {
         return arguments.text(GROUP).map(Integer::valueOf);
     }
+
+    static RoleFilter role(Given arguments) {
+        return arguments.text("--role").map(RoleFilter::of).orElse(RoleFilter.ANY);
+    }
 }

@@ -6,9 +6,9 @@ import io.regent.ctl.session.Terminal;
 import io.regent.dcs.DocumentPatch;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.Fault;
+import io.regent.settings.Maps;
 import io.regent.settings.TypedText;
 import io.regent.settings.yaml.MalformedYaml;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -46,7 +46,8 @@ final class ConfigChange {
     /** A text as a document of settings. */
     Map<String, Object> document(String yaml, String origin) {
         TypedText typed = read(yaml, "", origin, origin);
-        Map<String, Object> document = typed.value() instanceof Map<?, ?> map ? named(map) : notAMap(origin);
+        Map<String, Object> document =
+                typed.value() instanceof Map<?, ?> map ? Maps.withTextKeys(map) : notAMap(origin);
         tell(typed, document);
         return document;
     }
@@ -79,7 +80,7 @@ final class ConfigChange {
 
     /** Maps on the way are made where there are none, and go when they are left empty. */
     private static Map<String, Object> with(Map<?, ?> document, List<String> path, @Nullable Object value) {
-        var changed = new LinkedHashMap<>(named(document));
+        var changed = Maps.withTextKeys(document);
         String key = path.getFirst();
         Object below = value;
         if (path.size() > 1) {
@@ -108,11 +109,5 @@ final class ConfigChange {
         } catch (MalformedYaml e) {
             throw new Refusal(what + " is no YAML: " + e.getMessage());
         }
-    }
-
-    private static Map<String, Object> named(Map<?, ?> map) {
-        var named = new LinkedHashMap<String, Object>();
-        map.forEach((key, value) -> named.put(String.valueOf(key), value));
-        return named;
     }
 }

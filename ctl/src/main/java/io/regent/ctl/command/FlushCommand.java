@@ -60,7 +60,7 @@ final class FlushCommand implements Command {
 
     private static void restarts(RecordedCluster recorded, Given arguments, CommandContext commandContext) {
         var terminal = commandContext.terminal();
-        RoleFilter role = arguments.text("--role").map(RoleFilter::of).orElse(RoleFilter.ANY);
+        RoleFilter role = CommonArguments.role(arguments);
         List<Member> members = Selection.shown(recorded, role, CommonArguments.members(arguments), terminal)
                 .named(CommonArguments.members(arguments), terminal);
         if (!arguments.has(CommonArguments.FORCE)

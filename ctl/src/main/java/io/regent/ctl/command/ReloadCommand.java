@@ -35,7 +35,7 @@ final class ReloadCommand implements Command {
     @Override
     public void run(Given arguments, CommandContext commandContext) {
         var terminal = commandContext.terminal();
-        RoleFilter role = arguments.text("--role").map(RoleFilter::of).orElse(RoleFilter.ANY);
+        RoleFilter role = CommonArguments.role(arguments);
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
             Selection selection = Selection.shown(recorded, role, CommonArguments.members(arguments), terminal);
             List<Member> members = selection.named(CommonArguments.members(arguments), terminal);

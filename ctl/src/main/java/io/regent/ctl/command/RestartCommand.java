@@ -63,7 +63,7 @@ final class RestartCommand implements Command {
     @Override
     public void run(Given arguments, CommandContext commandContext) {
         var terminal = commandContext.terminal();
-        RoleFilter role = arguments.text("--role").map(RoleFilter::of).orElse(RoleFilter.ANY);
+        RoleFilter role = CommonArguments.role(arguments);
         boolean forced = arguments.has(CommonArguments.FORCE);
         boolean pending = arguments.has("--pending");
         try (var recorded = ClusterNames.open(arguments, commandContext)) {

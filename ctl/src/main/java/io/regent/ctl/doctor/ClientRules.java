@@ -18,8 +18,9 @@ import java.util.function.Function;
 /** What keeps clients from a healthy server, as members report it: its settings, PgBouncer, the virtual IPs. */
 final class ClientRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES =
-            List.of(ClientRules::readOnly, ClientRules::connectionsExhausted,
+    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+            ClientRules::readOnly,
+            ClientRules::connectionsExhausted,
             seen -> finding(
                     PGBOUNCER_PROBLEM,
                     seen,
@@ -67,6 +68,6 @@ final class ClientRules {
                 .flatMap(cluster -> cluster.members().stream())
                 .flatMap(member -> problem.apply(member).map(text -> member.name() + ": " + text).stream())
                 .toList();
-        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, List.of(remedy)));
+        return Finding.ifAny(check, evidence, List.of(remedy));
     }
 }

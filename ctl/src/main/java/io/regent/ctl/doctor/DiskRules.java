@@ -51,7 +51,7 @@ final class DiskRules {
         var remedy = new RemedyStep(
                 "free or add space, and never delete files in pg_wal; on that host, in the data directory",
                 "df -h . pg_wal/ && df -i . pg_wal/ && du -sh -- *");
-        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, List.of(remedy)));
+        return Finding.ifAny(check, evidence, List.of(remedy));
     }
 
     private static List<VolumeSpace> volumes(Document status) {

@@ -142,12 +142,15 @@ final class FailoverRules {
     /** A synchronous standby is level whatever the limit says. */
     private static Optional<Finding> lagLimit(Observations seen) {
         long limit = seen.settings().maximumLagOnFailover();
-        return limit < DEFAULT_MAXIMUM_LAG_ON_FAILOVER && seen.settings().synchronous().mode() == Mode.OFF
+        return limit < DEFAULT_MAXIMUM_LAG_ON_FAILOVER
+                        && seen.settings().synchronous().mode() == Mode.OFF
                 ? Optional.of(new Finding(
                         LAG_LIMIT,
                         "maximum_lag_on_failover is %s: a busy cluster writes more between two looks"
                                 .formatted(ByteCount.words(limit)),
-                        new Remedies(seen).share(new SuggestedSetting("maximum_lag_on_failover", DEFAULT_MAXIMUM_LAG_ON_FAILOVER))))
+                        new Remedies(seen)
+                                .share(new SuggestedSetting(
+                                        "maximum_lag_on_failover", DEFAULT_MAXIMUM_LAG_ON_FAILOVER))))
                 : Optional.empty();
     }
 }

@@ -42,7 +42,11 @@ final class LeaseRules {
                 : Optional.of(new Finding(
                         LEASE_TIMING,
                         "ttl is %d s; with loop_wait %d s and retry_timeout %d s it must be at least %d s"
-                                .formatted(asked.ttl().toSeconds(), asked.loopWait().toSeconds(), asked.retryTimeout().toSeconds(), needed),
+                                .formatted(
+                                        asked.ttl().toSeconds(),
+                                        asked.loopWait().toSeconds(),
+                                        asked.retryTimeout().toSeconds(),
+                                        needed),
                         new Remedies(seen).share(new SuggestedSetting("ttl", needed))));
     }
 
@@ -76,15 +80,17 @@ final class LeaseRules {
                 && delays.size() == seen.members().size()
                 && delays.values().stream().allMatch(delay -> delay.watched().compareTo(A_DAY) >= 0);
         return ShortLease.outlasting(longest(delays))
-                .filter(_ ->
-                        known && !ShortLease.isShort(seen.settings().preferredTtl()) && !seen.file().has("consul"))
+                .filter(_ -> known
+                        && !ShortLease.isShort(seen.settings().preferredTtl())
+                        && !seen.file().has("consul"))
                 .map(least -> Collections.max(List.of(least, ShortLease.RECOMMENDED_TTL)))
                 .map(wanted -> finding(LEASE_LONG, delays, wanted, seen));
     }
 
     private static Finding finding(
             Check check, SortedMap<MemberName, RenewalDelay> delays, Duration wanted, Observations seen) {
-        var evidence = new ArrayList<>(List.of("ttl is %d s".formatted(seen.settings().preferredTtl().toSeconds())));
+        var evidence = new ArrayList<>(
+                List.of("ttl is %d s".formatted(seen.settings().preferredTtl().toSeconds())));
         delays.forEach((member, delay) -> evidence.add("%s was up to %d ms late for the DCS within %d minutes"
                 .formatted(member, delay.longest().toMillis(), delay.watched().toMinutes())));
         return new Finding(

@@ -92,14 +92,12 @@ final class LoginRules {
         seen.surveys()
                 .forEach((member, server) -> server.brokenRules()
                         .forEach((line, error) -> evidence.add("%s, line %d: %s".formatted(member, line, error))));
-        return evidence.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Finding(
-                        ACCESS_RULES_BROKEN,
-                        evidence,
-                        List.of(new RemedyStep(
-                                "on each of them, see the lines, then correct them where they come from",
-                                "SELECT * FROM pg_hba_file_rules WHERE error IS NOT NULL;"))));
+        return Finding.ifAny(
+                ACCESS_RULES_BROKEN,
+                evidence,
+                List.of(new RemedyStep(
+                        "on each of them, see the lines, then correct them where they come from",
+                        "SELECT * FROM pg_hba_file_rules WHERE error IS NOT NULL;")));
     }
 
     /** Each server may be the next to be streamed from, by all others. */

@@ -97,7 +97,7 @@ final class ServerRules {
         List<String> evidence = seen.surveys().entrySet().stream()
                 .flatMap(server -> symptom.apply(server.getKey(), server.getValue()).stream())
                 .toList();
-        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, List.of(remedy)));
+        return Finding.ifAny(check, evidence, List.of(remedy));
     }
 
     /** The log that a server keeps anyway is no trouble, whatever a slot says. */
@@ -157,13 +157,10 @@ final class ServerRules {
                 evidence.add("%s is %.1f s ahead of %s".formatted(member, ahead.toMillis() / 1000.0, other));
             }
         }));
-        return evidence.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Finding(
-                        CLOCKS_DIFFER,
-                        evidence,
-                        List.of(new RemedyStep(
-                                "on the host of each member", "timedatectl set-ntp true && timedatectl"))));
+        return Finding.ifAny(
+                CLOCKS_DIFFER,
+                evidence,
+                List.of(new RemedyStep("on the host of each member", "timedatectl set-ntp true && timedatectl")));
     }
 
     private static Optional<Finding> pendingRestart(Observations seen) {

@@ -76,7 +76,7 @@ final class Visibility {
                                         + seen.site().file()));
                     });
         }
-        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, remedy));
+        return Finding.ifAny(check, evidence, remedy);
     }
 
     private static <T> Optional<Finding> silent(Check check, Map<MemberName, Sight<T>> asked, String command) {
@@ -86,7 +86,7 @@ final class Visibility {
             evidence.add(member + ": " + cause);
             remedy.add(new RemedyStep("on the host of " + member, command));
         }));
-        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, remedy));
+        return Finding.ifAny(check, evidence, remedy);
     }
 
     private static Optional<Finding> configuration(Observations seen) {
@@ -100,13 +100,11 @@ final class Visibility {
             evidence.add("postgresql.authentication.superuser is not set in %s: PostgreSQL was not asked"
                     .formatted(seen.site().file()));
         }
-        return evidence.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Finding(
-                        NOT_EXAMINED,
-                        evidence,
-                        List.of(new RemedyStep(
-                                "on the host of a member, with its configuration",
-                                "regentctl -c /etc/regent/regent.yml doctor"))));
+        return Finding.ifAny(
+                NOT_EXAMINED,
+                evidence,
+                List.of(new RemedyStep(
+                        "on the host of a member, with its configuration",
+                        "regentctl -c /etc/regent/regent.yml doctor")));
     }
 }

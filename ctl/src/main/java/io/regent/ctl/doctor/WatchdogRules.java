@@ -35,7 +35,7 @@ final class WatchdogRules {
                 remedy.add(new RemedyStep("on the host of " + member, "ls -l /dev/watchdog*"));
             }
         });
-        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(WATCHDOG_ABSENT, evidence, remedy));
+        return Finding.ifAny(WATCHDOG_ABSENT, evidence, remedy);
     }
 
     private static void lookAtDevice(Observations seen, List<String> evidence, List<RemedyStep> remedy) {

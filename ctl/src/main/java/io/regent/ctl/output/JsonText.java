@@ -1,7 +1,7 @@
 package io.regent.ctl.output;
 
-import io.regent.dcs.wire.Json;
 import io.regent.settings.yaml.Spelling;
+import io.regent.transport.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

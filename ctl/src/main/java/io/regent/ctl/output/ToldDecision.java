@@ -1,11 +1,11 @@
 package io.regent.ctl.output;
 
 import io.regent.dcs.MemberName;
+import io.regent.settings.Maps;
 import io.regent.transport.json.Json;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,10 +41,9 @@ public record ToldDecision(MemberName member, Instant first, Instant last, Map<S
                 || !(map.get("last") instanceof String last)) {
             return Optional.empty();
         }
-        var entry = new LinkedHashMap<String, Object>();
-        map.forEach((key, value) -> entry.put(String.valueOf(key), value));
         try {
-            return Optional.of(new ToldDecision(member, Instant.parse(first), Instant.parse(last), entry));
+            return Optional.of(
+                    new ToldDecision(member, Instant.parse(first), Instant.parse(last), Maps.withTextKeys(map)));
         } catch (DateTimeException e) {
             return Optional.empty();
         }

@@ -2,6 +2,7 @@ package io.regent.ctl.rollout;
 
 import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.Wire;
+import io.regent.settings.Maps;
 import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -114,9 +115,7 @@ public record RolloutRun(Map<String, Object> data) {
         if (data.get(STEPS) instanceof List<?> list) {
             for (Object step : list) {
                 if (step instanceof Map<?, ?> map) {
-                    var named = new LinkedHashMap<String, Object>();
-                    map.forEach((key, value) -> named.put(String.valueOf(key), value));
-                    steps.add(named);
+                    steps.add(Maps.withTextKeys(map));
                 }
             }
         }

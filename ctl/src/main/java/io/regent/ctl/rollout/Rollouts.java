@@ -1,5 +1,6 @@
 package io.regent.ctl.rollout;
 
+import io.regent.settings.Maps;
 import io.regent.transport.json.Json;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,9 +41,7 @@ public record Rollouts(Map<String, Object> document) {
         if (document.get(RUNS) instanceof List<?> list) {
             for (Object run : list) {
                 if (run instanceof Map<?, ?> map) {
-                    var named = new LinkedHashMap<String, Object>();
-                    map.forEach((key, value) -> named.put(String.valueOf(key), value));
-                    runs.add(new RolloutRun(named));
+                    runs.add(new RolloutRun(Maps.withTextKeys(map)));
                 }
             }
         }

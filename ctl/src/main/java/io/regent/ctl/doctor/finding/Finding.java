@@ -2,6 +2,7 @@ package io.regent.ctl.doctor.finding;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Something that is not well.
@@ -23,5 +24,10 @@ public record Finding(Check check, List<String> evidence, List<RemedyStep> remed
 
     public Finding(Check check, String evidence, RemedyStep... remedy) {
         this(check, List.of(evidence), List.of(remedy));
+    }
+
+    /** A finding, unless there is no evidence. */
+    public static Optional<Finding> ifAny(Check check, List<String> evidence, List<RemedyStep> remedy) {
+        return evidence.isEmpty() ? Optional.empty() : Optional.of(new Finding(check, evidence, remedy));
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.ctl.doctor.observation;
 
 import io.regent.dcs.BooleanText;
+import io.regent.settings.Maps;
 import io.regent.settings.values.Quantity;
 import io.regent.settings.values.ScalarText;
 import java.util.Arrays;
@@ -98,11 +99,7 @@ public record Document(Map<String, Object> values) {
 
     /** What is below a path. */
     public Document below(String path) {
-        return value(path)
-                .filter(Map.class::isInstance)
-                .map(Map.class::cast)
-                .map(Document::named)
-                .orElse(EMPTY);
+        return value(path).orElse(null) instanceof Map<?, ?> map ? new Document(Maps.withTextKeys(map)) : EMPTY;
     }
 
     private Optional<Object> value(String path) {
@@ -110,11 +107,5 @@ public record Document(Map<String, Object> values) {
         return dot < 0
                 ? Optional.ofNullable(values.get(path))
                 : below(path.substring(0, dot)).value(path.substring(dot + 1));
-    }
-
-    private static Document named(Map<?, ?> map) {
-        var named = new LinkedHashMap<String, Object>();
-        map.forEach((key, value) -> named.put(String.valueOf(key), value));
-        return new Document(named);
     }
 }

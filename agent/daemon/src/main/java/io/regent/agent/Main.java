@@ -15,7 +15,7 @@ import io.regent.settings.Checked;
 import io.regent.settings.InvalidSettings;
 import io.regent.settings.LogSettings;
 import io.regent.settings.WitnessSettings;
-import io.regent.settings.validation.Ports;
+import io.regent.settings.validation.Validation.Ports;
 import io.regent.transport.tls.InvalidTls;
 import java.io.PrintStream;
 import java.math.BigDecimal;

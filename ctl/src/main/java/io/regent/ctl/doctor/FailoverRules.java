@@ -14,11 +14,11 @@ import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.postgres.wal.ByteCount;
 import io.regent.settings.ShortLease;
-import io.regent.settings.SynchronousSettings.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +143,7 @@ final class FailoverRules {
     private static Optional<Finding> lagLimit(Observations seen) {
         long limit = seen.settings().maximumLagOnFailover();
         return limit < DEFAULT_MAXIMUM_LAG_ON_FAILOVER
-                        && seen.settings().synchronous().mode() == Mode.OFF
+                        && seen.settings().synchronous().mode() == SynchronousMode.OFF
                 ? Optional.of(new Finding(
                         LAG_LIMIT,
                         "maximum_lag_on_failover is %s: a busy cluster writes more between two looks"

@@ -47,6 +47,13 @@ public final class Dialogue implements AutoCloseable {
         return this;
     }
 
+    /** The screen, as soon as it has that many lines; for a program that does not end by itself. */
+    public String awaitLines(int count) {
+        WaitFor.until(
+                count + " lines on the screen", PATIENCE, () -> screen.lines().count() >= count);
+        return screen;
+    }
+
     /** All that was on the screen until the program ended. */
     public String toTheEnd() {
         WaitFor.until("the end of what is on the screen", PATIENCE, () -> !reader.isAlive());

@@ -349,16 +349,14 @@ public final class ProcessCluster {
      * What regentctl shows in a terminal of its own, in which somebody types.
      *
      * @param typed a format of {@code printf}
-     * @param lines after which the terminal is closed
      */
-    public String screen(String typed, int lines, String arguments) {
+    public String screen(String typed, String arguments) {
         String command = String.join(" ", commandLine(Product.REGENT)) + " " + arguments;
         return Shell.runUnprivileged(
                         List.of(
                                 "sh",
                                 "-c",
-                                "printf '%s' | timeout 120 script -qec '%s' /dev/null | head -n %d"
-                                        .formatted(typed, command, lines)),
+                                "printf '%s' | timeout 120 script -qec '%s' /dev/null".formatted(typed, command)),
                         environment(Product.REGENT))
                 .output();
     }

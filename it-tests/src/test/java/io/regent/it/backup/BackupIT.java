@@ -47,6 +47,15 @@ class BackupIT {
     final Clusters clusters = new Clusters();
 
     @Test
+    void pgbackrest_backs_up_the_standby() throws Exception {
+        var cluster = clusters.prepared(2);
+
+        backsUpTheStandby(
+                cluster, new PgBackRest(clusters.workspace(), cluster, SCHEDULE, EACH_MINUTE, Repository.WATCH_ONLY));
+    }
+
+    @Test
+    @FullRun.Only
     void pgbackrest_backs_up_the_standby_whichever_member_that_is() throws Exception {
         var cluster = clusters.prepared(2);
         var repository = new PgBackRest(clusters.workspace(), cluster, SCHEDULE, EACH_MINUTE, Repository.WATCH_ONLY);
@@ -74,6 +83,16 @@ class BackupIT {
 
     /** Returns the member that led, and is dead. */
     private static Node failsOverAfterABackup(ProcessCluster cluster, Repository repository) throws IOException {
+        backsUpTheStandby(cluster, repository);
+        Node first = cluster.awaitLeader();
+        Node second = cluster.replicas().getFirst();
+
+        first.killBoth();
+        cluster.awaitLeader(second);
+        return first;
+    }
+
+    private static void backsUpTheStandby(ProcessCluster cluster, Repository repository) throws IOException {
         cluster.startAgents();
         Node first = cluster.awaitLeader();
         Node second = cluster.replicas().getFirst();
@@ -89,10 +108,6 @@ class BackupIT {
         tells(cluster, "looked after by " + second, RESTORABLE, "Archive: takes segments");
         assertThat(second.logText()).contains("The backup is complete");
         assertThat(first.logText()).doesNotContain("Taking a backup");
-
-        first.killBoth();
-        cluster.awaitLeader(second);
-        return first;
     }
 
     /** Returns where the new backup was fetched to. */

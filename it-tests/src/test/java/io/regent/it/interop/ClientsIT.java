@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.FreePorts;
+import io.regent.FullRun;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Distribution;
@@ -36,6 +37,7 @@ class ClientsIT {
     final Clusters clusters = new Clusters();
 
     @Test
+    @FullRun.Only
     void libpq_finds_the_primary_among_several_hosts_across_a_failover() {
         var processCluster = clusters.of(2);
         var former = processCluster.awaitLeader();

@@ -3,6 +3,7 @@ package io.regent.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
@@ -204,6 +205,7 @@ class PatronictlIT {
     /** No agent of ours takes part in such a cluster, so it is one that Patroni's agents have recorded. */
     @Spec({"CTL-013", "CTL-014", "CTL-022", "CTL-041", "HA-202"})
     @Test
+    @FullRun.Only
     void both_tools_say_the_same_of_a_citus_cluster() throws IOException {
         assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
         var processCluster = clusters.prepared(1);
@@ -283,8 +285,11 @@ class PatronictlIT {
     }
 
     private static void a_terminal_shows_colours_and_is_redrawn_in_place(ProcessCluster processCluster) {
-        var edited = processCluster.screen("n\\n", 100, "edit-config -s maximum_lag_on_failover=5");
-        var watched = processCluster.screen("", 20, "list -w 0.1");
+        var edited = processCluster.screen("n\\n", "edit-config -s maximum_lag_on_failover=5");
+        String watched;
+        try (var list = processCluster.dialogue("list -w 0.1")) {
+            watched = list.awaitLines(20);
+        }
 
         assertThat(edited)
                 .contains("\033[32m+maximum_lag_on_failover: 5\033[0m", "Apply these changes? [y/N]: ")

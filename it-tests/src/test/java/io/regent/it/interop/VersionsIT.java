@@ -44,8 +44,8 @@ class VersionsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {13, 17, 18, 19})
+    @FullRun.Only
     void a_cluster_is_made_switched_over_failed_over_and_rewound(int version) throws Exception {
-        FullRun.onlyUnless(version == 13);
         assumeTrue(PostgresVersions.present().containsKey(version), "PostgreSQL " + version + " cannot be had here");
         ProcessCluster processCluster = clusters.of(2, PostgresVersions.server(version));
         Node first = processCluster.awaitLeader();
@@ -92,7 +92,7 @@ class VersionsIT {
         assertThat(primary.exitCode()).isNotZero();
         assertThat(primary.logText()).containsIgnoringCase("system ID mismatch");
 
-        assertThat(processCluster.screen("demo\\nYes I am aware\\n", 100, "remove " + processCluster.scope()))
+        assertThat(processCluster.screen("demo\\nYes I am aware\\n", "remove " + processCluster.scope()))
                 .doesNotContain("Error");
         primary.startAgent();
         processCluster.awaitLeader(primary);

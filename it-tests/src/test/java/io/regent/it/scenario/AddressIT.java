@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.regent.FreePorts;
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -29,6 +30,7 @@ class AddressIT {
 
     @Test
     @Spec({"CFG-088", "CFG-090"})
+    @FullRun.Only
     void a_leader_moves_when_its_server_starts_and_no_standby_loses_it_before() throws Exception {
         var processCluster = clusters.of(2);
         var leader = processCluster.awaitLeader();

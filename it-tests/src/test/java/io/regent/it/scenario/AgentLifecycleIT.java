@@ -70,21 +70,6 @@ class AgentLifecycleIT {
     }
 
     @Test
-    @Spec("IF-001")
-    void a_frozen_agent_neither_answers_nor_keeps_the_lease() {
-        var processCluster = clusters.shared(2);
-        var former = processCluster.awaitLeader();
-
-        former.sendAgent(Pid.Signal.STOP);
-        assertThat(former.status("/liveness")).isZero();
-        var leader = processCluster.awaitLeaderOtherThan(former);
-        former.sendAgent(Pid.Signal.CONT);
-
-        processCluster.awaitSettled();
-        assertThat(processCluster.awaitLeader()).isSameAs(leader);
-    }
-
-    @Test
     @Spec({"CFG-053", "CFG-152", "HA-209"})
     void sighup_applies_what_was_changed_in_the_file_and_takes_back_what_was_changed_beside_it() throws Exception {
         var processCluster = clusters.of(1);
@@ -188,6 +173,7 @@ class AgentLifecycleIT {
 
     /** As Kubernetes and its like exchange a secret: the link to a folder leads to another one, and nobody sends a signal. */
     @Test
+    @FullRun.Only
     void a_password_in_a_file_of_its_own_is_taken_over_when_the_file_is_exchanged() throws Exception {
         var processCluster = clusters.of(2);
         var leader = processCluster.awaitLeader();
@@ -273,14 +259,15 @@ class AgentLifecycleIT {
     @Test
     @Spec({"IF-004", "CFG-040"})
     void a_second_agent_of_the_same_name_leaves_before_it_touches_anything() {
-        var processCluster = clusters.of(1);
+        var processCluster = clusters.shared(2);
         var node = processCluster.awaitLeader();
         var postmaster = node.postmaster();
 
         int code = node.startTwin().awaitExit(PATIENCE);
 
         assertThat(code).isNotZero();
-        assertThat(clusters.workspace().lastLines())
+        assertThat(node.log().resolveSibling(node.name() + "-twin.log"))
+                .content()
                 .contains("CRITICAL: Can't start; there is already a node named '%s' running".formatted(node.name()));
         assertThat(node.postmaster()).isEqualTo(postmaster);
         assertThat(node.answersPrimary()).isTrue();

@@ -52,6 +52,7 @@ class BadInputIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
     void a_mistake_in_the_file_is_named(String what, String named, UnaryOperator<String> mistake) throws IOException {
+        FullRun.onlyUnless(named.equals("bin_dir") || what.equals("malformed YAML"));
         var node = clusters.prepared(1).nodes().getFirst();
         Files.writeString(node.configuration(), mistake.apply(Files.readString(node.configuration())));
 

@@ -7,6 +7,7 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.ContainerEngine;
@@ -73,6 +74,7 @@ class ContainerIT {
 
     @Test
     @Spec({"IF-002", "IF-003"})
+    @FullRun.Only
     void others_take_over_from_a_container_that_is_killed_and_from_one_that_is_stopped() throws IOException {
         var network = clusters.workspace().closing(Network.newNetwork());
         var members = new ArrayList<>(

@@ -2,6 +2,7 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -62,6 +63,7 @@ class DcsOutageIT {
 
     /** The lease of the leader goes on in such an etcd, and nobody else would get it. */
     @Test
+    @FullRun.Only
     void a_switchover_that_was_scheduled_before_etcd_became_full_stops_nobody() throws Exception {
         var processCluster = clusters.of(2);
         var leader = processCluster.awaitLeader();

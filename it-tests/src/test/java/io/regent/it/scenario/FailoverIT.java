@@ -91,21 +91,4 @@ class FailoverIT {
         }
         return Optional.empty();
     }
-
-    @Test
-    void a_replica_that_loses_its_server_streams_again() throws Exception {
-        var processCluster = clusters.of(2);
-        var leader = processCluster.awaitLeader();
-        var replica = processCluster.replicas().getFirst();
-
-        var postmaster = replica.postmaster();
-        replica.killPostgres();
-        WaitFor.until(
-                "another server",
-                PATIENCE,
-                () -> replica.postmaster().isPresent() && !replica.postmaster().equals(postmaster));
-        processCluster.awaitSettled();
-
-        assertThat(processCluster.awaitLeader()).isSameAs(leader);
-    }
 }

@@ -2,6 +2,7 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -56,18 +57,20 @@ class FencingIT {
     }
 
     @Test
-    @Spec({"LES-045", "LES-140"})
+    @Spec({"IF-001", "LES-045", "LES-140"})
     void a_server_whose_agent_stands_still_does_not_outlive_the_lease() {
         var processCluster = clusters.shared(2);
         var former = processCluster.awaitLeader();
         int before = former.logText().length();
 
         former.sendAgent(Pid.Signal.STOP);
+        assertThat(former.status("/liveness")).isZero();
         var leader = processCluster.awaitLeaderOtherThan(former);
         former.sendAgent(Pid.Signal.CONT);
 
         assertEndedBeforeTheLease(former, before, leader);
         processCluster.awaitSettled();
+        assertThat(processCluster.awaitLeader()).isSameAs(leader);
     }
 
     /** The supervisor says when no process of the server was left, to the second, and the successor when it had the lease. */
@@ -89,6 +92,7 @@ class FencingIT {
 
     @Test
     @Spec("IF-002")
+    @FullRun.Only
     void a_server_whose_agent_comes_back_in_time_lives_on_past_the_lease_of_the_dead() throws IOException {
         var processCluster = clusters.shared(2);
         var leader = processCluster.awaitLeader();

@@ -53,6 +53,23 @@ class OperationsIT {
         assertThat(timeline(leader)).isEqualTo(timeline);
     }
 
+    @Test
+    void a_replica_that_loses_its_server_streams_again() throws Exception {
+        var processCluster = clusters.shared(3);
+        var leader = processCluster.awaitLeader();
+        var replica = processCluster.replicas().getFirst();
+
+        var postmaster = replica.postmaster();
+        replica.killPostgres();
+        WaitFor.until(
+                "another server",
+                PATIENCE,
+                () -> replica.postmaster().isPresent() && !replica.postmaster().equals(postmaster));
+        processCluster.awaitSettled();
+
+        assertThat(processCluster.awaitLeader()).isSameAs(leader);
+    }
+
     @Spec({"HA-160", "HA-163"})
     @Test
     void in_pause_a_server_that_stops_stays_stopped() throws Exception {

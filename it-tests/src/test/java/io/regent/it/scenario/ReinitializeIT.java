@@ -67,6 +67,7 @@ class ReinitializeIT {
     }
 
     private static void assertDoneInPause(ProcessCluster processCluster, Node replica) throws IOException {
+        processCluster.configure(copiesAt("1000M"));
         processCluster.pause();
         processCluster
                 .ctl("reinit", processCluster.scope(), replica.name(), "--force", "--wait")

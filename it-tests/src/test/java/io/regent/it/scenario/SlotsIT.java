@@ -31,7 +31,7 @@ class SlotsIT {
     @Test
     @Spec({"CFG-037", "HA-131"})
     void slots_of_somebody_else_survive_a_switchover_and_unknown_ones_do_not_stay() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(2);
         var former = processCluster.awaitLeader();
         var other = processCluster.replicas().getFirst();
         processCluster.configure("{\"ignore_slots\":[{\"name\":\"theirs\",\"type\":\"physical\"}]}");
@@ -89,7 +89,7 @@ class SlotsIT {
     @Test
     @Spec({"CFG-034", "HA-123"})
     void a_permanent_slot_is_on_every_member_and_keeps_its_place_whoever_leads() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(2);
         var former = processCluster.awaitLeader();
         var other = processCluster.replicas().getFirst();
         processCluster.configure("{\"slots\":{\"backup\":{\"type\":\"physical\"},\"No\":{}}}");

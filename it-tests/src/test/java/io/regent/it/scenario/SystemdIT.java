@@ -3,6 +3,7 @@ package io.regent.it.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.ToolCache;
 import io.regent.it.harness.Clusters;
@@ -95,6 +96,7 @@ class SystemdIT {
 
     /** Debian's, and that of the Patroni whose place Regent takes, which waits to be notified. */
     @Test
+    @FullRun.Only
     void the_units_of_patroni_do_for_regent() throws IOException {
         var folder = "usr/lib/systemd/system/patroni.service";
         var units = Stream.of(Path.of("/", folder), ToolCache.folder("patroni").resolve(folder))

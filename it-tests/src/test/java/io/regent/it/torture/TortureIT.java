@@ -21,8 +21,8 @@ class TortureIT {
     @CsvSource(delimiter = '|', textBlock = """
             raft  | quorum | power-cut:leader:0:10,cut-others:standby-1:5:15
             etcd3 | sync   | freeze-host:leader:0:30,disk-full:standby-1:5:15;cut-servers:leader:0:45""")
+    @FullRun.Only
     void a_cluster_keeps_its_promises_through_a_round_of_faults(String store, String mode, String faults) {
-        FullRun.onlyUnless(store.equals("raft"));
         var top = Distribution.top();
         var torture = Shell.run(
                 List.of(

@@ -3,6 +3,7 @@ package io.regent.postgres.parameters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.postgres.PostgresVersions;
 import io.regent.postgres.catalogue.SettingsTable;
@@ -56,6 +57,7 @@ class SpellingsTest {
     @Spec("LES-117")
     void the_agent_means_by_every_spelling_what_the_server_does(int version, Value value, String spelling)
             throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.servers().lastKey());
         ServerSetting serverSetting =
                 SettingsTable.of(version).find(value.name()).orElseThrow();
         var running = new GucSetting(

@@ -3,6 +3,7 @@ package io.regent.restapi.server;
 import static io.regent.restapi.TestSettings.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.FakeStatus;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class FuzzTest {
 
-    private static final int REQUESTS = 10_000;
+    private static final int REQUESTS = FullRun.count(2_000, 10_000);
     private static final int CLIENTS = 4;
     private static final Pattern INSIDE = Pattern.compile("Exception|\\tat |java\\.|io\\.regent|undertow\\.|Error: ");
     private static final Pattern ANSWER = Pattern.compile("HTTP/1\\.[01] (2|4|5)[0-9][0-9] [\\s\\S]*");

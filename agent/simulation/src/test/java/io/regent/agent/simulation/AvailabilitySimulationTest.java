@@ -10,7 +10,6 @@ import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,8 +72,7 @@ class AvailabilitySimulationTest {
     @MethodSource("setups")
     void lasting_faults_that_overlap_keep_their_bounds(Wiring setup) {
         SimulationTest.assertSound(
-                new Histories(3, Duration.ofMinutes(12), Kind.random(), setup),
-                LongStream.rangeClosed(1, 10).boxed().toList());
+                new Histories(3, Duration.ofMinutes(12), Kind.random(), setup), SimulationTest.seeds(1, 10));
     }
 
     @ParameterizedTest

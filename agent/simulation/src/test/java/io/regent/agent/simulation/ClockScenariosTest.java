@@ -7,6 +7,7 @@ import static io.regent.agent.simulation.Play.play;
 import static io.regent.agent.simulation.Play.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.agent.cycle.Performer;
 import io.regent.agent.decision.Action;
@@ -88,7 +89,7 @@ class ClockScenariosTest {
     @Test
     void a_loop_that_stands_still_at_any_step_makes_no_second_writer() {
         var noFaults = new SimulatedPlan(Duration.ofMinutes(4), List.of());
-        for (long step = 0; step < 150; step++) {
+        for (long step = 0; step < 150; step += FullRun.count(7, 1)) {
             long[] left = {step};
             Wiring wiring = new Wiring() {
                 @Override

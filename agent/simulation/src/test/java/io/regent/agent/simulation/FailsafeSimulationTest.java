@@ -2,6 +2,7 @@ package io.regent.agent.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.Wiring;
@@ -50,7 +51,7 @@ class FailsafeSimulationTest {
 
     @Test
     void trouble_with_the_store_makes_no_second_writer() {
-        assertSound(THREE, LongStream.rangeClosed(501, 600).boxed().toList());
+        assertSound(THREE, SimulationTest.seeds(501, 600));
     }
 
     @Test
@@ -59,6 +60,7 @@ class FailsafeSimulationTest {
     }
 
     @Test
+    @FullRun.Only
     void fresh_seeds_make_no_second_writer() {
         List<Long> fresh = new Random().longs(10).boxed().toList();
         System.out.println("fresh seeds: " + fresh);
@@ -67,9 +69,7 @@ class FailsafeSimulationTest {
 
     @Test
     void every_kind_of_trouble_makes_no_second_writer() {
-        assertSound(
-                new Histories(3, LENGTH, Kind.random(), FAILSAFE),
-                LongStream.rangeClosed(601, 630).boxed().toList());
+        assertSound(new Histories(3, LENGTH, Kind.random(), FAILSAFE), SimulationTest.seeds(601, 630));
     }
 
     @Test

@@ -133,7 +133,7 @@ class HandOverScenariosTest {
     void no_lease_is_given_up_while_the_store_would_give_it_to_nobody() {
         var kinds = EnumSet.of(FULL_STORE, SWITCHOVER, Kind.SCHEDULED_SWITCHOVER, Kind.FAILOVER);
         Duration length = LIMIT.multipliedBy(20);
-        for (long seed = 1; seed <= 40; seed++) {
+        for (long seed : SimulationTest.seeds(1, 40)) {
             try (var stage = new Stage(seed, 3, Wiring.whole())) {
                 assertThat(becomesHealthy(stage)).isTrue();
                 List<MemberName> members =

@@ -2,6 +2,7 @@ package io.regent.agent.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
@@ -37,7 +38,8 @@ class SimulationTest {
     private static final Histories THREE = new Histories(3, LENGTH, Kind.random(), Wiring.whole());
 
     /** Run once for all tests that look at them. */
-    private static final Supplier<List<Histories.Ended>> KNOWN = once(() -> THREE.all(seeds(1, 200)));
+    private static final Supplier<List<Histories.Ended>> KNOWN =
+            once(() -> THREE.all(LongStream.rangeClosed(1, 200).boxed().toList()));
 
     @Test
     void the_known_seeds_keep_every_promise() {
@@ -55,6 +57,7 @@ class SimulationTest {
     }
 
     @Test
+    @FullRun.Only
     void fresh_seeds_keep_every_promise() {
         List<Long> fresh = new Random().longs(40).boxed().toList();
         System.out.println("fresh seeds: " + fresh);
@@ -102,8 +105,12 @@ class SimulationTest {
         };
     }
 
-    private static List<Long> seeds(long first, long last) {
-        return LongStream.rangeClosed(first, last).boxed().toList();
+    /** The whole range in {@code ./test all}, and its first fifth in {@code ./test}. */
+    static List<Long> seeds(int first, int last) {
+        int all = last - first + 1;
+        return LongStream.range(first, first + FullRun.count(Math.ceilDiv(all, 5), all))
+                .boxed()
+                .toList();
     }
 
     static List<Histories.Ended> assertSound(Histories histories, Collection<Long> seeds) {

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -112,8 +111,7 @@ class StoreScenariosTest {
                 Kind.CHANGE_TTL, Kind.SLOW_STORE, Kind.LOST_REPLIES, Kind.HANG_LOOP, Kind.WATCH_CANCELLED, Kind.PAUSE);
         var histories = new Histories(3, Duration.ofMinutes(12), kinds, Wiring.whole());
 
-        SimulationTest.assertSound(
-                histories, LongStream.rangeClosed(1, 60).boxed().toList());
+        SimulationTest.assertSound(histories, SimulationTest.seeds(1, 60));
     }
 
     @Test

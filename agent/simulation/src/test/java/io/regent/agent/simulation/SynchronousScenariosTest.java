@@ -24,7 +24,6 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -197,8 +196,7 @@ class SynchronousScenariosTest {
         var wiring = Wiring.synchronous(new SynchronousSettings(mode, false, 1, -1));
         var histories = new Histories(3, Duration.ofMinutes(12), kinds, wiring);
 
-        SimulationTest.assertSound(
-                histories, LongStream.rangeClosed(1, 30).boxed().toList());
+        SimulationTest.assertSound(histories, SimulationTest.seeds(1, 30));
     }
 
     /**
@@ -212,7 +210,7 @@ class SynchronousScenariosTest {
         FullRun.onlyUnless(strict == (mode == SynchronousMode.QUORUM));
         var reached = new TreeSet<Rule>();
         for (Accident accident : Accident.values()) {
-            for (int second = 45; second < 85; second++) {
+            for (int second = 45; second < 85; second += FullRun.count(4, 1)) {
                 var at = Duration.ofSeconds(second);
                 play(Wiring.synchronous(new SynchronousSettings(mode, strict, 1, -1)), stage -> {
                     giveUp(stage, accident, at);

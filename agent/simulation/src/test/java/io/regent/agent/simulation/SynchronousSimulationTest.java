@@ -8,7 +8,6 @@ import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Goal: in synchronous and quorum mode no order of faults loses what was acknowledged (O2). Method: as in {@link SimulationTest}. */
@@ -48,9 +47,8 @@ class SynchronousSimulationTest {
         return kinds;
     }
 
-    private static void assertSound(int members, SynchronousSettings wanted, long first, long last, Set<Kind> kinds) {
+    private static void assertSound(int members, SynchronousSettings wanted, int first, int last, Set<Kind> kinds) {
         SimulationTest.assertSound(
-                new Histories(members, LENGTH, kinds, Wiring.synchronous(wanted)),
-                LongStream.rangeClosed(first, last).boxed().toList());
+                new Histories(members, LENGTH, kinds, Wiring.synchronous(wanted)), SimulationTest.seeds(first, last));
     }
 }

@@ -4,7 +4,6 @@ import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.Wiring;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,7 +20,6 @@ class WatchdogSimulationTest {
         faults.add(Kind.FREEZE_BACKEND);
         var histories = new Histories(3, LENGTH, faults, Wiring.watchdogInsteadOfFence());
 
-        SimulationTest.assertSound(
-                histories, LongStream.rangeClosed(601, 640).boxed().toList());
+        SimulationTest.assertSound(histories, SimulationTest.seeds(601, 640));
     }
 }

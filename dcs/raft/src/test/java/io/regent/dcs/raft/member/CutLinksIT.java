@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CutLinksIT {
 
     private static final int STORES = 4;
-    private static final int CUTS = FullRun.count(200, 1000);
+    private static final int CUTS = FullRun.count(60, 1000);
     private static final int ROUNDS = Integer.getInteger("regent.raft.rounds", 20);
     private static final int SNAPSHOT_EVERY = 30;
     private static final Duration TO_COMMIT = Duration.ofSeconds(60);

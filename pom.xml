@@ -17,8 +17,8 @@
   <modules>
     <module>postgres</module>
     <module>watchdog</module>
-    <module>agent</module>
     <module>dcs</module>
+    <module>agent</module>
     <module>restapi</module>
     <module>ctl</module>
     <module>ctl/patroni</module>
@@ -47,6 +47,8 @@
     <regent.jdk>[25,26)</regent.jdk>
     <!-- where tests put what they throw away afterwards; ./test takes memory where there is enough -->
     <test.folder>/tmp</test.folder>
+    <!-- In a JVM that lives for a minute or two, C2 takes more CPU time than it saves. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -Djava.io.tmpdir=${test.folder} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
 
     <jetcd.version>0.8.7</jetcd.version>
     <grpc.version>1.82.4</grpc.version>
@@ -348,7 +350,7 @@
           <configuration>
             <!-- ./test names what passed only then (decision 61) -->
             <rerunFailingTestsCount>1</rerunFailingTestsCount>
-            <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.io.tmpdir=${test.folder} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+            <argLine>-Xmx512m ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.limit}</forkedProcessTimeoutInSeconds>
             <properties>
@@ -450,7 +452,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>-Xmx2g -XX:+UseParallelGC -Djava.io.tmpdir=${test.folder} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+          <argLine>-Xmx2g ${test.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${test.limit}</forkedProcessTimeoutInSeconds>
           <properties>

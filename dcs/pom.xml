@@ -12,12 +12,13 @@
   <modules>
     <module>transport</module>
     <module>core</module>
-    <module>etcd</module>
+    <!-- the longest tests first -->
+    <module>raft</module>
     <module>etcd3</module>
-    <module>consul</module>
     <module>zookeeper</module>
     <module>kubernetes</module>
-    <module>raft</module>
+    <module>consul</module>
+    <module>etcd</module>
   </modules>
 
   <!--

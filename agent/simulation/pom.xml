@@ -36,7 +36,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- the threads of simulated agents run on an executor of ours, and a process that was killed leaves them behind -->
-          <argLine>-Xmx2g -XX:+UseParallelGC -Djdk.trackAllThreads=false --add-opens java.base/java.lang=ALL-UNNAMED -Djava.io.tmpdir=${test.folder} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+          <argLine>-Xmx2g -XX:+UseParallelGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -Djdk.trackAllThreads=false --add-opens java.base/java.lang=ALL-UNNAMED -Djava.io.tmpdir=${test.folder} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -33,10 +33,6 @@
       <!-- The tests against a real etcd wait for leases to end, which is too slow for every build. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <argLine>-Xmx512m</argLine>
-          <trimStackTrace>false</trimStackTrace>
-        </configuration>
         <executions>
           <execution>
             <goals>

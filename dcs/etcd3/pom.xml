@@ -51,10 +51,6 @@
       <!-- The tests against a real etcd wait for leases to end, which is too slow for every build. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <argLine>-Xmx512m -Djava.io.tmpdir=${test.folder} --enable-native-access=ALL-UNNAMED</argLine>
-          <trimStackTrace>false</trimStackTrace>
-        </configuration>
         <executions>
           <execution>
             <goals>

@@ -47,10 +47,6 @@
       <!-- The tests against an API server wait for leases to end, which is too slow for every build. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <argLine>-Xmx512m -Djava.io.tmpdir=${test.folder}</argLine>
-          <trimStackTrace>false</trimStackTrace>
-        </configuration>
         <executions>
           <execution>
             <goals>

@@ -77,14 +77,24 @@ class EtcdServerIT {
         try (var server = EtcdServer.start(V2, "--auto-tls");
                 DcsStore store = store(server, Map.of("protocol", "https", "username", "root", "password", "wrong"))) {
             enableLogins(server);
-            store.deadline(Duration.ofSeconds(3));
-            assertThat(store.acquire(PG_1, TTL)).asString().contains("Unanswered", "Insufficient credentials");
+            assertThat(refusal(store)).asString().contains("Unanswered", "Insufficient credentials");
 
             store.credentials(settings(server, Map.of("username", "root", "password", "secret")));
             // etcd takes its time over each password
             store.deadline(Duration.ofSeconds(30));
 
             assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
+        }
+    }
+
+    /** A refused login is retried until the deadline. On a busy machine the first one may pass before etcd has checked the password. */
+    private static LeaseAnswer refusal(DcsStore store) {
+        for (int seconds = 3; ; seconds *= 2) {
+            store.deadline(Duration.ofSeconds(seconds));
+            LeaseAnswer answer = store.acquire(PG_1, TTL);
+            if (answer.toString().contains("Insufficient credentials") || seconds > 30) {
+                return answer;
+            }
         }
     }
 

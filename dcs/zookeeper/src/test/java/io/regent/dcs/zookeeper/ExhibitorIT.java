@@ -3,6 +3,7 @@ package io.regent.dcs.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,20 +59,13 @@ class ExhibitorIT {
             assertThat(store.read())
                     .isEqualTo(new ReadAnswer.Unreachable("exhibitor has not said yet which servers zookeeper has"));
             answer = "{\"servers\":[\"127.0.0.1\"],\"port\":1}";
-            await(() -> store.read().toString().contains("127.0.0.1:1: "));
+            Await.until(() -> store.read().toString().contains("127.0.0.1:1: "));
 
             String port = server.address().replaceFirst(".*:", "");
             answer = "{\"servers\":[\"127.0.0.1\"],\"port\":" + port + "}";
-            await(() -> store.write(ClusterKey.CONFIG, "{\"ttl\":33}", new Precondition.Anything())
+            Await.until(() -> store.write(ClusterKey.CONFIG, "{\"ttl\":33}", new Precondition.Anything())
                     instanceof WriteAnswer.Done);
-            await(() -> nested.read().toString().contains("ttl=33"));
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("time waited").isLessThan(end);
+            Await.until(() -> nested.read().toString().contains("ttl=33"));
         }
     }
 }

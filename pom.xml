@@ -348,8 +348,6 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- ./test names what passed only then (decision 61) -->
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
             <argLine>-Xmx512m ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.limit}</forkedProcessTimeoutInSeconds>

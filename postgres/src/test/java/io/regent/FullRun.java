@@ -34,7 +34,8 @@ public final class FullRun {
         return isOn() ? full : plain;
     }
 
-    private static boolean isOn() {
+    /** Whether this is {@code ./test all}. */
+    public static boolean isOn() {
         return Boolean.getBoolean(PROPERTY);
     }
 }

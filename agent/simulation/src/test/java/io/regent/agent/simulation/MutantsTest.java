@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ class MutantsTest {
 
     private static final long SEEDS = 200;
     private static final long COVERED_SEEDS = FullRun.count(1, 3);
+    private static final boolean REWRITE = "rewrite".equals(System.getProperty("golden"));
 
     private static final Path REMEMBERED = Path.of("src/test/resources/io/regent/agent/simulation/mutants.seeds");
 
@@ -53,7 +55,7 @@ class MutantsTest {
                 trial.getValue().get().ifPresent(seed -> CAUGHT.put(trial.getKey(), seed));
             }
         }
-        if ("rewrite".equals(System.getProperty("golden"))) {
+        if (REWRITE) {
             Files.write(
                     REMEMBERED,
                     Mutant.all().stream()
@@ -90,13 +92,16 @@ class MutantsTest {
     }
 
     private static OptionalLong caughtIn(Mutant mutant, @Nullable Long remembered) {
+        // The run without the fault is the longer one. For a remembered seed it has passed before, and ./test all
+        // repeats it.
+        LongPredicate trusted = seed -> !FullRun.isOn() && !REWRITE && remembered != null && seed == remembered;
         try (var trial = new MutantTrial(mutant.name(), mutant.experiment())) {
             return LongStream.concat(
                             remembered == null ? LongStream.empty() : LongStream.of(remembered),
                             LongStream.rangeClosed(1, SEEDS))
                     .filter(seed -> trial.broken(seed)
                             .filter(found -> found.what().startsWith(mutant.oracle() + ":"))
-                            .filter(_ -> trial.isSound(seed))
+                            .filter(_ -> trusted.test(seed) || trial.isSound(seed))
                             .isPresent())
                     .findFirst();
         }

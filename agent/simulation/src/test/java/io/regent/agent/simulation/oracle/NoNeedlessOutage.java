@@ -16,6 +16,8 @@ import io.regent.dcs.SynchronousMode;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.LeaseTiming;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -25,6 +27,9 @@ import java.util.Optional;
 final class NoNeedlessOutage implements Oracle {
     private final FaultLog faults;
     private long[] stops = new long[0];
+
+    /** As of the sample before: a restarted agent takes an ordinary lease within the 100 ms in which its short one ends. */
+    private final Map<SimulatedNode, LeaseTiming> timings = new HashMap<>();
 
     NoNeedlessOutage(FaultLog faults) {
         this.faults = faults;
@@ -42,9 +47,11 @@ final class NoNeedlessOutage implements Oracle {
             SimulatedNode node = world.nodes().get(i);
             long before = stops[i];
             stops[i] = node.server().primaryStops() + node.resets();
+            LeaseTiming timing = timings.getOrDefault(node, node.timing());
+            timings.put(node, node.timing());
             if (stops[i] > before
                     && world.settings()
-                            .filter(settings -> !new Stop(world, node, settings, faults).isRequired())
+                            .filter(settings -> !new Stop(world, node, timing, settings, faults).isRequired())
                             .isPresent()) {
                 return Optional.of(
                         "O13: the primary %s is stopped, and no fault or request requires that".formatted(node.name()));
@@ -54,7 +61,8 @@ final class NoNeedlessOutage implements Oracle {
     }
 
     /** A stop of the primary on a node that begins now. */
-    private record Stop(World world, SimulatedNode node, ClusterSettings settings, FaultLog faults) {
+    private record Stop(
+            World world, SimulatedNode node, LeaseTiming timing, ClusterSettings settings, FaultLog faults) {
         boolean isRequired() {
             return faults.lastLeader().filter(node::equals).isEmpty()
                     || wasRequested()
@@ -70,7 +78,7 @@ final class NoNeedlessOutage implements Oracle {
          * only if all members can consent.
          */
         private boolean leaseWasAtRisk() {
-            Duration tolerated = node.timing().retryTimeout().dividedBy(2);
+            Duration tolerated = timing.retryTimeout().dividedBy(2);
             boolean failsafeCovers = settings.failsafe()
                     && !aMemberMayHoldTheLease()
                     && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
@@ -95,7 +103,6 @@ final class NoNeedlessOutage implements Oracle {
         }
 
         private boolean serverWasUnusable() {
-            LeaseTiming timing = node.timing();
             return had(node, DISK_UNUSABLE)
                     || lasted(settings.regent().fencing().diskProbeTimeout().minusSeconds(5), DISK_HUNG)
                     || lasted(timing.loopWait().dividedBy(2), POSTMASTER_HUNG);
@@ -103,7 +110,7 @@ final class NoNeedlessOutage implements Oracle {
 
         /** A start or promotion may finish during the very cycle that gives it up. */
         private boolean cameUpTooLate() {
-            long cycle = node.timing().unhurried().loopWait().toNanos();
+            long cycle = timing.unhurried().loopWait().toNanos();
             return world.now() - node.server().writingSince() < cycle && had(node, Impairment.SERVER_FAILING);
         }
 
@@ -123,8 +130,8 @@ final class NoNeedlessOutage implements Oracle {
 
         /** What ended before the lease was last renewed for certain is no reason any more. */
         private Duration lookBack() {
-            LeaseTiming timing = node.timing().unhurried();
-            return timing.ttl().plus(timing.loopWait());
+            LeaseTiming unhurried = timing.unhurried();
+            return unhurried.ttl().plus(unhurried.loopWait());
         }
     }
 }

@@ -52,7 +52,6 @@ class MixedClusterIT {
     }
 
     @Test
-    @FullRun.Only
     void patroni_and_regent_consent_to_a_leader_of_the_other_without_the_dcs() throws Exception {
         assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
         var processCluster = clusters.of(List.of(PATRONI, REGENT, REGENT));

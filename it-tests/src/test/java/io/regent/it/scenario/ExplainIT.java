@@ -2,7 +2,6 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.FullRun;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.journal.CycleRecording;
@@ -31,7 +30,6 @@ class ExplainIT {
     final Clusters clusters = new Clusters();
 
     @Test
-    @FullRun.Only
     void a_switchover_and_a_failover_are_explained_by_one_command_and_decided_again_from_their_traces()
             throws Exception {
         var processCluster = clusters.of(3);

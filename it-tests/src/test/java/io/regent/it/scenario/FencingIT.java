@@ -2,7 +2,6 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -92,7 +91,6 @@ class FencingIT {
 
     @Test
     @Spec("IF-002")
-    @FullRun.Only
     void a_server_whose_agent_comes_back_in_time_lives_on_past_the_lease_of_the_dead() throws IOException {
         var processCluster = clusters.shared(2);
         var leader = processCluster.awaitLeader();

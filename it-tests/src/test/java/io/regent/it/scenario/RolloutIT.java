@@ -2,7 +2,6 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Writer;
 import io.regent.it.rollout.RolledCluster;
@@ -16,7 +15,6 @@ class RolloutIT {
     final Clusters clusters = new Clusters();
 
     @Test
-    @FullRun.Only
     void servers_take_over_what_needs_restarts_while_somebody_writes() throws Exception {
         var cluster = new RolledCluster(clusters.workspace());
         cluster.synchronous("on");

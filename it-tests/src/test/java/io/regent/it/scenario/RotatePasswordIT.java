@@ -2,7 +2,6 @@ package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -37,7 +36,6 @@ class RotatePasswordIT {
     final Clusters clusters = new Clusters();
 
     @Test
-    @FullRun.Only
     void every_role_gets_a_new_password_and_nobody_is_ever_locked_out() throws Exception {
         ProcessCluster cluster = clusters.of(3);
         Node leader = cluster.awaitLeader();

@@ -193,8 +193,9 @@ CLIENT_TOOLS=(haproxy:haproxy prometheus:prometheus patronictl:patroni python3-e
 # is_current FILE: whether it is there, and no source has changed since it was made
 is_current() { [ -e "$1" ] && [ -z "$(find . \( -name target -o -name .git \) -prune -o -newer "$1" -print -quit)" ]; }
 
-# Whether the distribution and the tools are there, each with the file that is made last, and no source has changed since: after ./test they are.
-is_built() { is_current target/regent/lib/regent.aot && is_current it-tests/target/test.classpath; }
+# Whether the distribution with its caches and the tools are there, and no source has changed since: after ./test they are.
+# Only the tools' file is compared. It is made last, and the build itself changes the folder it-tests after the caches are made.
+is_built() { [ -r target/regent/lib/regent.aot ] && is_current it-tests/target/test.classpath; }
 
 # package_with MAVEN-ARGUMENT...: names each module when it is begun; all else goes into the log
 package_with() {

@@ -51,7 +51,7 @@ final class OtherBuilds {
         try (var files = Files.newDirectoryStream(installed.resolve("lib"), "*.{jar,sh}")) {
             for (Path file : files) {
                 Path copy = Files.copy(file, lib.resolve(file.getFileName().toString()));
-                if (copy.getFileName().toString().startsWith("regent-agent-settings-")) {
+                if (copy.getFileName().toString().startsWith("regent-")) {
                     relabel(copy);
                 }
             }

@@ -468,8 +468,7 @@ public final class LocalPostgres implements Postgres {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        if (role instanceof StartAs.Primary
-                && control().filter(ControlData::lastSegmentClosed).isPresent()) {
+        if (role instanceof StartAs.Primary && isLastSegmentClosed()) {
             return new Outcome.Failed(
                     "the last WAL segment was given to the archive, so the server must start as a standby and be promoted");
         }
@@ -477,6 +476,15 @@ public final class LocalPostgres implements Postgres {
         start.warnings().forEach(LOG::warn);
         PreparedSettings now = start.prepared();
         return now.control().start(now.files().mainFile(), start.controlled().values(), permit);
+    }
+
+    /** Only a clean shutdown closes the segment, so a restart after a crash does not wait for {@code pg_controldata}. */
+    private boolean isLastSegmentClosed() {
+        boolean crashed = new DataDirectory(settings.dataDir())
+                .control()
+                .filter(file -> file.state() == ControlData.State.IN_PRODUCTION)
+                .isPresent();
+        return !crashed && control().filter(ControlData::lastSegmentClosed).isPresent();
     }
 
     private Outcome restartPrepared(StartAs role) throws IOException, InterruptedException, PreparedSettings.Unusable {

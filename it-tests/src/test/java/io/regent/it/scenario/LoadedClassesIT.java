@@ -3,12 +3,14 @@ package io.regent.it.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Distribution;
+import io.regent.it.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What an agent has loaded in its training, every agent loads at its start and keeps. */
+/** What a program has loaded in its training, it loads from its class cache at every start and keeps. */
 class LoadedClassesIT {
 
     @Test
@@ -20,5 +22,22 @@ class LoadedClassesIT {
                         .filter(line ->
                                 line.matches("(picocli|com/sun/jmx/mbeanserver|jdk/jfr|org/apache/ratis/server)/.*")))
                 .isEmpty();
+    }
+
+    @Test
+    void regentctl_finds_picocli_in_its_class_cache() {
+        var help = Shell.run(
+                List.of(
+                        Distribution.top()
+                                .resolve("target/regent/bin/regentctl")
+                                .toString(),
+                        "list",
+                        "--help"),
+                Map.of("REGENT_JAVA_HOME", System.getProperty("java.home"), "REGENT_JAVA_OPTS", "-verbose:class"));
+
+        assertThat(help.output().lines().filter(line -> line.contains(" picocli.CommandLine$Model$CommandSpec ")))
+                .singleElement()
+                .asString()
+                .endsWith("source: shared objects file");
     }
 }

@@ -97,6 +97,14 @@ class MemberCommandsTest {
                         "No changes to apply on member pg-3");
     }
 
+    @Test
+    void a_quoted_loop_wait_is_read_as_the_agents_read_it() {
+        var cli = members.cluster().put("config", "{\"loop_wait\":\"7\"}");
+
+        assertThat(cli.run("reload", "demo", "pg-2", "--force").linesBesideTables())
+                .containsExactly("Reload request received for member pg-2 and will be processed within 7 seconds");
+    }
+
     @Spec("CTL-019")
     @Test
     void only_a_yes_is_a_yes() {

@@ -4,13 +4,12 @@ import io.regent.ctl.output.NamedCluster;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Versioned;
+import io.regent.settings.LeaseTiming;
 import java.time.Duration;
 import java.util.Comparator;
 
 /** The time within which members notice a change of the store: the setting {@code loop_wait}. */
 final class LoopWait {
-
-    private static final Duration USUAL = Duration.ofSeconds(10);
 
     private LoopWait() {}
 
@@ -19,17 +18,15 @@ final class LoopWait {
         return clusters.parts().stream()
                 .map(part -> of(part.cluster()))
                 .max(Comparator.naturalOrder())
-                .orElse(USUAL);
+                .orElse(LeaseTiming.DEFAULT.loopWait());
     }
 
     static Duration of(Cluster cluster) {
         return cluster.config()
                 .map(Versioned::value)
                 .map(DynamicConfig::document)
-                .map(document -> document.get("loop_wait"))
-                .filter(Number.class::isInstance)
-                .map(Number.class::cast)
-                .map(seconds -> Duration.ofSeconds(seconds.longValue()))
-                .orElse(USUAL);
+                .map(LeaseTiming::requested)
+                .map(LeaseTiming::loopWait)
+                .orElse(LeaseTiming.DEFAULT.loopWait());
     }
 }

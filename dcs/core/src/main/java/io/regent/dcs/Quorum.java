@@ -46,7 +46,7 @@ public record Quorum(List<String> voters, SortedMap<String, String> missing) {
             return "the quorum is lost, and no failover is possible";
         }
         return switch (toleratedFailures()) {
-            case 0 -> "the DCS survives no further loss, so a failed host cannot be failed over";
+            case 0 -> "the DCS survives no further loss, so no failover is possible if one more voter fails";
             case 1 -> "the DCS survives 1 further loss";
             default -> "the DCS survives %d further losses".formatted(toleratedFailures());
         };

@@ -4,6 +4,7 @@ import static io.regent.it.backup.Archiving.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.ctl.InProcessRegentctl;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
@@ -162,7 +163,7 @@ class BackupIT {
 
         awaitMetric(node, "regent_archive_stuck_since", true);
         tells(cluster, "takes no segments since .*: archive command failed with exit code 1: cp: .*Permission denied");
-        assertThat(cluster.ctl("doctor").output()).contains("[archive-stuck]", "Permission denied", "Newest backup: ");
+        assertThat(InProcessRegentctl.run(cluster, "doctor").output()).contains("[archive-stuck]", "Permission denied", "Newest backup: ");
 
         Shell.run("chmod", "700", archive.toString()).orFail();
         endSegment(node);
@@ -233,7 +234,7 @@ class BackupIT {
 
     private static void tells(ProcessCluster cluster, String... patterns) {
         WaitFor.until("list -e to tell " + List.of(patterns), PATIENCE, () -> {
-            String told = cluster.ctl("list", "-e").output();
+            String told = InProcessRegentctl.run(cluster, "list", "-e").output();
             assertThat(patterns).allSatisfy(pattern -> assertThat(told).containsPattern(pattern));
             return true;
         });

@@ -55,8 +55,15 @@ class ClientsIT {
     }
 
     @Test
-    void haproxy_routes_writers_to_the_primary_and_readers_to_a_replica() {
+    void haproxy_follows_a_switchover_and_prometheus_reports_a_failover() throws IOException {
         var processCluster = clusters.of(2);
+
+        haproxy_routes_writers_to_the_primary_and_readers_to_a_replica(processCluster);
+        processCluster.awaitSettled();
+        prometheus_scrapes_every_member_draws_the_dashboard_and_tells_of_faults(processCluster);
+    }
+
+    private void haproxy_routes_writers_to_the_primary_and_readers_to_a_replica(ProcessCluster processCluster) {
         int writers = FreePorts.next();
         int readers = FreePorts.next();
         try (var haproxy = haproxy(processCluster, writers, readers)) {
@@ -73,9 +80,7 @@ class ClientsIT {
         }
     }
 
-    @Test
-    void prometheus_scrapes_every_member_draws_the_dashboard_and_tells_of_faults() throws IOException {
-        var processCluster = clusters.of(2);
+    private void prometheus_scrapes_every_member_draws_the_dashboard_and_tells_of_faults(ProcessCluster processCluster) throws IOException {
         // the rules wait for nothing here; ./test alerts has a fault for each of them
         var prometheus = Prometheus.start(
                 clusters.workspace(),

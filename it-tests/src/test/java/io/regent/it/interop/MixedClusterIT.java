@@ -5,6 +5,7 @@ import static io.regent.it.harness.Product.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
@@ -93,9 +94,7 @@ class MixedClusterIT {
         var leader = processCluster.awaitLeader();
         WaitFor.until(wanted + " to take over", LONG, () -> {
             if (!wanted.answersPrimary()) {
-                processCluster
-                        .ctl(
-                                REGENT,
+                InProcessRegentctl.run(processCluster,
                                 "switchover",
                                 processCluster.scope(),
                                 "--leader",

@@ -3,6 +3,8 @@ package io.regent.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import org.junit.jupiter.api.BeforeEach;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Child;
@@ -48,7 +50,7 @@ class PatronictlIT {
             "dsn|-r|replica",
             "edit-config|-s|maximum_lag_on_failover=2097152|-p|auto_explain.log_min_duration=1s",
             "edit-config|--force|-s|pause=null",
-            "query|-c|" + TYPES,
+            
             "query|--format|pretty|-c|SELECT 1 AS a, 'x' AS b UNION ALL SELECT 22, 'yy'",
             "query|--format|json|-c|SELECT 1 AS a, '' AS e, NULL AS z, '{\"a\":1}'::json AS j",
             "query|--format|yaml|-c|SELECT 1 AS b, true AS a",
@@ -94,13 +96,20 @@ class PatronictlIT {
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
+    private ForkingPatronictl patronictl;
+
+    @BeforeEach
+    void importPatronictl() {
+        assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
+        patronictl = clusters.workspace().closing(new ForkingPatronictl());
+    }
+
     @Spec({
         "CTL-002", "CTL-021", "CTL-045", "CTL-046", "CTL-047", "CTL-048", "CTL-049", "CTL-052", "CTL-053", "CTL-058",
         "CTL-050", "CTL-059"
     })
     @Test
     void both_tools_say_the_same_and_patronictl_switches_over() {
-        assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
         var processCluster = clusters.of(2);
         processCluster.awaitSettled();
 
@@ -109,10 +118,12 @@ class PatronictlIT {
                 .forEach(command -> softly.assertThat(answer(processCluster, Product.REGENT, command))
                         .as(command)
                         .isEqualTo(answer(processCluster, Product.PATRONI, command)));
+        // as processes, because timestamps are printed in the time zone of the process
+        String[] types = {"query", "-U", "postgres", "-d", "postgres", "-c", TYPES};
+        softly.assertThat(processCluster.ctl(Product.REGENT, types)).isEqualTo(processCluster.ctl(Product.PATRONI, types));
         ours_say_more(processCluster, softly);
         Map.of(Product.REGENT, "2097152", Product.PATRONI, "3145728")
-                .forEach((product, value) -> softly.assertThat(processCluster
-                                .ctl(product, "edit-config", "-q", "--force", "-s", "maximum_lag_on_failover=" + value)
+                .forEach((product, value) -> softly.assertThat(run(processCluster, product, "edit-config", "-q", "--force", "-s", "maximum_lag_on_failover=" + value)
                                 .orFail())
                         .isEqualTo("Configuration changed\n"));
         softly.assertThat(members(processCluster, Product.REGENT)).isEqualTo(members(processCluster, Product.PATRONI));
@@ -124,7 +135,7 @@ class PatronictlIT {
         questions_are_answered_in_a_terminal(processCluster);
     }
 
-    private static void ours_say_more(ProcessCluster processCluster, SoftAssertions softly) {
+    private void ours_say_more(ProcessCluster processCluster, SoftAssertions softly) {
         for (String command : SAME_BEGINNINGS) {
             softly.assertThat(answer(processCluster, Product.REGENT, command).output())
                     .as(command)
@@ -140,7 +151,7 @@ class PatronictlIT {
     }
 
     /** The same servers are recorded once more, with their roles exchanged. */
-    private static void a_server_that_is_not_what_is_recorded_of_it_is_not_asked(ProcessCluster processCluster) {
+    private void a_server_that_is_not_what_is_recorded_of_it_is_not_asked(ProcessCluster processCluster) {
         var keys = new KeysInEtcd(processCluster.etcd());
         String member = "{\"conn_url\":\"postgres://127.0.0.1:%d/postgres\",\"role\":\"%s\"}";
         keys.put(
@@ -207,7 +218,6 @@ class PatronictlIT {
     @Test
     @FullRun.Only
     void both_tools_say_the_same_of_a_citus_cluster() throws IOException {
-        assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
         var processCluster = clusters.prepared(1);
         Path configuration = processCluster.nodes().getFirst().configuration();
         Files.writeString(configuration, Files.readString(configuration) + "citus: {group: 0, database: postgres}\n");
@@ -274,7 +284,7 @@ class PatronictlIT {
     }
 
     /** What has not changed since Debian's version: the title, the first columns, and what stands below the table. */
-    private static List<String> outline(ProcessCluster processCluster, Product product, String command) {
+    private List<String> outline(ProcessCluster processCluster, Product product, String command) {
         return answer(processCluster, product, command)
                 .output()
                 .lines()
@@ -309,18 +319,15 @@ class PatronictlIT {
         assertThat(watched.indexOf("\033[2J")).isEqualTo(watched.lastIndexOf("\033[2J"));
     }
 
-    private static void patronictl_switches_over(ProcessCluster processCluster) {
+    private void patronictl_switches_over(ProcessCluster processCluster) {
         var former = processCluster.awaitLeader();
         var candidate = processCluster.replicas().getFirst();
 
-        var table = processCluster.ctl(Product.PATRONI, "list").orFail();
+        var table = patronictl.run(processCluster, "list").orFail();
         WaitFor.until(
                 "a switchover to " + candidate,
                 PATIENCE,
-                () -> processCluster
-                        .ctl(
-                                Product.PATRONI,
-                                "switchover",
+                () -> patronictl.run(processCluster, "switchover",
                                 "--leader",
                                 former.name(),
                                 "--candidate",
@@ -337,11 +344,18 @@ class PatronictlIT {
         processCluster.awaitSettled();
     }
 
+    private Shell.Result run(ProcessCluster processCluster, Product product, String... arguments) {
+        return switch (product) {
+            case REGENT -> InProcessRegentctl.run(processCluster, arguments);
+            case PATRONI -> patronictl.run(processCluster, arguments);
+        };
+    }
+
     /** What a tool says, with its name and the time taken out. */
-    private static Shell.Result answer(ProcessCluster processCluster, Product product, String command) {
+    private Shell.Result answer(ProcessCluster processCluster, Product product, String command) {
         var words = Stream.of(
                 command.replace("query|", "query|-U|postgres|-d|postgres|").split("\\|"));
-        var result = processCluster.ctl(product, words.toArray(String[]::new));
+        var result = run(processCluster, product, words.toArray(String[]::new));
         return new Shell.Result(
                 result.code(),
                 result.output()
@@ -350,8 +364,8 @@ class PatronictlIT {
     }
 
     /** The rows of the list without the columns that have changed since Debian's version. */
-    private static List<List<Object>> members(ProcessCluster processCluster, Product product) {
-        return Json.parseArray(processCluster.ctl(product, "list", "-f", "json").orFail()).orElseThrow().stream()
+    private List<List<Object>> members(ProcessCluster processCluster, Product product) {
+        return Json.parseArray(run(processCluster, product, "list", "-f", "json").orFail()).orElseThrow().stream()
                 .map(Map.class::cast)
                 .map(row -> Stream.of("Cluster", "Member", "Host", "Role", "TL")
                         .<Object>map(row::get)
@@ -360,9 +374,8 @@ class PatronictlIT {
     }
 
     /** The first column of the tree. */
-    private static List<String> tree(ProcessCluster processCluster, Product product) {
-        return processCluster
-                .ctl(product, "topology")
+    private List<String> tree(ProcessCluster processCluster, Product product) {
+        return run(processCluster, product, "topology")
                 .orFail()
                 .lines()
                 .filter(line -> line.startsWith("|"))

@@ -76,13 +76,13 @@ class RestoreIT {
 
         assertThat(restored.refusal("--to", "xid:999999")).contains("Transaction 999999 has no commit in the log");
         assertThat(restored.restore().orFail()).contains("to backup:" + backup, "waits on " + restoring.name());
-        assertThat(cluster.ctl("list", cluster.scope()).orFail()).contains("waits on " + restoring.name());
+        assertThat(restored.ctl("list", cluster.scope()).orFail()).contains("waits on " + restoring.name());
         restored.restore("--abort").orFail();
         assertThat(RestoredCluster.beside(restoring)).isEmpty();
     }
 
     private void the_newest_backup_is_tried(String backup) throws Exception {
-        assertThat(cluster.ctl("doctor", cluster.scope(), "--restore-test").output())
+        assertThat(restored.ctl("doctor", cluster.scope(), "--restore-test").output())
                 .contains("has restored backup " + backup, "postgres: 1 tables, 1 rows")
                 .doesNotContain("restore-fails");
         for (Node node : cluster.nodes()) {
@@ -92,7 +92,7 @@ class RestoreIT {
 
     private void writers_that_were_kept_out_come_back_to_all_they_had() throws Exception {
         cluster.configure("{\"ignore_slots\": [{\"name\": \"mine\"}]}");
-        String config = cluster.ctl("show-config", cluster.scope()).orFail();
+        String config = restored.ctl("show-config", cluster.scope()).orFail();
         restored.commit("INSERT INTO steps VALUES (7)");
 
         String latest = restored.restore("--to", "latest").orFail();
@@ -101,7 +101,7 @@ class RestoreIT {
 
         restored.commit("INSERT INTO steps VALUES (8)");
         restored.awaitAll(STEPS, "1,2,3,4,5,6,7,8");
-        assertThat(cluster.ctl("show-config", cluster.scope()).orFail()).isEqualTo(config);
+        assertThat(restored.ctl("show-config", cluster.scope()).orFail()).isEqualTo(config);
     }
 
     private void what_cannot_be_reached_is_refused_before_anything_is_touched(String third) throws Exception {

@@ -120,7 +120,7 @@ class RestoreManualIT {
         assertThat(type(cluster, steps.remove()))
                 .contains("Leader")
                 .doesNotContain("Maintenance", "Standby Leader", "Restore ");
-        assertThat(cluster.ctl("show-config", cluster.scope()).orFail())
+        assertThat(restored.ctl("show-config", cluster.scope()).orFail())
                 .doesNotContain("standby_cluster", "ignore_slots", "pause");
 
         String id = found("--remove (\\S+)", done);

@@ -2,6 +2,7 @@ package io.regent.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -59,8 +60,12 @@ final class RestoredCluster {
         }
     }
 
+    Shell.Result ctl(String... arguments) {
+        return InProcessRegentctl.run(cluster, arguments);
+    }
+
     Shell.Result restore(String... options) {
-        return cluster.ctl(words(options).toArray(String[]::new));
+        return ctl(words(options).toArray(String[]::new));
     }
 
     /** What it says when it refuses. */

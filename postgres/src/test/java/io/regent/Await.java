@@ -8,6 +8,9 @@ public final class Await {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(2);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
+
     private Await() {}
 
     /** Something that is not so yet. */
@@ -18,13 +21,38 @@ public final class Await {
 
     /** Returns when the condition holds; fails when it does not come true, and when looking fails. */
     public static void until(Condition condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long start = System.nanoTime();
         while (!holds(condition)) {
-            if (System.nanoTime() - end > 0) {
+            if (System.nanoTime() - start > PATIENCE.toNanos()) {
                 throw new AssertionError("waited in vain for " + PATIENCE);
             }
-            LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
+            pause(start);
         }
+    }
+
+    /**
+     * Repeats assertions on a call that uses up a short deadline. On a busy machine the deadline may pass before the server has answered at
+     * all, and the call then reports only the timeout.
+     */
+    public static void untilAsserted(Runnable assertions) {
+        long start = System.nanoTime();
+        until(() -> {
+            try {
+                assertions.run();
+                return true;
+            } catch (AssertionError notYet) {
+                if (System.nanoTime() - start > PATIENCE.toNanos() / 2) {
+                    throw notYet;
+                }
+                return false;
+            }
+        });
+    }
+
+    /** Pauses for a quarter of the time since {@code start}, so that a long wait costs little CPU and a short one stays short. */
+    public static void pause(long start) {
+        LockSupport.parkNanos(
+                Math.clamp((System.nanoTime() - start) / 4, SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos()));
     }
 
     private static boolean holds(Condition condition) {

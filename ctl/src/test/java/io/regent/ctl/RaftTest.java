@@ -2,6 +2,7 @@ package io.regent.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.FreePorts;
 import io.regent.ctl.Cli.Outcome;
 import io.regent.dcs.StoreMember;
@@ -155,7 +156,7 @@ class RaftTest {
             assertThat(System.nanoTime() - start)
                     .as(() -> "nanoseconds for %s in %s".formatted(words, output.get()))
                     .isLessThan(PATIENCE.toNanos());
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+            Await.pause(start);
         }
     }
 }

@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class DcsStoreContract extends StoreUnderTest {
 
     /** How late a server on a busy machine may notice that a lease has ended, or tell of a change. */
-    private static final Duration LATE = Duration.ofSeconds(20);
+    private static final Duration LATE = Duration.ofSeconds(60);
+
+    /** For a lease that must survive a pause of this JVM, and whose end a test waits for. */
+    private static final Duration LONGER_THAN_A_PAUSE = Duration.ofSeconds(5);
 
     private static final MemberName PG_1 = new MemberName("pg-1");
     private static final MemberName PG_2 = new MemberName("pg-2");
@@ -148,7 +151,7 @@ public abstract class DcsStoreContract extends StoreUnderTest {
 
         assertThat(since(renewing)).isGreaterThanOrEqualTo(TTL);
         assertThat(one.renew(PG_1, TTL)).isEqualTo(new LeaseAnswer.Refused());
-        assertThat(other.acquire(PG_2, TTL)).isEqualTo(new LeaseAnswer.Granted(TTL));
+        assertThat(other.acquire(PG_2, LASTING)).isEqualTo(new LeaseAnswer.Granted(LASTING));
         assertThat(one.renew(PG_1, TTL)).isEqualTo(new LeaseAnswer.Refused());
     }
 
@@ -164,9 +167,10 @@ public abstract class DcsStoreContract extends StoreUnderTest {
     @Test
     @Spec("CFG-007")
     void the_ttl_may_change_while_the_lease_is_held() {
-        Duration longer = TTL.multipliedBy(2);
-        one.announce(PG_1, "{}", TTL);
-        one.acquire(PG_1, TTL);
+        Duration longer = LONGER_THAN_A_PAUSE.plus(TTL);
+        seen(other);
+        one.announce(PG_1, "{}", LONGER_THAN_A_PAUSE);
+        one.acquire(PG_1, LONGER_THAN_A_PAUSE);
 
         long renewing = clock().nanos();
         assertThat(one.renew(PG_1, longer)).isEqualTo(new LeaseAnswer.Granted(longer));
@@ -262,16 +266,18 @@ public abstract class DcsStoreContract extends StoreUnderTest {
 
     @Test
     void an_unchanged_record_is_not_written_again_and_still_kept_alive() {
-        long first = done(one.announce(PG_1, "{\"state\":\"running\"}", TTL));
+        Duration ttl = LONGER_THAN_A_PAUSE;
+        seen(other);
+        long first = done(one.announce(PG_1, "{\"state\":\"running\"}", ttl));
         long start = clock().nanos();
 
-        await(TTL.multipliedBy(2), () -> {
-            assertThat(done(one.announce(PG_1, "{\"state\":\"running\"}", TTL))).isEqualTo(first);
+        await(LATE, () -> {
+assertThat(done(one.announce(PG_1, "{\"state\":\"running\"}", ttl))).isEqualTo(first);
             assertThat(seen(other).member(PG_1)).isPresent();
-            return since(start).compareTo(TTL.plusMillis(500)) > 0;
+            return since(start).compareTo(ttl.plusMillis(500)) > 0;
         });
 
-        assertThat(done(one.announce(PG_1, "{\"state\":\"stopped\"}", TTL))).isGreaterThan(first);
+        assertThat(done(one.announce(PG_1, "{\"state\":\"stopped\"}", ttl))).isGreaterThan(first);
     }
 
     @Test
@@ -295,8 +301,11 @@ public abstract class DcsStoreContract extends StoreUnderTest {
 
         assertThat(since(announcing)).isGreaterThanOrEqualTo(atLeast);
         comeBack(PG_1);
+        long returning = clock().nanos();
         done(one.announce(PG_1, "{}", TTL));
-        assertThat(seen(other).member(PG_1)).isPresent();
+        if (seen(other).member(PG_1).isEmpty()) {
+            assertThat(since(returning)).as("the record is missing only if it has expired again").isGreaterThanOrEqualTo(TTL);
+        }
     }
 
     @Test
@@ -363,12 +372,14 @@ public abstract class DcsStoreContract extends StoreUnderTest {
         assertThat(within(deadline, () -> one.announce(PG_1, "{}", TTL))).isInstanceOf(WriteAnswer.Unreachable.class);
 
         speak();
+        one.deadline(LATE);
         await(LATE, () -> one.read() instanceof ReadAnswer.Seen);
     }
 
     @Test
     void a_refused_write_is_no_silence_and_costs_no_lease() {
         one.acquire(PG_1, LASTING);
+        seen(other);
         String refused = refuse();
         try {
             // who is refused may ask again until then

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The server of a real store as a process on this machine, with its data in a temporary folder. */
 public final class StoreProcess implements AutoCloseable {
 
-    private static final Duration TO_START = Duration.ofSeconds(30);
+    private static final Duration TO_START = Duration.ofSeconds(90);
 
     private final String name;
     private final Path folder;

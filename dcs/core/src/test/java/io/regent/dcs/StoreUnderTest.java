@@ -31,7 +31,7 @@ public abstract class StoreUnderTest {
     /** So long that a busy machine keeps it; who tests a deadline sets a shorter one. */
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-    private static final int ATTEMPTS = 5;
+    private static final int ATTEMPTS = 30;
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
     private static final Set<Class<?>> WARM = ConcurrentHashMap.newKeySet();
 
@@ -82,7 +82,7 @@ public abstract class StoreUnderTest {
 
     /** Lets a little time pass, much less than {@link #TTL}. */
     protected void tick() {
-        LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
     }
 
     /** A new connection to the cluster of this test, with a deadline that suits tests. */

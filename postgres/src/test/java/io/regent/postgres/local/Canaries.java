@@ -1,5 +1,10 @@
 package io.regent.postgres.local;
 
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.HashSet;
+import java.nio.file.AccessDeniedException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +23,9 @@ final class Canaries implements AutoCloseable {
     private static final Pattern SECRET = Pattern.compile("canary|sslpassword=");
 
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
+    /** Processes of other users, and older ones. A machine that runs other tests has hundreds of them. */
+    private final Set<String> foreign = new HashSet<>(processes());
+
     private final Thread thread = Thread.ofPlatform().daemon().start(this::watch);
 
     /** Which processes showed one. */
@@ -26,14 +34,15 @@ final class Canaries implements AutoCloseable {
     }
 
     private void watch() {
+foreign.remove(Long.toString(ProcessHandle.current().pid()));
         while (!Thread.interrupted()) {
-            ProcessHandle.allProcesses().forEach(process -> look(process.pid()));
+            processes().stream().filter(pid -> !foreign.contains(pid)).forEach(this::look);
             LockSupport.parkNanos(BETWEEN_LOOKS);
         }
     }
 
     /** The environment comes first: that of another user's process cannot be read, and what such a process is called does not matter here. */
-    private void look(long pid) {
+    private void look(String pid) {
         try {
             for (String file : List.of("environ", "cmdline")) {
                 var text = new String(Files.readAllBytes(Path.of("/proc/" + pid, file)), StandardCharsets.ISO_8859_1);
@@ -41,9 +50,17 @@ final class Canaries implements AutoCloseable {
                     seen.add(file + ": " + text.replace('\0', ' '));
                 }
             }
+        } catch (AccessDeniedException e) {
+            foreign.add(pid);
         } catch (IOException e) {
-            // it has ended, or belongs to somebody else
+            // it has ended
         }
+    }
+
+    private static List<String> processes() {
+        return Stream.of(Objects.requireNonNull(new File("/proc").list()))
+                .filter(name -> Character.isDigit(name.charAt(0)))
+                .toList();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.Await;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
@@ -22,7 +23,7 @@ public final class Watching {
             if (last instanceof PostgresState.Running(ServerFacts facts) && condition.test(facts)) {
                 return facts;
             }
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+            Await.pause(start);
             last = server.observe();
         }
         throw new AssertionError("still " + last);
@@ -35,7 +36,7 @@ public final class Watching {
             if (System.nanoTime() - start > LIMIT.toNanos()) {
                 throw new AssertionError("waited in vain for " + LIMIT);
             }
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+            Await.pause(start);
         }
     }
 }

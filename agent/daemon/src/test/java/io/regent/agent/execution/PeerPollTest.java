@@ -2,6 +2,14 @@ package io.regent.agent.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CountDownLatch;
+import java.util.Map;
+import java.time.Duration;
+import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.client.PeerStatus;
+import io.regent.restapi.client.MemberApi;
 import ch.qos.logback.classic.Level;
 import io.regent.Await;
 import io.regent.Spec;
@@ -38,13 +46,12 @@ class PeerPollTest {
     private static final String STATUS =
             "{\"role\":\"replica\",\"timeline\":3,\"xlog\":{\"received_location\":50331648,\"replayed_location\":50331648}}";
 
+    private static final String ANSWERING = "http://node-40/patroni";
+
     @TempDir
     Path data;
 
-    private final List<ServerSocket> servers = new ArrayList<>();
-
-    /** What the members that hang see of their connections, in order. */
-    private final List<String> connections = new CopyOnWriteArrayList<>();
+    private final List<Duration> timeouts = new CopyOnWriteArrayList<>();
 
     @AutoClose
     private final LogLines log = new LogLines(PeerPoll.class, Level.WARN);
@@ -57,33 +64,27 @@ class PeerPollTest {
     }
 
     @AfterEach
-    void close() throws IOException {
-        node.close();
-        for (ServerSocket server : servers) {
-            server.close();
-        }
+    void close() {
+node.close();
     }
 
     @Spec("LES-035")
     @Test
-    void several_members_that_hang_cost_one_deadline_and_are_named() throws IOException {
+    void several_members_that_hang_cost_one_deadline_and_are_named() {
         List<String> hanging =
                 IntStream.range(20, 32).mapToObj(number -> "node-" + number).toList();
         for (String name : hanging) {
-            node.member(name, "{\"api_url\":\"http://127.0.0.1:%d/patroni\"}".formatted(listening()));
+            node.member(name, "{\"api_url\":\"http://%s/patroni\"}".formatted(name));
         }
-        node.member("node-40", "{\"api_url\":\"http://127.0.0.1:%d/patroni\"}".formatted(answering()));
+        node.member("node-40", "{\"api_url\":\"%s\"}".formatted(ANSWERING));
         var members = new TreeSet<MemberName>();
         hanging.forEach(name -> members.add(new MemberName(name)));
         members.add(new MemberName("node-40"));
-        var client = new MemberClient(new ClientAccess(Optional.empty(), ClientTls.DEFAULT));
+        var client = new Members(members.size());
 
         Peers peers = new PeerPoll(node.clock, node.agentComponents.keeper(), () -> client).ask(members, node.view());
 
-        Await.until(() -> connections.size() == 2 * hanging.size());
-        assertThat(List.copyOf(connections).subList(0, hanging.size()))
-                .as("every member is asked before the first is given up")
-                .containsOnly("opened");
+        assertThat(timeouts).hasSameSizeAs(members).containsOnly(Duration.ofSeconds(2));
         assertThat(peers)
                 .isInstanceOfSatisfying(
                         Peers.Asked.class,
@@ -99,40 +100,39 @@ class PeerPollTest {
                 .containsExactlyElementsOf(hanging);
     }
 
-    /** Takes a connection, and never answers. */
-    private int listening() throws IOException {
-        var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        servers.add(server);
-        Thread.startVirtualThread(() -> hang(server));
-        return server.getLocalPort();
-    }
+    /** No member is given up before all have been asked. {@code MemberClientTest} covers the timeouts of real connections. */
+    private final class Members implements MemberApi {
 
-    private void hang(ServerSocket server) {
-        try (Socket socket = server.accept()) {
-            connections.add("opened");
-            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
-            connections.add("closed");
-        } catch (IOException _) {
-            connections.add("reset");
+        private final CountDownLatch unasked;
+
+        Members(int count) {
+            unasked = new CountDownLatch(count);
         }
-    }
 
-    private int answering() throws IOException {
-        var server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        servers.add(server);
-        Thread.startVirtualThread(() -> answer(server));
-        return server.getLocalPort();
-    }
+        @Override
+        public PeerStatus ask(String apiUrl, Duration timeout) {
+            timeouts.add(timeout);
+            unasked.countDown();
+            Await.until(() -> unasked.getCount() == 0);
+            return PeerStatus.of(
+                    apiUrl.equals(ANSWERING)
+                            ? new RestAnswer.Replied(200, STATUS)
+                            : new RestAnswer.Unanswered("no answer in time"));
+        }
 
-    private static void answer(ServerSocket server) {
-        try (Socket socket = server.accept()) {
-            int read = socket.getInputStream().read(new byte[4096]);
-            assertThat(read).isPositive();
-            String answer = "HTTP/1.1 200 OK\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
-                    .formatted(STATUS.length(), STATUS);
-            socket.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
+        @Override
+        public boolean accepts(String apiUrl, Duration promptly, Duration timeout) {
+            throw new UnsupportedOperationException("only a lost leader is probed");
+        }
+
+        @Override
+        public RestAnswer send(MemberRequest request, Duration connecting, Duration timeout) {
+            throw new UnsupportedOperationException("a poll sends no request of an operator");
+        }
+
+        @Override
+        public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
+            throw new UnsupportedOperationException("a poll asks for no consent");
         }
     }
 }

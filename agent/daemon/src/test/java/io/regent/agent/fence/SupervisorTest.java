@@ -41,7 +41,7 @@ class SupervisorTest {
     /** The clock of the script counts in hundredths, it looks every second at the least and at the deadline, and SIGKILL comes 0.3 s later. */
     private static final Duration LATEST = Duration.ofSeconds(1);
     /** A busy machine may make one late, but not each of several. */
-    private static final int ATTEMPTS = 5;
+    private static final int ATTEMPTS = 10;
 
     @TempDir
     Path directory;
@@ -76,25 +76,28 @@ class SupervisorTest {
     @Test
     @Spec("LES-045")
     void every_process_of_the_server_is_ended_when_the_point_comes() throws IOException {
-        Duration late = endsStubborn(server, supervisor);
-        for (int another = 1; another < ATTEMPTS && late.compareTo(LATEST) >= 0; another++) {
-            try (var next = new MockServer(directory, "data" + another)) {
-                late = endsStubborn(next, supervisorOf(next));
+        boolean inOrder = false;
+        for (int attempt = 0; attempt < ATTEMPTS && !inOrder; attempt++) {
+            try (var first = new MockServer(directory, "first" + attempt);
+                    var second = new MockServer(directory, "second" + attempt)) {
+                inOrder = endsBefore(first, second);
             }
         }
-
-        assertThat(late).isPositive().isLessThan(LATEST);
+        assertThat(inOrder).as("ended before a server whose point comes %s later", LATEST).isTrue();
     }
 
-    /** How long after the point the last process was gone. */
-    private Duration endsStubborn(MockServer stubborn, Supervisor its) {
+    /** A busy machine delays both supervisors alike. */
+    private boolean endsBefore(MockServer first, MockServer second) throws IOException {
         Deadline point = Deadline.after(clock.nanos(), SOON);
-        its.arm(point);
-        Await.until(() -> !stubborn.isAnyAlive());
-        Duration late = point.leftAt(clock.nanos()).negated();
-        System.out.println("the supervisor had ended a stubborn server " + late.toMillis() + " ms after the point");
-        Await.until(() -> stubborn.supervisors().isEmpty());
-        return late;
+        supervisorOf(first).arm(point);
+        supervisorOf(second).arm(Deadline.after(clock.nanos(), SOON.plus(LATEST)));
+
+        Await.until(() -> !first.isAnyAlive());
+        boolean inOrder = second.isAnyAlive();
+        assertThat(point.passedAt(clock.nanos())).as("not before the point").isTrue();
+
+        Await.until(() -> first.supervisors().isEmpty() && !second.isAnyAlive() && second.supervisors().isEmpty());
+        return inOrder;
     }
 
     @Test

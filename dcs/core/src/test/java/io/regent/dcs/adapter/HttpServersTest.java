@@ -3,6 +3,7 @@ package io.regent.dcs.adapter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.Await;
 import com.sun.net.httpserver.HttpServer;
 import io.regent.transport.http.HttpCall;
 import java.io.IOException;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class HttpServersTest {
 
     private static final Duration SHORT = Duration.ofMillis(500);
-    private static final Duration SEVERAL = Duration.ofSeconds(3);
+    private static final Duration SEVERAL = Duration.ofSeconds(7);
     private static final Duration LONG = Duration.ofMinutes(1);
 
     private final AtomicInteger heard = new AtomicInteger();
@@ -129,9 +130,9 @@ class HttpServersTest {
     void a_name_with_an_underscore_is_looked_up_like_others() {
         var store = URI.create("http://my_store.invalid:8500");
         try (var unknown = new HttpServers(List.of(store), Optional.empty(), Map.of())) {
-            assertThatThrownBy(() -> unknown.ask(HttpCall.get("/"), Budget.of(SHORT), _ -> true))
+            Await.untilAsserted(() -> assertThatThrownBy(() -> unknown.ask(HttpCall.get("/"), Budget.of(SHORT), _ -> true))
                     .isInstanceOf(StoreUnavailable.class)
-                    .hasMessageContaining("http://my_store.invalid:8500: the name ");
+                    .hasMessageContaining("http://my_store.invalid:8500: the name "));
         }
     }
 }

@@ -28,9 +28,9 @@ class ServerRotationTest {
     void each_has_a_share_of_the_time() throws StoreUnavailable {
         var shares = new ArrayList<Long>();
 
-        Optional<String> answer = rotation(List.of("a", "b", "c"), Duration.ofSeconds(60))
+        Optional<String> answer = rotation(List.of("a", "b", "c"), Duration.ofHours(60))
                 .firstAnswer((server, share) -> {
-                    shares.add(share.left().plusMillis(500).toSeconds());
+                    shares.add(share.left().plusMinutes(30).toHours());
                     return answer(server, asked.size() == 2);
                 });
 

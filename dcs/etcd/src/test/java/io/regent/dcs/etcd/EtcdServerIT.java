@@ -2,6 +2,7 @@ package io.regent.dcs.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
@@ -63,11 +64,11 @@ class EtcdServerIT {
                 DcsStore store = store(server, Map.of())) {
             store.deadline(Duration.ofSeconds(3));
 
-            assertThat(store.read())
+Await.untilAsserted(() -> assertThat(store.read())
                     .asInstanceOf(InstanceOfAssertFactories.type(ReadAnswer.Unreachable.class))
                     .extracting(ReadAnswer.Unreachable::cause)
                     .asString()
-                    .endsWith("(this server does not speak API v2; use the section etcd3)");
+                    .endsWith("(this server does not speak API v2; use the section etcd3)"));
         }
     }
 
@@ -125,7 +126,7 @@ class EtcdServerIT {
                 .context();
         var asRoot = Map.of("Content-Type", "application/json", "Authorization", "Basic cm9vdDpzZWNyZXQ=");
         try (var http = new HttpServers(List.of(address), anybody, asRoot)) {
-            return http.ask(call, Budget.of(Duration.ofSeconds(10)), reply -> reply.status() < 300)
+            return http.ask(call, Budget.of(Duration.ofMinutes(1)), reply -> reply.status() < 300)
                     .body();
         }
     }

@@ -82,7 +82,7 @@ class EtcdStoreTest {
                     return toldOf.get() ? new Said(500, 1, "") : new Said(200, 1, leader("pg-1", 1));
                 });
                 DcsStore store = store(first)) {
-            store.deadline(Duration.ofSeconds(1));
+            store.deadline(TTL);
             assertThat(store.renew(PG_1, TTL)).isEqualTo(new LeaseAnswer.Granted(TTL));
 
             long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();

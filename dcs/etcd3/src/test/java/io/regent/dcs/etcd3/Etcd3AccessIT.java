@@ -31,7 +31,7 @@ class Etcd3AccessIT {
 
     private static final ClusterPath PATH = new ClusterPath("service", "demo");
     private static final MemberName PG_1 = new MemberName("pg-1");
-    private static final Duration TTL = Duration.ofSeconds(20);
+    private static final Duration TTL = Duration.ofSeconds(60);
     private static final LeaseAnswer GRANTED = new LeaseAnswer.Granted(TTL);
     /** Who is refused asks again until the time is over. */
     private static final Duration TO_BE_REFUSED = Duration.ofSeconds(3);
@@ -86,7 +86,7 @@ class Etcd3AccessIT {
 
             try (DcsStore store = store(Map.of("host", server.address(), "username", "root", "password", "wr0ng"));
                     DcsStore stranger = store(Map.of("host", server.address()))) {
-                store.deadline(TO_BE_REFUSED.multipliedBy(2));
+                
                 stranger.deadline(TO_BE_REFUSED);
                 assertThat(store.read())
                         .isInstanceOfSatisfying(

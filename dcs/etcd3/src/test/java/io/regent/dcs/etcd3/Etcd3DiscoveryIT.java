@@ -2,6 +2,7 @@ package io.regent.dcs.etcd3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.HostPort;
@@ -27,7 +28,7 @@ class Etcd3DiscoveryIT {
 
     private static final ClusterPath PATH = new ClusterPath("service", "demo");
     private static final MemberName PG_1 = new MemberName("pg-1");
-    private static final Duration TTL = Duration.ofSeconds(20);
+    private static final Duration TTL = Duration.ofSeconds(60);
     private static final LeaseAnswer GRANTED = new LeaseAnswer.Granted(TTL);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -55,7 +56,7 @@ class Etcd3DiscoveryIT {
         var client = client(Map.of("hosts", List.of(configured.address())));
         Etcd3Store store = store(client);
         assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
-        await(() -> client.topology().links().size() == 2);
+        Await.until(() -> client.topology().links().size() == 2);
         assertThat(client.topology().links())
                 .extracting(endpointLink -> endpointLink.endpoint().text())
                 .containsExactly(configured.address(), server.address());
@@ -76,7 +77,7 @@ class Etcd3DiscoveryIT {
         var client = client(Map.of("hosts", List.of(TestResolver.NAME + ":" + configured.port(), "localhost:1")));
         Etcd3Store store = store(client);
         assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
-        await(() -> client.topology().links().size() == 3);
+        Await.until(() -> client.topology().links().size() == 3);
 
         TestResolver.down(true);
         try {
@@ -108,15 +109,7 @@ class Etcd3DiscoveryIT {
     private Etcd3Store store(Etcd3Client client) {
         var store = new Etcd3Store(client, PATH);
         opened.add(store);
-        store.deadline(Duration.ofSeconds(6));
+        store.deadline(Duration.ofSeconds(20));
         return store;
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("time to wait").isLessThan(end);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
     }
 }

@@ -40,7 +40,7 @@ class Etcd3EndpointsIT {
 
     private static final ClusterPath PATH = new ClusterPath("service", "demo");
     private static final MemberName PG_1 = new MemberName("pg-1");
-    private static final Duration TTL = Duration.ofSeconds(20);
+    private static final Duration TTL = Duration.ofSeconds(60);
     private static final LeaseAnswer GRANTED = new LeaseAnswer.Granted(TTL);
     private static final Duration SCHEDULING = Duration.ofSeconds(2);
 
@@ -63,7 +63,7 @@ class Etcd3EndpointsIT {
     @Test
     @Spec("LES-002")
     void of_five_endpoints_two_refuse_and_one_hangs_and_every_call_is_granted() throws IOException {
-        Duration deadline = Duration.ofSeconds(6);
+        Duration deadline = Duration.ofSeconds(20);
         String second = proxy();
         DcsStore store = store(List.of(refusing(), hanging(), refusing(), second, server.address()), deadline);
 
@@ -144,7 +144,7 @@ class Etcd3EndpointsIT {
     private void assertSurvives(Supplier<BrokenEtcd.Ending> endings) {
         var broken = new BrokenEtcd(endings);
         opened.add(broken);
-        Duration deadline = Duration.ofSeconds(5);
+        Duration deadline = Duration.ofSeconds(20);
         DcsStore both = store(List.of(broken.address(), server.address()), deadline);
 
         assertThat(both.acquire(PG_1, TTL)).isEqualTo(GRANTED);

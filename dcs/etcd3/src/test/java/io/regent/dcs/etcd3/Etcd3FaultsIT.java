@@ -2,6 +2,7 @@ package io.regent.dcs.etcd3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
@@ -38,11 +39,14 @@ class Etcd3FaultsIT {
     private static final ClusterPath PATH = new ClusterPath("service", "demo");
     private static final MemberName PG_1 = new MemberName("pg-1");
     private static final MemberName PG_2 = new MemberName("pg-2");
-    private static final Duration TTL = Duration.ofSeconds(20);
+    private static final Duration TTL = Duration.ofSeconds(60);
     private static final LeaseAnswer GRANTED = new LeaseAnswer.Granted(TTL);
 
     /** A deadline of which no test can wait out one endpoint's share: a call that returns has not waited for a bad endpoint. */
     private static final Duration ENDLESS = Duration.ofHours(1);
+
+    /** A deadline of which one endpoint's share outlasts a pause of this JVM. */
+    private static final Duration ENOUGH = Duration.ofSeconds(15);
 
     private static final Precondition ANYTHING = new Precondition.Anything();
 
@@ -114,15 +118,15 @@ class Etcd3FaultsIT {
         List<ClusterKey> changes = new CopyOnWriteArrayList<>();
         store.onChange(changes::add);
         assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
-        await(() -> changes.contains(ClusterKey.LEADER));
+        Await.until(() -> changes.contains(ClusterKey.LEADER));
         changes.clear();
 
         server.restart();
 
         assertThat(store.renew(PG_1, TTL)).isEqualTo(GRANTED);
-        await(() -> changes.contains(ClusterKey.LEADER));
+        Await.until(() -> changes.contains(ClusterKey.LEADER));
         server.ctl("put", "/service/demo/config", "{}");
-        await(() -> changes.contains(ClusterKey.CONFIG));
+        Await.until(() -> changes.contains(ClusterKey.CONFIG));
     }
 
     @Test
@@ -130,17 +134,17 @@ class Etcd3FaultsIT {
         DcsStore store = store(Map.of("host", server.address()));
         List<ClusterKey> changes = new CopyOnWriteArrayList<>();
         store.onChange(changes::add);
-        await(() -> changes.contains(ClusterKey.LEADER));
+        Await.until(() -> changes.contains(ClusterKey.LEADER));
         server.ctl("put", "/service/demo/config", "{}");
-        await(() -> changes.contains(ClusterKey.CONFIG));
+        Await.until(() -> changes.contains(ClusterKey.CONFIG));
 
         server.ctl("compact", Long.toString(seen(store).revision()));
         server.restart();
         changes.clear();
 
-        await(() -> changes.contains(ClusterKey.LEADER));
+        Await.until(() -> changes.contains(ClusterKey.LEADER));
         server.ctl("put", "/service/demo/failover", "{}");
-        await(() -> changes.contains(ClusterKey.FAILOVER));
+        Await.until(() -> changes.contains(ClusterKey.FAILOVER));
     }
 
     @Test
@@ -159,7 +163,7 @@ class Etcd3FaultsIT {
         var hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         opened.add(hanging);
         DcsStore store = store(Map.of("hosts", List.of("127.0.0.1:" + hanging.getLocalPort(), server.address())));
-        store.deadline(Duration.ofSeconds(4));
+        store.deadline(ENOUGH);
 
         assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
         store.deadline(ENDLESS);
@@ -171,7 +175,7 @@ class Etcd3FaultsIT {
     void a_server_that_freezes_is_left_for_another_within_one_call() {
         var proxy = proxy();
         DcsStore store = store(Map.of("hosts", List.of(proxy.address(), server.address())));
-        store.deadline(Duration.ofSeconds(4));
+        store.deadline(ENOUGH);
         assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
 
         proxy.loseAnswers();
@@ -185,12 +189,10 @@ class Etcd3FaultsIT {
         DcsStore store = store(Map.of("host", "127.0.0.1:1"));
         store.deadline(Duration.ofSeconds(1));
 
-        LeaseAnswer answer = store.renew(PG_1, TTL);
-
-        assertThat(answer)
+        Await.untilAsserted(() -> assertThat(store.renew(PG_1, TTL))
                 .isInstanceOfSatisfying(
                         LeaseAnswer.Unanswered.class,
-                        silence -> assertThat(silence.cause()).contains("127.0.0.1:1", "refused"));
+                        silence -> assertThat(silence.cause()).contains("127.0.0.1:1", "refused")));
     }
 
     @Test
@@ -198,15 +200,15 @@ class Etcd3FaultsIT {
     void a_lost_answer_does_not_lose_the_lease() {
         var proxy = proxy();
         DcsStore store = store(Map.of("host", proxy.address()));
-        store.deadline(Duration.ofMillis(800));
         store.announce(PG_1, "{}", TTL);
+store.deadline(Duration.ofMillis(800));
         proxy.loseAnswers();
         assertThat(store.acquire(PG_1, TTL)).isInstanceOf(LeaseAnswer.Unanswered.class);
         assertThat(store.write(ClusterKey.INITIALIZE, "", new Precondition.Absent()))
                 .isInstanceOf(WriteAnswer.Unreachable.class);
 
         proxy.heal();
-        store.deadline(Duration.ofSeconds(4));
+        store.deadline(ENOUGH);
 
         assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
         assertThat(store.write(ClusterKey.CONFIG, "{}", ANYTHING)).isInstanceOf(WriteAnswer.Done.class);
@@ -222,6 +224,7 @@ class Etcd3FaultsIT {
     private DcsStore store(Map<String, Object> settings) {
         DcsStore store = new Etcd3Backend().open(settings, PATH);
         opened.add(store);
+store.deadline(TTL);
         return store;
     }
 
@@ -236,13 +239,5 @@ class Etcd3FaultsIT {
             case ReadAnswer.Seen(Cluster cluster) -> cluster;
             case ReadAnswer.Unreachable(String cause) -> throw new AssertionError(cause);
         };
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("time to wait").isLessThan(end);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.regent.dcs.etcd3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -50,7 +51,7 @@ class Etcd3WaysIT {
     private static final ClusterPath PATH = new ClusterPath("service", "demo");
     private static final MemberName PG_1 = new MemberName("pg-1");
     private static final MemberName PG_2 = new MemberName("pg-2");
-    private static final Duration TTL = Duration.ofSeconds(20);
+    private static final Duration TTL = Duration.ofSeconds(60);
     private static final LeaseAnswer GRANTED = new LeaseAnswer.Granted(TTL);
     private static final Precondition ANYTHING = new Precondition.Anything();
 
@@ -107,12 +108,12 @@ class Etcd3WaysIT {
                 assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
                 String lease =
                         server.ctl("lease", "list").lines().skip(1).findFirst().orElseThrow();
-                await(() -> server.ctl("lease", "timetolive", lease).contains("remaining(17s)"));
+                Await.until(() -> remaining(lease).compareTo(TTL.minusSeconds(5)) < 0);
 
                 assertThat(store.renew(PG_1, TTL))
                         .isInstanceOfSatisfying(
                                 LeaseAnswer.Granted.class,
-                                granted -> assertThat(granted.ttl()).isBetween(Duration.ofSeconds(18), TTL));
+                                granted -> assertThat(granted.ttl()).isBetween(TTL.minusSeconds(5), TTL));
 
                 assertThat(store.announce(PG_1, "{}", TTL)).isInstanceOf(WriteAnswer.Done.class);
                 assertThat(other.acquire(PG_2, TTL)).isEqualTo(new LeaseAnswer.Refused());
@@ -134,11 +135,11 @@ class Etcd3WaysIT {
             List<ClusterKey> changes = new CopyOnWriteArrayList<>();
             assertThat(store.acquire(PG_1, TTL)).isEqualTo(GRANTED);
             store.onChange(changes::add);
-            await(() -> changes.contains(ClusterKey.LEADER));
+            Await.until(() -> changes.contains(ClusterKey.LEADER));
 
             server.ctl("--user", "root:secret", "put", "/service/demo/config", "{\"note\":\"größer\"}");
 
-            await(() -> changes.contains(ClusterKey.CONFIG));
+            Await.until(() -> changes.contains(ClusterKey.CONFIG));
             assertThat(seen(store).leader()).contains(PG_1);
             assertThat(seen(store).config().orElseThrow().toString()).contains("größer");
             server.restart();
@@ -192,6 +193,11 @@ class Etcd3WaysIT {
         }
     }
 
+    private Duration remaining(String lease) {
+        String answer = server.ctl("lease", "timetolive", lease);
+        return Duration.ofSeconds(Long.parseLong(answer.replaceFirst("(?s).*remaining\\((\\d+)s.*", "$1")));
+    }
+
     private static PemFile pem(Path folder, String name) {
         return new PemFile(name, TestCertificates.file(folder, name));
     }
@@ -219,13 +225,5 @@ class Etcd3WaysIT {
             case ReadAnswer.Seen(Cluster cluster) -> cluster;
             case ReadAnswer.Unreachable(String cause) -> throw new AssertionError(cause);
         };
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("time to wait").isLessThan(end);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
     }
 }

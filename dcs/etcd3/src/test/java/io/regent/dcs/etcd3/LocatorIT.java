@@ -2,6 +2,7 @@ package io.regent.dcs.etcd3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
@@ -38,8 +39,7 @@ class LocatorIT {
     void an_etcd_that_has_moved_is_found_again_and_one_that_is_gone_is_silence() {
         try (DcsStore store = store()) {
             store.deadline(Duration.ofSeconds(2));
-            assertThat(store.acquire(PG_1, TTL))
-                    .isEqualTo(new LeaseAnswer.Unanswered("etcd3.srv: DNS knows no etcd of example.org"));
+            Await.untilAsserted(() -> assertThat(store.acquire(PG_1, TTL)).isEqualTo(new LeaseAnswer.Unanswered("etcd3.srv: DNS knows no etcd of example.org")));
 
             try (var first = EtcdServer.start()) {
                 dns.put(CLIENTS, new DnsServer.Target(0, "localhost", first.port()));
@@ -77,7 +77,7 @@ class LocatorIT {
     }
 
     private static LeaseAnswer eventually(DcsStore store) {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
         LeaseAnswer answer = store.acquire(PG_1, TTL);
         while (answer instanceof LeaseAnswer.Unanswered && System.nanoTime() < end) {
             answer = store.acquire(PG_1, TTL);

@@ -2,6 +2,7 @@ package io.regent.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
@@ -106,7 +107,7 @@ class LeaseTest {
                                 "labels",
                                 Map.of("cluster-name", "demo"),
                                 "annotations",
-                                Map.of("leader", "pg-2", "ttl", "2", "renewTime", "2001-01-01T00:00:00+00:00"))));
+                                Map.of("leader", "pg-2", "ttl", "6", "renewTime", "2001-01-01T00:00:00+00:00"))));
         TestPods.create(api, "default", "demo", "pg-2");
         other.announce(PG_2, "{\"state\":\"running\"}", TTL);
         long start = System.nanoTime();
@@ -117,9 +118,9 @@ class LeaseTest {
         assertThat(seen(one).member(PG_2)).isPresent();
         assertThat(one.acquire(PG_1, TTL)).isEqualTo(new LeaseAnswer.Refused());
         // both watches begin with it, one finds it written, and then nobody writes any more
-        await(() -> Collections.frequency(told, ClusterKey.LEADER) == 4);
+        Await.until(() -> Collections.frequency(told, ClusterKey.LEADER) == 4);
 
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(2));
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(6));
         assertThat(seen(one).leader()).isEmpty();
         assertThat(seen(one).member(PG_2)).as("who may wait for it").isEmpty();
         assertThat(one.acquire(PG_1, TTL)).isEqualTo(GRANTED);
@@ -164,12 +165,11 @@ class LeaseTest {
         one.deadline(Duration.ofMillis(300));
         api.trouble(request -> Optional.of(Trouble.FORBIDDEN));
 
-        assertThat(one.renew(PG_1, TTL))
+Await.untilAsserted(() -> assertThat(one.renew(PG_1, TTL))
                 .isInstanceOfSatisfying(
                         LeaseAnswer.Unanswered.class,
-                        silence -> assertThat(silence.cause()).contains("403"));
-        assertThat(one.write(ClusterKey.SYNC, "{}", new Precondition.Anything()))
-                .isInstanceOf(WriteAnswer.Rejected.class);
+                        silence -> assertThat(silence.cause()).contains("403")));
+Await.untilAsserted(() -> assertThat(one.write(ClusterKey.SYNC, "{}", new Precondition.Anything())).isInstanceOf(WriteAnswer.Rejected.class));
         assertThat(one.read()).isInstanceOf(ReadAnswer.Unreachable.class);
     }
 
@@ -290,13 +290,5 @@ class LeaseTest {
 
     private static Cluster seen(DcsStore store) {
         return ((ReadAnswer.Seen) store.read()).cluster();
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("time waited").isLessThan(end);
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
     }
 }

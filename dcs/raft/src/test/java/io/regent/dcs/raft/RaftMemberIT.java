@@ -3,6 +3,7 @@ package io.regent.dcs.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
@@ -272,7 +273,7 @@ class RaftMemberIT {
         long start = System.nanoTime();
         while (!holds(condition)) {
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(60));
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+            Await.pause(start);
         }
     }
 

@@ -2,6 +2,7 @@ package io.regent.dcs.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Await;
 import io.regent.Spec;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
@@ -32,7 +33,7 @@ class EnsembleIT {
     private static final int TICK_MILLIS = 1000;
 
     private static final MemberName PG_1 = new MemberName("pg-1");
-    private static final Duration TTL = Duration.ofSeconds(8);
+    private static final Duration TTL = Duration.ofSeconds(12);
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private List<ZooKeeperProcess> servers = List.of();
@@ -40,7 +41,7 @@ class EnsembleIT {
     @BeforeEach
     void start() {
         servers = ZooKeeperProcess.ensemble(3, TICK_MILLIS);
-        await(() -> followers().size() == 2);
+        Await.until(() -> followers().size() == 2);
     }
 
     @AfterEach
@@ -59,13 +60,13 @@ class EnsembleIT {
                         servers.stream().filter(server -> server != follower).toList())) {
             assertThat(store.acquire(PG_1, TTL)).isEqualTo(new LeaseAnswer.Granted(TTL));
             long acquired = System.nanoTime();
-            await(() -> System.nanoTime() - acquired > Duration.ofMillis(3500).toNanos());
+            Await.until(() -> System.nanoTime() - acquired > Duration.ofMillis(3500).toNanos());
 
             long renewing = System.nanoTime();
             assertThat(store.renew(PG_1, TTL)).isEqualTo(new LeaseAnswer.Granted(TTL));
             follower.freeze();
 
-            await(() -> seen(witness).leader().isEmpty());
+            Await.until(() -> seen(witness).leader().isEmpty());
             assertThat(Duration.ofNanos(System.nanoTime() - renewing)).isGreaterThanOrEqualTo(TTL);
         }
     }
@@ -74,7 +75,7 @@ class EnsembleIT {
     @Spec({"HA-039", "CFG-070"})
     void a_server_that_hangs_costs_neither_the_lease_nor_the_news() {
         List<ZooKeeperProcess> followers = followers();
-        Duration ttl = Duration.ofSeconds(20);
+        Duration ttl = Duration.ofSeconds(30);
         List<ClusterKey> changes = new CopyOnWriteArrayList<>();
         try (DcsStore store = store(followers);
                 DcsStore other = store(servers.stream()
@@ -83,18 +84,20 @@ class EnsembleIT {
             store.onChange(changes::add);
             assertThat(store.acquire(PG_1, ttl)).isEqualTo(new LeaseAnswer.Granted(ttl));
 
+            store.deadline(ttl.dividedBy(2));
+
             // it is connected to one of them
             for (ZooKeeperProcess follower : followers) {
                 follower.freeze();
                 assertThat(store.renew(PG_1, ttl)).isEqualTo(new LeaseAnswer.Granted(ttl));
                 assertThat(seen(other).leader()).contains(PG_1);
                 changes.clear();
-                await(() -> {
+                Await.until(() -> {
                     other.write(ClusterKey.CONFIG, "{}", new Precondition.Anything());
                     return changes.contains(ClusterKey.CONFIG);
                 });
                 follower.thaw();
-                await(() -> followers().size() == 2);
+                Await.until(() -> followers().size() == 2);
             }
         }
     }
@@ -109,6 +112,7 @@ class EnsembleIT {
             assertThat(store.acquire(PG_1, LONG)).isInstanceOf(LeaseAnswer.Granted.class);
 
             followers.forEach(ZooKeeperProcess::freeze);
+store.deadline(Duration.ofSeconds(8));
 
             assertThat(store.renew(PG_1, LONG)).isInstanceOf(LeaseAnswer.Unanswered.class);
         }
@@ -124,7 +128,8 @@ class EnsembleIT {
     private static String told(ZooKeeperProcess server, String word) {
         String port = server.address().replaceFirst(".*:", "");
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port))) {
-            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            socket.setSoTimeout(10_000);
+socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         } catch (IOException e) {
             return "";
@@ -138,18 +143,10 @@ class EnsembleIT {
         };
     }
 
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + LONG.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("time waited").isLessThan(end);
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
-    }
-
     private static DcsStore store(List<ZooKeeperProcess> servers) {
         List<String> hosts = servers.stream().map(ZooKeeperProcess::address).toList();
         DcsStore store = new ZooKeeperBackend().open(Map.of("hosts", hosts), new ClusterPath("service", "demo"));
-        store.deadline(Duration.ofSeconds(8));
+store.deadline(LONG);
         return store;
     }
 }

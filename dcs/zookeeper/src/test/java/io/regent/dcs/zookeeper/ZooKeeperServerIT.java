@@ -357,7 +357,7 @@ class ZooKeeperServerIT {
     }
 
     private static Budget soon() {
-        return Budget.of(Duration.ofSeconds(10));
+        return Budget.of(Duration.ofMinutes(1));
     }
 
     private static HostPort place(ZooKeeperProcess server) {

@@ -51,7 +51,7 @@ final class CutStore implements AutoCloseable {
     private static final Duration TO_WRITE = Duration.ofSeconds(1);
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(15);
     private static final byte[] NO_KEYS = "/service/other/".getBytes(StandardCharsets.UTF_8);
-    private static final Duration LOOK = Duration.ofMillis(2);
+    private static final Duration LOOK = Duration.ofMillis(10);
 
     private final List<HostPort> addresses;
     private final List<Member> members = new ArrayList<>();

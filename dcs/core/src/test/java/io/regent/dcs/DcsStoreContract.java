@@ -272,7 +272,7 @@ public abstract class DcsStoreContract extends StoreUnderTest {
         long start = clock().nanos();
 
         await(LATE, () -> {
-assertThat(done(one.announce(PG_1, "{\"state\":\"running\"}", ttl))).isEqualTo(first);
+            assertThat(done(one.announce(PG_1, "{\"state\":\"running\"}", ttl))).isEqualTo(first);
             assertThat(seen(other).member(PG_1)).isPresent();
             return since(start).compareTo(ttl.plusMillis(500)) > 0;
         });
@@ -304,7 +304,9 @@ assertThat(done(one.announce(PG_1, "{\"state\":\"running\"}", ttl))).isEqualTo(f
         long returning = clock().nanos();
         done(one.announce(PG_1, "{}", TTL));
         if (seen(other).member(PG_1).isEmpty()) {
-            assertThat(since(returning)).as("the record is missing only if it has expired again").isGreaterThanOrEqualTo(TTL);
+            assertThat(since(returning))
+                    .as("the record is missing only if it has expired again")
+                    .isGreaterThanOrEqualTo(TTL);
         }
     }
 

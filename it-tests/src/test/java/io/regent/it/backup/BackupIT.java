@@ -4,9 +4,9 @@ import static io.regent.it.backup.Archiving.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.ctl.InProcessRegentctl;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.FullRun;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -163,7 +163,8 @@ class BackupIT {
 
         awaitMetric(node, "regent_archive_stuck_since", true);
         tells(cluster, "takes no segments since .*: archive command failed with exit code 1: cp: .*Permission denied");
-        assertThat(InProcessRegentctl.run(cluster, "doctor").output()).contains("[archive-stuck]", "Permission denied", "Newest backup: ");
+        assertThat(InProcessRegentctl.run(cluster, "doctor").output())
+                .contains("[archive-stuck]", "Permission denied", "Newest backup: ");
 
         Shell.run("chmod", "700", archive.toString()).orFail();
         endSegment(node);

@@ -80,7 +80,8 @@ class ClientsIT {
         }
     }
 
-    private void prometheus_scrapes_every_member_draws_the_dashboard_and_tells_of_faults(ProcessCluster processCluster) throws IOException {
+    private void prometheus_scrapes_every_member_draws_the_dashboard_and_tells_of_faults(ProcessCluster processCluster)
+            throws IOException {
         // the rules wait for nothing here; ./test alerts has a fault for each of them
         var prometheus = Prometheus.start(
                 clusters.workspace(),

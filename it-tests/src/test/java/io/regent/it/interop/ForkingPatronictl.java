@@ -56,7 +56,8 @@ final class ForkingPatronictl implements AutoCloseable {
 
     /** Like {@link ProcessCluster#ctl(Product, String...)}. */
     Shell.Result run(ProcessCluster cluster, String... arguments) {
-        List<String> words = Stream.concat(cluster.commandLine(Product.PATRONI).stream().skip(1), Stream.of(arguments))
+        List<String> words = Stream.concat(
+                        cluster.commandLine(Product.PATRONI).stream().skip(1), Stream.of(arguments))
                 .toList();
         try {
             requests.write(new ObjectMapper().writeValueAsString(words) + "\n");
@@ -65,9 +66,10 @@ final class ForkingPatronictl implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         if (replies.findWithinHorizon("([^\0]*)\0(-?[0-9]+)\0", 0) == null) {
-            throw new AssertionError("Python has ended: " + replies.useDelimiter("\\A").next());
+            throw new AssertionError("Python has ended: " + replies.findWithinHorizon("(?s).*", 0));
         }
-        return new Shell.Result(Integer.parseInt(replies.match().group(2)), replies.match().group(1));
+        return new Shell.Result(
+                Integer.parseInt(replies.match().group(2)), replies.match().group(1));
     }
 
     @Override

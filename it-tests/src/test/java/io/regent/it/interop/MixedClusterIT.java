@@ -5,9 +5,9 @@ import static io.regent.it.harness.Product.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.regent.ctl.InProcessRegentctl;
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -94,7 +94,8 @@ class MixedClusterIT {
         var leader = processCluster.awaitLeader();
         WaitFor.until(wanted + " to take over", LONG, () -> {
             if (!wanted.answersPrimary()) {
-                InProcessRegentctl.run(processCluster,
+                InProcessRegentctl.run(
+                                processCluster,
                                 "switchover",
                                 processCluster.scope(),
                                 "--leader",

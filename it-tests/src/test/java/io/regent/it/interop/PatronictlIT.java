@@ -3,10 +3,9 @@ package io.regent.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import org.junit.jupiter.api.BeforeEach;
-import io.regent.ctl.InProcessRegentctl;
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
@@ -27,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -50,7 +50,6 @@ class PatronictlIT {
             "dsn|-r|replica",
             "edit-config|-s|maximum_lag_on_failover=2097152|-p|auto_explain.log_min_duration=1s",
             "edit-config|--force|-s|pause=null",
-            
             "query|--format|pretty|-c|SELECT 1 AS a, 'x' AS b UNION ALL SELECT 22, 'yy'",
             "query|--format|json|-c|SELECT 1 AS a, '' AS e, NULL AS z, '{\"a\":1}'::json AS j",
             "query|--format|yaml|-c|SELECT 1 AS b, true AS a",
@@ -120,10 +119,18 @@ class PatronictlIT {
                         .isEqualTo(answer(processCluster, Product.PATRONI, command)));
         // as processes, because timestamps are printed in the time zone of the process
         String[] types = {"query", "-U", "postgres", "-d", "postgres", "-c", TYPES};
-        softly.assertThat(processCluster.ctl(Product.REGENT, types)).isEqualTo(processCluster.ctl(Product.PATRONI, types));
+        softly.assertThat(processCluster.ctl(Product.REGENT, types))
+                .isEqualTo(processCluster.ctl(Product.PATRONI, types));
         ours_say_more(processCluster, softly);
         Map.of(Product.REGENT, "2097152", Product.PATRONI, "3145728")
-                .forEach((product, value) -> softly.assertThat(run(processCluster, product, "edit-config", "-q", "--force", "-s", "maximum_lag_on_failover=" + value)
+                .forEach((product, value) -> softly.assertThat(run(
+                                        processCluster,
+                                        product,
+                                        "edit-config",
+                                        "-q",
+                                        "--force",
+                                        "-s",
+                                        "maximum_lag_on_failover=" + value)
                                 .orFail())
                         .isEqualTo("Configuration changed\n"));
         softly.assertThat(members(processCluster, Product.REGENT)).isEqualTo(members(processCluster, Product.PATRONI));
@@ -327,7 +334,10 @@ class PatronictlIT {
         WaitFor.until(
                 "a switchover to " + candidate,
                 PATIENCE,
-                () -> patronictl.run(processCluster, "switchover",
+                () -> patronictl
+                        .run(
+                                processCluster,
+                                "switchover",
                                 "--leader",
                                 former.name(),
                                 "--candidate",
@@ -365,7 +375,10 @@ class PatronictlIT {
 
     /** The rows of the list without the columns that have changed since Debian's version. */
     private List<List<Object>> members(ProcessCluster processCluster, Product product) {
-        return Json.parseArray(run(processCluster, product, "list", "-f", "json").orFail()).orElseThrow().stream()
+        return Json.parseArray(
+                        run(processCluster, product, "list", "-f", "json").orFail())
+                .orElseThrow()
+                .stream()
                 .map(Map.class::cast)
                 .map(row -> Stream.of("Cluster", "Member", "Host", "Role", "TL")
                         .<Object>map(row::get)

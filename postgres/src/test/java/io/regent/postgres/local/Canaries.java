@@ -1,20 +1,20 @@
 package io.regent.postgres.local;
 
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.HashSet;
-import java.nio.file.AccessDeniedException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Looks again and again whether a secret stands on the command line of a process of this user, or in its environment. */
 final class Canaries implements AutoCloseable {
@@ -34,7 +34,7 @@ final class Canaries implements AutoCloseable {
     }
 
     private void watch() {
-foreign.remove(Long.toString(ProcessHandle.current().pid()));
+        foreign.remove(Long.toString(ProcessHandle.current().pid()));
         while (!Thread.interrupted()) {
             processes().stream().filter(pid -> !foreign.contains(pid)).forEach(this::look);
             LockSupport.parkNanos(BETWEEN_LOOKS);

@@ -5,7 +5,6 @@ import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 

@@ -2,14 +2,6 @@ package io.regent.agent.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.Map;
-import java.time.Duration;
-import io.regent.restapi.client.ConsentAnswer;
-import io.regent.restapi.client.MemberRequest;
-import io.regent.restapi.client.RestAnswer;
-import io.regent.restapi.client.PeerStatus;
-import io.regent.restapi.client.MemberApi;
 import ch.qos.logback.classic.Level;
 import io.regent.Await;
 import io.regent.Spec;
@@ -18,21 +10,18 @@ import io.regent.agent.fake.LogLines;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.dcs.MemberName;
-import io.regent.restapi.client.ClientAccess;
-import io.regent.restapi.client.ClientTls;
-import io.regent.restapi.client.MemberClient;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.MemberApi;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.PeerStatus;
+import io.regent.restapi.client.RestAnswer;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -65,7 +54,7 @@ class PeerPollTest {
 
     @AfterEach
     void close() {
-node.close();
+        node.close();
     }
 
     @Spec("LES-035")

@@ -83,7 +83,9 @@ class SupervisorTest {
                 inOrder = endsBefore(first, second);
             }
         }
-        assertThat(inOrder).as("ended before a server whose point comes %s later", LATEST).isTrue();
+        assertThat(inOrder)
+                .as("ended before a server whose point comes %s later", LATEST)
+                .isTrue();
     }
 
     /** A busy machine delays both supervisors alike. */
@@ -96,7 +98,9 @@ class SupervisorTest {
         boolean inOrder = second.isAnyAlive();
         assertThat(point.passedAt(clock.nanos())).as("not before the point").isTrue();
 
-        Await.until(() -> first.supervisors().isEmpty() && !second.isAnyAlive() && second.supervisors().isEmpty());
+        Await.until(() -> first.supervisors().isEmpty()
+                && !second.isAnyAlive()
+                && second.supervisors().isEmpty());
         return inOrder;
     }
 

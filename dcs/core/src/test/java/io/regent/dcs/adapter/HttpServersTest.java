@@ -3,8 +3,8 @@ package io.regent.dcs.adapter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.Await;
 import com.sun.net.httpserver.HttpServer;
+import io.regent.Await;
 import io.regent.transport.http.HttpCall;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -130,9 +130,10 @@ class HttpServersTest {
     void a_name_with_an_underscore_is_looked_up_like_others() {
         var store = URI.create("http://my_store.invalid:8500");
         try (var unknown = new HttpServers(List.of(store), Optional.empty(), Map.of())) {
-            Await.untilAsserted(() -> assertThatThrownBy(() -> unknown.ask(HttpCall.get("/"), Budget.of(SHORT), _ -> true))
-                    .isInstanceOf(StoreUnavailable.class)
-                    .hasMessageContaining("http://my_store.invalid:8500: the name "));
+            Await.untilAsserted(
+                    () -> assertThatThrownBy(() -> unknown.ask(HttpCall.get("/"), Budget.of(SHORT), _ -> true))
+                            .isInstanceOf(StoreUnavailable.class)
+                            .hasMessageContaining("http://my_store.invalid:8500: the name "));
         }
     }
 }

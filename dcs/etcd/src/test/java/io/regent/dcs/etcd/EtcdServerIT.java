@@ -64,7 +64,7 @@ class EtcdServerIT {
                 DcsStore store = store(server, Map.of())) {
             store.deadline(Duration.ofSeconds(3));
 
-Await.untilAsserted(() -> assertThat(store.read())
+            Await.untilAsserted(() -> assertThat(store.read())
                     .asInstanceOf(InstanceOfAssertFactories.type(ReadAnswer.Unreachable.class))
                     .extracting(ReadAnswer.Unreachable::cause)
                     .asString()

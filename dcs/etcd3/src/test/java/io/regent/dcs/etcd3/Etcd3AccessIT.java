@@ -86,7 +86,7 @@ class Etcd3AccessIT {
 
             try (DcsStore store = store(Map.of("host", server.address(), "username", "root", "password", "wr0ng"));
                     DcsStore stranger = store(Map.of("host", server.address()))) {
-                
+
                 stranger.deadline(TO_BE_REFUSED);
                 assertThat(store.read())
                         .isInstanceOfSatisfying(

@@ -22,8 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -201,7 +199,7 @@ class Etcd3FaultsIT {
         var proxy = proxy();
         DcsStore store = store(Map.of("host", proxy.address()));
         store.announce(PG_1, "{}", TTL);
-store.deadline(Duration.ofMillis(800));
+        store.deadline(Duration.ofMillis(800));
         proxy.loseAnswers();
         assertThat(store.acquire(PG_1, TTL)).isInstanceOf(LeaseAnswer.Unanswered.class);
         assertThat(store.write(ClusterKey.INITIALIZE, "", new Precondition.Absent()))
@@ -224,7 +222,7 @@ store.deadline(Duration.ofMillis(800));
     private DcsStore store(Map<String, Object> settings) {
         DcsStore store = new Etcd3Backend().open(settings, PATH);
         opened.add(store);
-store.deadline(TTL);
+        store.deadline(TTL);
         return store;
     }
 

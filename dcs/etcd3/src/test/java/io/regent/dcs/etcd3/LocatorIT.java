@@ -39,7 +39,8 @@ class LocatorIT {
     void an_etcd_that_has_moved_is_found_again_and_one_that_is_gone_is_silence() {
         try (DcsStore store = store()) {
             store.deadline(Duration.ofSeconds(2));
-            Await.untilAsserted(() -> assertThat(store.acquire(PG_1, TTL)).isEqualTo(new LeaseAnswer.Unanswered("etcd3.srv: DNS knows no etcd of example.org")));
+            Await.untilAsserted(() -> assertThat(store.acquire(PG_1, TTL))
+                    .isEqualTo(new LeaseAnswer.Unanswered("etcd3.srv: DNS knows no etcd of example.org")));
 
             try (var first = EtcdServer.start()) {
                 dns.put(CLIENTS, new DnsServer.Target(0, "localhost", first.port()));

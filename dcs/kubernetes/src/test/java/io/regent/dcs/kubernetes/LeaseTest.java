@@ -29,8 +29,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -165,11 +163,12 @@ class LeaseTest {
         one.deadline(Duration.ofMillis(300));
         api.trouble(request -> Optional.of(Trouble.FORBIDDEN));
 
-Await.untilAsserted(() -> assertThat(one.renew(PG_1, TTL))
+        Await.untilAsserted(() -> assertThat(one.renew(PG_1, TTL))
                 .isInstanceOfSatisfying(
                         LeaseAnswer.Unanswered.class,
                         silence -> assertThat(silence.cause()).contains("403")));
-Await.untilAsserted(() -> assertThat(one.write(ClusterKey.SYNC, "{}", new Precondition.Anything())).isInstanceOf(WriteAnswer.Rejected.class));
+        Await.untilAsserted(() -> assertThat(one.write(ClusterKey.SYNC, "{}", new Precondition.Anything()))
+                .isInstanceOf(WriteAnswer.Rejected.class));
         assertThat(one.read()).isInstanceOf(ReadAnswer.Unreachable.class);
     }
 

@@ -20,8 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,7 +58,8 @@ class EnsembleIT {
                         servers.stream().filter(server -> server != follower).toList())) {
             assertThat(store.acquire(PG_1, TTL)).isEqualTo(new LeaseAnswer.Granted(TTL));
             long acquired = System.nanoTime();
-            Await.until(() -> System.nanoTime() - acquired > Duration.ofMillis(3500).toNanos());
+            Await.until(
+                    () -> System.nanoTime() - acquired > Duration.ofMillis(3500).toNanos());
 
             long renewing = System.nanoTime();
             assertThat(store.renew(PG_1, TTL)).isEqualTo(new LeaseAnswer.Granted(TTL));
@@ -112,7 +111,7 @@ class EnsembleIT {
             assertThat(store.acquire(PG_1, LONG)).isInstanceOf(LeaseAnswer.Granted.class);
 
             followers.forEach(ZooKeeperProcess::freeze);
-store.deadline(Duration.ofSeconds(8));
+            store.deadline(Duration.ofSeconds(8));
 
             assertThat(store.renew(PG_1, LONG)).isInstanceOf(LeaseAnswer.Unanswered.class);
         }
@@ -129,7 +128,7 @@ store.deadline(Duration.ofSeconds(8));
         String port = server.address().replaceFirst(".*:", "");
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port))) {
             socket.setSoTimeout(10_000);
-socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         } catch (IOException e) {
             return "";
@@ -146,7 +145,7 @@ socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
     private static DcsStore store(List<ZooKeeperProcess> servers) {
         List<String> hosts = servers.stream().map(ZooKeeperProcess::address).toList();
         DcsStore store = new ZooKeeperBackend().open(Map.of("hosts", hosts), new ClusterPath("service", "demo"));
-store.deadline(LONG);
+        store.deadline(LONG);
         return store;
     }
 }

@@ -11,6 +11,10 @@ public record Patch(String file, String original, String replacement) {
     private static final String DAEMON = "daemon/src/main/java/io/regent/agent/";
     private static final String DECISION = "decision/src/main/java/io/regent/agent/";
 
+    boolean isOfDecision() {
+        return file.startsWith(DECISION);
+    }
+
     /** In what performs: execution, observation, fence and what belongs to them. */
     static Patch daemon(String file, String original, String replacement) {
         return new Patch(DAEMON + file + ".java", original, replacement);

@@ -16,17 +16,23 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
-/** All code of this project once more, with some lines changed: every class of ours is loaded anew, the others are shared. */
+/**
+ * The agent once more, with some lines changed. The patched module and those that use it are loaded again. The others are shared, because
+ * the JVM has compiled them already.
+ */
 public final class PatchedCode extends URLClassLoader {
 
     private static final Path SOURCES = Path.of("..");
-    private static final String OURS = "io.regent.";
+    private static final String AGENT = "io.regent.agent.";
+    private static final List<String> DECISION = List.of(AGENT + "cycle.", AGENT + "decision.", AGENT + "view.");
 
     private final Path changed;
+    private final List<String> shared;
 
-    private PatchedCode(Path changed, URL[] places) {
+    private PatchedCode(Path changed, URL[] places, List<String> shared) {
         super(places, PatchedCode.class.getClassLoader());
         this.changed = changed;
+        this.shared = shared;
     }
 
     /**
@@ -51,7 +57,8 @@ public final class PatchedCode extends URLClassLoader {
                 files.add(copy.toFile());
             }
             compile(files.stream().distinct().toList(), changed);
-            return new PatchedCode(changed, places(changed));
+            return new PatchedCode(
+                    changed, places(changed), patches.stream().anyMatch(Patch::isOfDecision) ? List.of() : DECISION);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -91,7 +98,7 @@ public final class PatchedCode extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(OURS)) {
+        if (!name.startsWith(AGENT) || shared.stream().anyMatch(name::startsWith)) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -17,11 +17,27 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
+    /** The {@code @Order} of a test that needs the {@link #shared} cluster as it was bootstrapped. */
+    public static final int FIRST = Integer.MIN_VALUE;
+
+    /** The {@code @Order} of a test that leaves the {@link #shared} cluster unfit for the others. */
+    public static final int LAST = Integer.MAX_VALUE;
+
     private static final Product UNDER_TEST = Product.valueOf(System.getProperty("regent.it.product", "REGENT"));
 
+    private final SettingsOfCluster settings;
     private @Nullable Workspace workspace;
     private ExtensionContext.@Nullable Store ofTheClass;
     private @Nullable Shared shared;
+
+    /** Clusters with the shortest ordinary lease. */
+    public Clusters() {
+        this(SettingsOfCluster.QUICK);
+    }
+
+    public Clusters(SettingsOfCluster settings) {
+        this.settings = settings;
+    }
 
     /** A cluster of that many members, all replicating. */
     public ProcessCluster of(int members) {
@@ -33,16 +49,19 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
      * finds it settled, with all agents running. After a test that failed the next one gets a new one.
      */
     public ProcessCluster shared(int members) {
+        return shared(members, members);
+    }
+
+    /** The same for the {@link #FIRST} test, when that needs fewer members: the others join for the next test. */
+    public ProcessCluster shared(int members, int started) {
         var kept = Objects.requireNonNull(ofTheClass, "only inside a test");
         shared = kept.get(members, Shared.class);
         if (shared == null) {
             var home = new Workspace(workspace().logs().resolveSibling("shared-by-" + members));
-            shared = new Shared(
-                    home,
-                    ProcessCluster.prepare(home, SettingsOfCluster.QUICK, Collections.nCopies(members, UNDER_TEST)));
+            shared = new Shared(home, ProcessCluster.prepare(home, settings, Collections.nCopies(members, UNDER_TEST)));
             kept.put(members, shared);
         }
-        shared.cluster().startAgents();
+        shared.cluster().startAgents(started);
         return shared.cluster();
     }
 
@@ -55,15 +74,15 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
     /** The same on another store than etcd, which the section of the configuration names. */
     public ProcessCluster of(List<Product> products, String store) {
-        var processCluster = ProcessCluster.prepare(workspace(), _ -> store, SettingsOfCluster.QUICK, products);
+        var processCluster = ProcessCluster.prepare(workspace(), _ -> store, settings, products);
         processCluster.startAgents();
         return processCluster;
     }
 
     /** A cluster of that many members with PostgreSQL's programs in that folder. */
     public ProcessCluster of(int members, Path programs) {
-        var processCluster = ProcessCluster.prepare(
-                workspace(), SettingsOfCluster.QUICK.with(programs), Collections.nCopies(members, UNDER_TEST));
+        var processCluster =
+                ProcessCluster.prepare(workspace(), settings.with(programs), Collections.nCopies(members, UNDER_TEST));
         processCluster.startAgents();
         return processCluster;
     }
@@ -74,7 +93,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
     }
 
     private ProcessCluster prepared(List<Product> products) {
-        return ProcessCluster.prepare(workspace(), SettingsOfCluster.QUICK, products);
+        return ProcessCluster.prepare(workspace(), settings, products);
     }
 
     public Workspace workspace() {
@@ -83,6 +102,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext test) {
+        Pace.frugal(true);
         var folder = test.getRequiredTestClass().getSimpleName() + "/"
                 + test.getRequiredTestMethod().getName();
         workspace = new Workspace(Distribution.top().resolve("target/it").resolve(folder));
@@ -91,6 +111,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext test) {
+        Pace.frugal(false);
         if (test.getExecutionException().isPresent()) {
             System.err.println(workspace().lastLines());
             giveUpShared();

@@ -2,14 +2,11 @@ package io.regent.it.harness;
 
 import io.regent.FreePorts;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /** One etcd server with one member. Its data outlives a kill, as on a real machine. */
 public final class EtcdOfCluster implements AutoCloseable {
-
-    private static final Duration START = Duration.ofSeconds(60);
 
     private final Workspace workspace;
     private final int clientPort = FreePorts.next();
@@ -98,6 +95,6 @@ public final class EtcdOfCluster implements AutoCloseable {
 
     private void awaitHealthy() {
         var url = "http://%s/health".formatted(endpoint());
-        WaitFor.until("etcd to be healthy", START, () -> Rest.status(url) == 200);
+        WaitFor.until("etcd to be healthy", WaitFor.PATIENCE, () -> Rest.status(url, Rest.SIGN_OF_LIFE) == 200);
     }
 }

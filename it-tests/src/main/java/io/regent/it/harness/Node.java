@@ -1,5 +1,7 @@
 package io.regent.it.harness;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
+
 import io.regent.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,8 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class Node implements AutoCloseable {
 
     private static final Duration STOP = Duration.ofSeconds(30);
-    /** For what an agent does with its server, which may have much to write. */
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration SLOW_ANSWER = Duration.ofSeconds(15);
+    /**
+     * The launcher has Java compile early, which makes a switchover some milliseconds faster and pays off over weeks. An agent of a test lives
+     * for a minute.
+     */
+    private static final String SHORT_LIVED = "-XX:CompileThresholdScaling=10";
 
     private final Workspace workspace;
     private final String scope;
@@ -97,6 +103,7 @@ public final class Node implements AutoCloseable {
 
     private void startAgent(Path launcher, Map<String, String> besides) {
         var environment = new HashMap<>(product.environment());
+        environment.putAll(Pace.of(Map.of(), Map.of("REGENT_JAVA_OPTS", SHORT_LIVED)));
         environment.putAll(besides);
         environment.put("STATE_DIRECTORY", workspace.path(".").normalize().toString());
         agent = Child.start(
@@ -261,9 +268,10 @@ public final class Node implements AutoCloseable {
         return logText().substring(length);
     }
 
-    /** The HTTP status of an endpoint; 0 when nobody answers soon. */
+    /** The HTTP status of an endpoint; 0 when nobody answers soon. A test gives an agent that is not frozen the time that a busy machine needs. */
     public int status(String endpoint) {
-        return Rest.status(url(endpoint));
+        boolean runs = agent != null && agent.pid().runs();
+        return Rest.status(url(endpoint), Pace.of(Rest.SIGN_OF_LIFE, runs ? SLOW_ANSWER : Rest.SIGN_OF_LIFE));
     }
 
     @Override

@@ -11,12 +11,20 @@ public record Pid(long number) {
 
     /** Whether it runs. A zombie that nobody reaps does not. */
     public boolean alive() {
+        return "ZX".indexOf(state()) < 0;
+    }
+
+    /** Whether it is alive and not stopped by a signal. */
+    boolean runs() {
+        return "ZXT".indexOf(state()) < 0;
+    }
+
+    private char state() {
         try {
             String stat = Files.readString(Path.of("/proc/" + number + "/stat"));
-            char state = stat.charAt(stat.lastIndexOf(')') + 2);
-            return state != 'Z' && state != 'X';
+            return stat.charAt(stat.lastIndexOf(')') + 2);
         } catch (IOException gone) {
-            return false;
+            return 'X';
         }
     }
 

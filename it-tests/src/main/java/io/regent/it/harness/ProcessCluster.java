@@ -1,9 +1,10 @@
 package io.regent.it.harness;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,11 +20,8 @@ import java.util.stream.IntStream;
 /** Members on one scope and one store, an etcd unless a scenario brings another. The words of the scenarios are the methods of this class and of {@link Node}. */
 public final class ProcessCluster {
 
-    private static final Duration BOOTSTRAP = Duration.ofMinutes(2);
     /** In bytes. While somebody writes, a little lag is always to be seen. */
     private static final long MUCH_LAG = 1024 * 1024;
-
-    private static final Duration ELECTION = Duration.ofSeconds(90);
 
     private final String scope;
     private final Optional<EtcdOfCluster> etcd;
@@ -119,8 +117,13 @@ public final class ProcessCluster {
 
     /** Starts every agent that does not run and returns when one leads, the others stream from it, and all of them say so. */
     public void startAgents() {
-        nodes.stream().filter(node -> !node.agentAlive()).forEach(Node::startAgent);
-        WaitFor.until("a first leader", BOOTSTRAP, () -> leader().isPresent());
+        startAgents(nodes.size());
+    }
+
+    /** The same for the first members only. */
+    void startAgents(int members) {
+        nodes.stream().limit(members).filter(node -> !node.agentAlive()).forEach(Node::startAgent);
+        WaitFor.until("a first leader", PATIENCE, () -> leader().isPresent());
         awaitSettled();
     }
 
@@ -151,7 +154,7 @@ public final class ProcessCluster {
 
     /** The member that says it leads a standby cluster, once exactly one does, and the others stream from it and say so. */
     public Node awaitStandbyLeader() {
-        return WaitFor.value("a standby leader", BOOTSTRAP, () -> {
+        return WaitFor.value("a standby leader", PATIENCE, () -> {
             var leaders = nodes.stream()
                     .filter(node -> node.status("/standby_leader") == 200)
                     .toList();
@@ -169,19 +172,19 @@ public final class ProcessCluster {
     }
 
     public Node awaitLeader() {
-        return WaitFor.value("a leader", ELECTION, this::leader);
+        return WaitFor.value("a leader", PATIENCE, this::leader);
     }
 
     /** Returns the leader once it is another than the given member. */
     public Node awaitLeaderOtherThan(Node former) {
         return WaitFor.value(
-                "a leader other than " + former, ELECTION, () -> leader().filter(leader -> leader != former));
+                "a leader other than " + former, PATIENCE, () -> leader().filter(leader -> leader != former));
     }
 
     public void awaitLeader(Node wanted) {
         WaitFor.until(
                 wanted + " to lead",
-                ELECTION,
+                PATIENCE,
                 () -> leader().filter(leader -> leader == wanted).isPresent());
     }
 
@@ -195,7 +198,7 @@ public final class ProcessCluster {
 
     /** Returns when every member whose agent runs streams from the leader. */
     public void awaitStreaming() {
-        WaitFor.until("all replicas to stream from the leader", BOOTSTRAP, () -> {
+        WaitFor.until("all replicas to stream from the leader", PATIENCE, () -> {
             var expected = names(replicas());
             return streamingTo(awaitLeader()).containsAll(expected);
         });
@@ -204,7 +207,7 @@ public final class ProcessCluster {
     /** Returns when, besides, every member has published that it does what it should on the leader's timeline. */
     public void awaitSettled() {
         awaitStreaming();
-        WaitFor.until("every member to have published its state", ELECTION, () -> {
+        WaitFor.until("every member to have published its state", PATIENCE, () -> {
             var leader = awaitLeader();
             int timeline = timelineOf(leader);
             var running = names(nodes.stream().filter(Node::agentAlive).toList());
@@ -221,7 +224,7 @@ public final class ProcessCluster {
 
     /** A member that has only just been copied lags for a moment, and may not take over then. */
     private void awaitLog() {
-        WaitFor.until("every replica to say that it has the leader's log", ELECTION, () -> {
+        WaitFor.until("every replica to say that it has the leader's log", PATIENCE, () -> {
             long end = Long.parseLong(Sql.query(awaitLeader(), "SELECT pg_current_wal_lsn() - '0/0'")
                     .getFirst());
             for (Node replica : replicas()) {
@@ -268,7 +271,7 @@ public final class ProcessCluster {
      */
     public void switchOver(Node from, Node to) {
         String request = "{\"leader\":\"%s\",\"candidate\":\"%s\"}".formatted(from, to);
-        WaitFor.until("a switchover to " + to, ELECTION, () -> {
+        WaitFor.until("a switchover to " + to, PATIENCE, () -> {
             if (to.status("/leader") != 200) {
                 Rest.post(to.url("/switchover"), request).orFail();
             }
@@ -289,7 +292,7 @@ public final class ProcessCluster {
     }
 
     private void awaitPause(boolean wanted) {
-        WaitFor.until("every member to know that the pause is " + (wanted ? "on" : "over"), ELECTION, () -> {
+        WaitFor.until("every member to know that the pause is " + (wanted ? "on" : "over"), PATIENCE, () -> {
             for (Node node : nodes) {
                 var status = Rest.get(node.url("/patroni")).json();
                 if (status.path("pause").asBoolean() != wanted) {
@@ -314,7 +317,7 @@ public final class ProcessCluster {
         configure("{\"postgresql\":{\"parameters\":{\"synchronous_standby_names\":\"ANY 1 (%s)\"}}}".formatted(names));
         WaitFor.until(
                 "commits to wait for a standby",
-                ELECTION,
+                PATIENCE,
                 () -> !Sql.query(awaitLeader(), "SHOW synchronous_standby_names")
                         .equals(List.of("")));
     }
@@ -323,7 +326,7 @@ public final class ProcessCluster {
     public void awaitStandbyNames(String names) {
         WaitFor.until(
                 "commits to wait for " + names,
-                ELECTION,
+                PATIENCE,
                 () -> Sql.query(awaitLeader(), "SHOW synchronous_standby_names").equals(List.of(names)));
     }
 

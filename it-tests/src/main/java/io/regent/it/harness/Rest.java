@@ -16,7 +16,7 @@ import java.time.Duration;
 public final class Rest {
 
     /** How long somebody is asked for a sign of life who may be frozen. */
-    private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(3);
+    static final Duration SIGN_OF_LIFE = Duration.ofSeconds(3);
 
     /** Operations answer when they are done, and everybody late on a busy machine. */
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -58,12 +58,10 @@ public final class Rest {
         return send(HttpRequest.newBuilder(URI.create(url)).timeout(PATIENCE).GET());
     }
 
-    /** The HTTP status of a page; 0 when nobody answers soon. */
-    static int status(String url) {
+    /** The HTTP status of a page; 0 when nobody answers within the limit. */
+    static int status(String url, Duration limit) {
         try {
-            return send(HttpRequest.newBuilder(URI.create(url))
-                            .timeout(SIGN_OF_LIFE)
-                            .GET())
+            return send(HttpRequest.newBuilder(URI.create(url)).timeout(limit).GET())
                     .status();
         } catch (IOException silent) {
             return 0;

@@ -33,6 +33,9 @@ public record SettingsOfCluster(
     /** As short as both products allow, so that tests do not wait for nothing. */
     public static final SettingsOfCluster QUICK = new SettingsOfCluster(20, 2, 5);
 
+    /** For a test in which no lease has to expire: the leader keeps it on an overloaded machine, also while its agent is restarted. */
+    public static final SettingsOfCluster LONG_LEASE = new SettingsOfCluster(60, 2, 5);
+
     /** What a cluster has when nobody says otherwise. */
     public static final SettingsOfCluster DEFAULTS = new SettingsOfCluster(30, 10, 10);
 }

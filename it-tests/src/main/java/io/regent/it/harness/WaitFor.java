@@ -8,11 +8,18 @@ import org.jspecify.annotations.Nullable;
 /** Waits for conditions. The only place of the harness where time passes on purpose. */
 public final class WaitFor {
 
+    /** The limit of a wait for something that must happen. It only ends a test that has failed, so it is long enough for an overloaded machine. */
+    public static final Duration PATIENCE = Duration.ofMinutes(3);
+
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(50);
-    /** Every look costs the servers under test connections and processes; with four classes side by side that was half of the machine. */
+    /** Every poll costs the servers under test connections and processes. */
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
     /** A wait is at most so much longer than it had to be. */
     private static final double SHARE = 0.05;
+    /** A test pauses this many times as long as its last poll took: one that runs regentctl is repeated less often than one that reads a file. */
+    private static final int PAUSE_PER_POLL = 4;
+
+    private static final Duration LONGEST_PAUSE_AFTER_POLL = Duration.ofSeconds(1);
 
     private WaitFor() {}
 
@@ -46,6 +53,7 @@ public final class WaitFor {
         long start = System.nanoTime();
         @Nullable Throwable last = null;
         while (System.nanoTime() - start < limit.toNanos()) {
+            long polled = System.nanoTime();
             try {
                 var found = search.look();
                 if (found.isPresent()) {
@@ -54,13 +62,16 @@ public final class WaitFor {
             } catch (Exception | AssertionError notYet) {
                 last = notYet;
             }
-            pause(Duration.ofNanos((long) (SHARE * (System.nanoTime() - start))));
+            long now = System.nanoTime();
+            long usual = Math.clamp((long) (SHARE * (now - start)), SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos());
+            pause(Pace.of(
+                    usual, Math.clamp(PAUSE_PER_POLL * (now - polled), usual, LONGEST_PAUSE_AFTER_POLL.toNanos())));
         }
         throw new AssertionError("waited %d s in vain for: %s".formatted(limit.toSeconds(), what), last);
     }
 
-    private static void pause(Duration wanted) {
-        LockSupport.parkNanos(Math.clamp(wanted.toNanos(), SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos()));
+    private static void pause(long nanos) {
+        LockSupport.parkNanos(nanos);
         if (Thread.interrupted()) {
             throw new AssertionError("interrupted while waiting");
         }

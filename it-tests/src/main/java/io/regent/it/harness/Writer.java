@@ -17,10 +17,8 @@ import java.util.stream.Collectors;
  */
 public final class Writer implements AutoCloseable {
 
-    private static final Duration BETWEEN_ROWS = Duration.ofMillis(10);
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-
+    private final Duration betweenRows = Duration.ofMillis(Pace.of(10, 50));
+    private final Duration betweenAttempts = Duration.ofMillis(Pace.of(50, 500));
     private final List<Node> nodes;
     private final Thread thread = new Thread(this::run, "writer");
     private final Set<Long> acknowledged = new ConcurrentSkipListSet<>();
@@ -62,7 +60,7 @@ public final class Writer implements AutoCloseable {
     }
 
     public void awaitCount(int rows) {
-        WaitFor.until("the writer to have written %d rows".formatted(rows), PATIENCE, () -> count() >= rows);
+        WaitFor.until("the writer to have written %d rows".formatted(rows), WaitFor.PATIENCE, () -> count() >= rows);
     }
 
     /** Acknowledged rows that the node does not hold. */
@@ -79,7 +77,7 @@ public final class Writer implements AutoCloseable {
     public void close() {
         stopped = true;
         LockSupport.unpark(thread);
-        WaitFor.until("the writer to stop", PATIENCE, () -> !thread.isAlive());
+        WaitFor.until("the writer to stop", WaitFor.PATIENCE, () -> !thread.isAlive());
     }
 
     private void run() {
@@ -92,11 +90,11 @@ public final class Writer implements AutoCloseable {
                     insert.setLong(1, next++);
                     insert.executeUpdate();
                     acknowledge(next - 1);
-                    LockSupport.parkNanos(BETWEEN_ROWS.toNanos());
+                    LockSupport.parkNanos(betweenRows.toNanos());
                 }
             } catch (SQLException outage) {
                 // a row in doubt is not written again: it may be there, and nobody was promised anything
-                LockSupport.parkNanos(BETWEEN_ATTEMPTS.toNanos());
+                LockSupport.parkNanos(betweenAttempts.toNanos());
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.regent.it.pooler;
 
 import io.regent.it.harness.Child;
+import io.regent.it.harness.Pace;
 import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
@@ -20,19 +21,8 @@ import java.util.regex.Pattern;
 /** pgbench with some clients, through one pooler. A client whose transaction fails gives up. */
 final class PooledClients implements AutoCloseable {
 
-    /** A transaction of several statements, and a client that thinks before the next one. */
-    private static final String TRANSACTION = """
-            \\set aid random(1, 100000)
-            BEGIN;
-            UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
-            SELECT abalance FROM pgbench_accounts WHERE aid = :aid;
-            END;
-            \\sleep 10 ms
-            """;
-
     private static final Pattern DONE = Pattern.compile("transactions actually processed: (\\d+)");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration THINKING = Duration.ofMillis(10);
 
     /** Each run has files of its own. */
     private static final AtomicInteger RUNS = new AtomicInteger();
@@ -47,6 +37,7 @@ final class PooledClients implements AutoCloseable {
      */
     record Outcome(long transactions, List<String> complaints, List<Committed> log) {}
 
+    private final Duration thinking = Duration.ofMillis(Pace.of(10, 50));
     private final Child process;
     private final Path output;
     private final Path folder;
@@ -56,7 +47,7 @@ final class PooledClients implements AutoCloseable {
         this.prefix = "pgbench-%s-%d".formatted(pooler, RUNS.incrementAndGet());
         this.output = workspace.log(prefix);
         this.folder = workspace.path(".").normalize();
-        var script = workspace.write(prefix + ".sql", TRANSACTION);
+        var script = workspace.write(prefix + ".sql", transaction());
         this.process = workspace.closing(Child.start(
                 List.of(
                         PostgresBinaries.folder().resolve("pgbench").toString(),
@@ -73,6 +64,18 @@ final class PooledClients implements AutoCloseable {
                 Map.of("PGPASSWORD", Sql.PASSWORD),
                 folder,
                 output));
+    }
+
+    /** Several statements, and a client that thinks before the next one. A test sends fewer and keeps them open, so that a switchover meets some. */
+    private String transaction() {
+        return """
+            \\set aid random(1, 100000)
+            BEGIN;
+            UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;
+            SELECT abalance FROM pgbench_accounts WHERE aid = :aid;
+            %sEND;
+            \\sleep %d ms
+            """.formatted(Pace.of("", "\\sleep 50 ms\n"), thinking.toMillis());
     }
 
     /** Lets the transactions end that are under way, as if the time were over, and reads the result. */
@@ -98,7 +101,7 @@ final class PooledClients implements AutoCloseable {
                         committed.add(new Committed(
                                 Instant.ofEpochSecond(Long.parseLong(fields[4]), Long.parseLong(fields[5]) * 1000),
                                 Duration.ofNanos(Long.parseLong(fields[2]) * 1000)
-                                        .minus(THINKING)));
+                                        .minus(thinking)));
                     }
                 }
             }

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,15 +16,12 @@ import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A server that is to be found somewhere else. */
 class AddressIT {
-
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -74,11 +72,13 @@ class AddressIT {
                 .orFail();
         WaitFor.until(
                 "the members to know that a restart is due",
-                SOON,
+                PATIENCE,
                 () -> member(standby, leader).path("pending_restart").asBoolean());
         long contact = lastContact(standby);
         WaitFor.until(
-                "the standby to have looked where it finds its leader", SOON, () -> lastContact(standby) > contact + 5);
+                "the standby to have looked where it finds its leader",
+                PATIENCE,
+                () -> lastContact(standby) > contact + 5);
 
         assertThat(member(standby, leader).path("host")).isEqualTo(before.path("host"));
         assertThat(member(standby, leader).path("port")).isEqualTo(before.path("port"));
@@ -87,7 +87,7 @@ class AddressIT {
 
     private static void isFoundAt(ProcessCluster processCluster, Node leader, String host, int port) {
         leader.movedTo(port);
-        WaitFor.until("%s to be found at %s:%d".formatted(leader, host, port), SOON, () -> {
+        WaitFor.until("%s to be found at %s:%d".formatted(leader, host, port), PATIENCE, () -> {
             var member = member(leader, leader);
             return member.path("host").asText().equals(host)
                     && member.path("port").asInt() == port;

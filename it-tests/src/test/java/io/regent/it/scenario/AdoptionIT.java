@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -8,12 +9,12 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,15 +26,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Agents that start beside servers that run already: as after an update of Regent, or a crash of the agent alone. */
 class AdoptionIT {
 
-    private static final Duration CHANGE = Duration.ofSeconds(60);
-
     /** What PostgreSQL says in its log when it is told to read its files, and of each value that is new. */
     private static final Pattern RELOADED = Pattern.compile("received SIGHUP");
 
     private static final Pattern CHANGED = Pattern.compile("parameter \".*\" (changed to|removed from)");
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"CFG-166", "IF-002", "LES-062"})
@@ -41,7 +40,7 @@ class AdoptionIT {
         var processCluster = clusters.of(2);
         var leader = processCluster.awaitLeader();
         String standby = processCluster.replicas().getFirst().name();
-        processCluster.configure("{\"ttl\": 60, \"postgresql\": {\"parameters\": {\"max_connections\": 60}}}");
+        processCluster.configure("{\"postgresql\": {\"parameters\": {\"max_connections\": 60}}}");
         startAgentsAnew(processCluster);
         processCluster.configure("{\"synchronous_mode\": true}");
         processCluster.awaitStandbyNames("\"%s\"".formatted(standby));
@@ -72,7 +71,7 @@ class AdoptionIT {
         processCluster.nodes().forEach(Node::startAgent);
         WaitFor.until(
                 "both to have configured their servers",
-                CHANGE,
+                PATIENCE,
                 () -> reloads.entrySet().stream()
                         .allMatch(before -> said(before.getKey(), RELOADED) > before.getValue()));
         processCluster.awaitSettled();
@@ -82,7 +81,7 @@ class AdoptionIT {
                 .isEqualTo(servers);
         WaitFor.until(
                 "both to know that a restart is pending",
-                CHANGE,
+                PATIENCE,
                 () -> processCluster.nodes().stream().allMatch(AdoptionIT::awaitsMoreConnections));
     }
 

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
@@ -10,6 +11,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.SecretScan;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
@@ -17,16 +19,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@TestMethodOrder(OrderAnnotation.class)
 class AgentLifecycleIT {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The lowest bit of SigIgn is that of SIGHUP. Ends when the process does. */
     private static final String HANG_UP_AGAIN_AND_AGAIN = """
@@ -34,7 +37,7 @@ class AgentLifecycleIT {
             while kill -HUP "$0"; do sleep 0.01; done""";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec("IF-002")
@@ -72,7 +75,7 @@ class AgentLifecycleIT {
     @Test
     @Spec({"CFG-053", "CFG-152", "HA-209"})
     void sighup_applies_what_was_changed_in_the_file_and_takes_back_what_was_changed_beside_it() throws Exception {
-        var processCluster = clusters.of(1);
+        var processCluster = clusters.shared(2);
         var node = processCluster.awaitLeader();
         var settings = Rest.get(node.url("/config")).json();
         assertThat(settings.path("maximum_lag_on_failover").asInt()).isEqualTo(1_048_576);
@@ -136,8 +139,9 @@ class AgentLifecycleIT {
 
     @Test
     @Spec({"CFG-085", "LES-090", "LES-135"})
+    @Order(Clusters.LAST)
     void a_replication_password_is_changed_while_the_cluster_is_written_to_and_nobody_tells_it() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(2);
         processCluster.configure("{\"postgresql\":{\"parameters\":{\"log_statement\":\"all\"}}}");
         var leader = processCluster.awaitLeader();
         var replica = processCluster.replicas().getFirst();

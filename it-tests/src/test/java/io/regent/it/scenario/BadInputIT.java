@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
@@ -15,7 +16,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -28,8 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What an operator may get wrong: the agent says which setting, leaves with an error, and touches nothing. */
 class BadInputIT {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -104,7 +102,7 @@ class BadInputIT {
         processCluster.nodes().forEach(Node::startAgent);
         WaitFor.until(
                 "a leader after three attempts",
-                PATIENCE.multipliedBy(3),
+                PATIENCE,
                 () -> processCluster.leader().isPresent()
                         && ended(processCluster).size() == 3);
 

@@ -1,24 +1,23 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The operator's scripts are told what becomes of a server. */
 class CallbacksIT {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String SCRIPTS = """
               before_stop: sh -c 'echo before_stop >> LOG'
@@ -31,7 +30,7 @@ class CallbacksIT {
             """;
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"HA-183", "HA-184", "HA-185", "HA-186", "CFG-087", "CFG-103"})

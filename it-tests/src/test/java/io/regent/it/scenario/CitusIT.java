@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -34,8 +36,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CitusIT {
 
     private static final String DATABASE = "shop";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int SEVERAL = 5;
+    /** Keeps the client from taking a whole processor, and its transaction open for a switchover to meet. */
+    private static final Duration IN_TRANSACTION = Duration.ofMillis(100);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -45,7 +48,7 @@ class CitusIT {
     void who_writes_through_the_coordinator_does_not_notice_a_workers_switchover() throws Exception {
         assumeTrue(PostgresVersions.present().containsKey(StandInCitus.VERSION), "there is no PostgreSQL 18 here");
         Path programs = PostgresVersions.server(StandInCitus.VERSION);
-        SettingsOfCluster settings = SettingsOfCluster.QUICK.with(programs);
+        SettingsOfCluster settings = SettingsOfCluster.LONG_LEASE.with(programs);
         Map<String, String> parameters =
                 StandInCitus.install(clusters.workspace().path("citus"), programs);
         ProcessCluster coordinators = ProcessCluster.prepare(clusters.workspace(), settings, List.of(Product.REGENT));
@@ -179,6 +182,7 @@ class CitusIT {
                     try (var worker = Sql.connect(worker(port))) {
                         Sql.execute(worker, "INSERT INTO written VALUES (%d)".formatted(written.get()));
                     }
+                    LockSupport.parkNanos(IN_TRANSACTION.toNanos());
                     connection.commit();
                     written.incrementAndGet();
                 }

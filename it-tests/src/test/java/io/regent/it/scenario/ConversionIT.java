@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -8,6 +9,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.Standalone;
@@ -19,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +31,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Servers that were run by hand come under agents, as the manual tells it. */
 class ConversionIT {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String ORIGINAL = "original_of_pg_2";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"HA-100", "HA-216", "HA-217"})
@@ -69,21 +69,21 @@ class ConversionIT {
         assertThat(standby.postmaster()).isNotEqualTo(second);
         WaitFor.until(
                 "no restart to be pending",
-                SOON,
+                PATIENCE,
                 () -> !Rest.get(standby.url("/patroni")).body().contains("pending_restart"));
 
         processCluster.configure("{\"slots\":null}");
-        WaitFor.until("the original slot to go", SOON, () -> !slots(primary).contains(ORIGINAL));
+        WaitFor.until("the original slot to go", PATIENCE, () -> !slots(primary).contains(ORIGINAL));
     }
 
     private static void what_the_primary_had_is_kept(Node primary) throws SQLException {
         var original = primary.dataDirectory().resolve("postgresql.base.conf");
         WaitFor.until(
                 "the original settings to be set aside",
-                SOON,
+                PATIENCE,
                 () -> Files.readString(original).contains("work_mem = '7MB'"));
         assertThat(Sql.query(primary, "SHOW work_mem")).containsExactly("7MB");
-        WaitFor.until("both slots to be there", SOON, () -> slots(primary).containsAll(List.of(ORIGINAL, "pg_2")));
+        WaitFor.until("both slots to be there", PATIENCE, () -> slots(primary).containsAll(List.of(ORIGINAL, "pg_2")));
     }
 
     @Test

@@ -1,11 +1,13 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
+import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -19,7 +21,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DcsOutageIT {
 
     private static final Duration LEASE = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** What a turn says at its end. */
     private static final String WITHOUT_STORE = "DCS is not accessible";
 
@@ -29,7 +30,9 @@ class DcsOutageIT {
     @Test
     @Spec("HA-070")
     void a_primary_that_cannot_renew_its_lease_stops_writing_before_the_lease_ends() {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.prepared(2);
+        agents_that_start_without_the_dcs_wait_for_it(processCluster);
+        processCluster.startAgents();
         var former = processCluster.awaitLeader();
         var replica = processCluster.replicas().getFirst();
 
@@ -88,9 +91,7 @@ class DcsOutageIT {
         processCluster.awaitSettled();
     }
 
-    @Test
-    void agents_that_start_without_the_dcs_wait_for_it() {
-        var processCluster = clusters.prepared(1);
+    private static void agents_that_start_without_the_dcs_wait_for_it(ProcessCluster processCluster) {
         var node = processCluster.nodes().getFirst();
         processCluster.etcd().kill();
 

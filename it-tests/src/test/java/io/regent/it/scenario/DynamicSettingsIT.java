@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,7 +18,6 @@ import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The settings that all members share, changed while they run. */
 class DynamicSettingsIT {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @RegisterExtension
@@ -52,12 +51,12 @@ class DynamicSettingsIT {
             awaitAnswer(node, "SELECT slot_name FROM pg_replication_slots", List.of());
             WaitFor.until(
                     node + " to show the document",
-                    SOON,
+                    PATIENCE,
                     () -> Rest.get(node.url("/config")).json().equals(JSON.readTree(stored(processCluster))));
         }
         WaitFor.until(
                 "the lease to have the new length",
-                SOON,
+                PATIENCE,
                 () -> lease(processCluster).contains("TTL(40s)"));
         processCluster.awaitSettled();
 
@@ -78,7 +77,7 @@ class DynamicSettingsIT {
             Path copy = node.dataDirectory().resolve("patroni.dynamic.json");
             WaitFor.until(
                     copy + " to have it",
-                    SOON,
+                    PATIENCE,
                     () -> JSON.readTree(Files.readString(copy)).equals(document));
         }
         var keys = new KeysInEtcd(processCluster.etcd());
@@ -87,13 +86,13 @@ class DynamicSettingsIT {
         leader.sendAgent(Pid.Signal.STOP);
         keys.delete(key);
         long turns = turns(replica);
-        WaitFor.until("three turns of " + replica, SOON, () -> turns(replica) >= turns + 3);
+        WaitFor.until("three turns of " + replica, PATIENCE, () -> turns(replica) >= turns + 3);
         assertThat(keys.get(key)).isEmpty();
         leader.sendAgent(Pid.Signal.CONT);
 
         WaitFor.until(
                 "the document to be back",
-                SOON,
+                PATIENCE,
                 () -> JSON.readTree(stored(processCluster)).equals(document));
     }
 
@@ -120,14 +119,14 @@ class DynamicSettingsIT {
     private static void awaitAnswer(Node node, String question, List<String> answer) {
         WaitFor.until(
                 "%s to answer %s to %s".formatted(node.name(), answer, question),
-                SOON,
+                PATIENCE,
                 () -> Sql.query(node, question).equals(answer));
     }
 
     private static void awaitMaintenance(ProcessCluster processCluster, boolean wanted) {
         WaitFor.until(
                 "maintenance mode to be " + wanted,
-                SOON,
+                PATIENCE,
                 () -> processCluster
                                 .ctl("list", processCluster.scope())
                                 .orFail()

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.agent.decision.Action;
@@ -13,7 +14,6 @@ import io.regent.it.harness.Rest;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What real agents decided is explained, and is decided again from what they recorded. */
 class ExplainIT {
-
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
@@ -12,7 +13,6 @@ import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class FailoverIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** Runs in the data directory. */
     private static final String WHILE_HELD_UP = "while test -e held_up; do sleep 1; done; false";
 

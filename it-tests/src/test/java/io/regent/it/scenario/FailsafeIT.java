@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FailsafeIT {
 
     private static final Duration LEASE = Duration.ofSeconds(20);
-    private static final Duration LONG = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -29,22 +29,22 @@ class FailsafeIT {
     void a_leader_outlasts_the_dcs_for_as_long_as_every_member_consents() throws Exception {
         var processCluster = clusters.of(3);
         processCluster.configure("{\"failsafe_mode\":true}");
-        WaitFor.until("all members on the list", LONG, () -> isListedEverywhere(processCluster));
+        WaitFor.until("all members on the list", PATIENCE, () -> isListedEverywhere(processCluster));
         var leader = processCluster.awaitLeader();
         var replicas = processCluster.replicas();
 
         try (var writer = Writer.start(processCluster.nodes())) {
             processCluster.etcd().kill();
-            WaitFor.until("the failsafe mode on all members", LONG, () -> active(processCluster) == 3);
+            WaitFor.until("the failsafe mode on all members", PATIENCE, () -> active(processCluster) == 3);
             long end = System.nanoTime() + LEASE.multipliedBy(2).toNanos();
-            WaitFor.until("twice the lease to pass", LONG, () -> {
+            WaitFor.until("twice the lease to pass", PATIENCE, () -> {
                 assertThat(leader.answersPrimary()).isTrue();
                 return System.nanoTime() > end;
             });
             writer.awaitProgress();
             WaitFor.until(
                     "all members to serve",
-                    LONG,
+                    PATIENCE,
                     () -> leader.status("/readiness") == 200
                             && replicas.stream().allMatch(FailsafeIT::servesReads));
 
@@ -52,7 +52,7 @@ class FailsafeIT {
             WaitFor.until("no primary answer", LEASE, () -> !leader.answersPrimary());
             WaitFor.until(
                     "a server that accepts no writes",
-                    LONG,
+                    PATIENCE,
                     () -> Sql.query(leader, "SHOW transaction_read_only").equals(List.of("on")));
 
             processCluster.etcd().restart();
@@ -61,7 +61,7 @@ class FailsafeIT {
             writer.awaitProgress();
             assertThat(writer.missingOn(processCluster.awaitLeader())).isEmpty();
         }
-        WaitFor.until("the failsafe mode to be over", LONG, () -> active(processCluster) == 0);
+        WaitFor.until("the failsafe mode to be over", PATIENCE, () -> active(processCluster) == 0);
     }
 
     private static boolean servesReads(Node replica) {

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -18,14 +19,18 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What ends a server that nobody looks after, and what is done about one that is not well (docs/fencing.md). */
+@TestMethodOrder(OrderAnnotation.class)
 class FencingIT {
 
-    private static final Duration TTL = Duration.ofSeconds(SettingsOfCluster.QUICK.ttl());
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    /** In seconds: a lease that outlasts the restart of an agent on an overloaded machine. */
+    private static final int LONG_TTL = 40;
     /** The time of docs/rest-api.md, and what a busy machine adds. */
     private static final Duration TO_BE_NOTICED = Duration.ofSeconds(45);
 
@@ -95,6 +100,7 @@ class FencingIT {
         var processCluster = clusters.shared(2);
         var leader = processCluster.awaitLeader();
         var postmaster = leader.postmaster();
+        changeTtl(processCluster, LONG_TTL);
 
         leader.killAgent();
         leader.startAgent();
@@ -104,12 +110,22 @@ class FencingIT {
                 PATIENCE,
                 () -> Optional.of(lastContact(leader)).filter(seconds -> seconds > 0));
         WaitFor.until(
-                "the lease of the dead to be long over",
-                PATIENCE,
-                () -> lastContact(leader) > back + TTL.plusSeconds(5).toSeconds());
+                "the lease of the dead to be long over", PATIENCE, () -> lastContact(leader) > back + LONG_TTL + 5);
 
         assertThat(leader.postmaster()).isEqualTo(postmaster);
         assertThat(processCluster.awaitLeader()).isSameAs(leader);
+        changeTtl(processCluster, SettingsOfCluster.QUICK.ttl());
+    }
+
+    /** Returns when the leader has renewed its lease with it. */
+    private static void changeTtl(ProcessCluster processCluster, int ttl) throws IOException {
+        var leader = processCluster.awaitLeader();
+        processCluster.configure("{\"ttl\":%d}".formatted(ttl));
+        long changed = Instant.now().getEpochSecond();
+        WaitFor.until(
+                "two HA cycles of " + leader,
+                PATIENCE,
+                () -> lastContact(leader) > changed + 2L * SettingsOfCluster.QUICK.loopWait());
     }
 
     @Test
@@ -163,12 +179,14 @@ class FencingIT {
 
     @Test
     @Spec({"LES-043", "HA-074"})
+    @Order(Clusters.LAST)
     void an_archiver_that_holds_the_stop_up_is_named_and_does_not_hold_up_the_successor() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(2);
         processCluster.configure(
                 "{\"postgresql\":{\"parameters\":{\"archive_mode\":\"on\",\"archive_command\":\"sleep 600\"}}}");
         restarted(processCluster);
         var former = processCluster.awaitLeader();
+        assertThat(Sql.query(former, "SHOW archive_mode")).containsExactly("on");
         Sql.query(former, "SELECT pg_switch_wal()");
 
         former.sendAgent(Pid.Signal.TERM);
@@ -182,13 +200,10 @@ class FencingIT {
         processCluster.awaitSettled();
         processCluster.nodes().forEach(node -> {
             WaitFor.until(
-                    node + " to have archive_mode",
+                    node + " to have a pending restart",
                     PATIENCE,
-                    () -> processCluster
-                                            .ctl("restart", "demo", node.name(), "--force")
-                                            .code()
-                                    == 0
-                            && Sql.query(node, "SHOW archive_mode").contains("on"));
+                    () -> Rest.get(node.url("/patroni")).body().contains("archive_mode"));
+            node.restartPostgres();
             processCluster.awaitSettled();
         });
     }

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,6 +10,7 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -16,18 +18,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The primary's volume is full, and PostgreSQL keeps running. */
 class FullPrimaryDiskIT {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String INSERT = "INSERT INTO orders SELECT generate_series(1, 1000)";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     void it_is_reported_and_clients_commit_on_the_standby() throws Exception {

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,13 +9,13 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OperationsIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** What a primary says that reads another's name, and what one says whose renewal is the first to meet it. */
     private static final List<String> GIVES_IN = List.of(
@@ -32,7 +32,7 @@ class OperationsIT {
             "demoting self because failed to update leader lock in DCS");
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec("HA-203")

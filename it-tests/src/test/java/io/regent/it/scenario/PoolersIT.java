@@ -30,7 +30,7 @@ class PoolersIT {
 
     @Test
     void clients_of_a_pooler_wait_while_the_primary_goes_away_and_no_transaction_fails() throws IOException {
-        var cluster = PooledCluster.start(clusters.workspace(), SettingsOfCluster.QUICK);
+        var cluster = PooledCluster.start(clusters.workspace(), SettingsOfCluster.LONG_LEASE);
 
         var series = Series.of(
                 cluster,
@@ -67,7 +67,7 @@ class PoolersIT {
 
         WaitFor.until(
                 "the pooler to lead to the other database",
-                Duration.ofSeconds(90),
+                WaitFor.PATIENCE,
                 () -> Psql.at(cluster.poolerOf(member).port(), "SELECT current_database()")
                         .equals("template1"));
     }

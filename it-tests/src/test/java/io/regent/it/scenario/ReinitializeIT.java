@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +10,7 @@ import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -16,27 +18,28 @@ import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replicas that throw their data away and copy another member. */
+@TestMethodOrder(OrderAnnotation.class)
 class ReinitializeIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
-
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"HA-103", "HA-109", "CFG-120", "CTL-078", "CTL-079", "API-121", "LES-065"})
     void a_replica_copies_the_member_that_is_meant_for_it_and_tells_how_far_it_is() throws Exception {
-        var processCluster = clusters.of(3);
+        var processCluster = clusters.shared(3);
         processCluster.configure(copiesAt("1M"));
         var source = processCluster.replicas().getFirst();
         var replica = processCluster.replicas().getLast();
@@ -46,7 +49,7 @@ class ReinitializeIT {
                 () -> processCluster.ctl("reinit", processCluster.scope(), replica.name(), "--force", "--wait"));
         WaitFor.until(
                 "the copy to be under way",
-                LIMIT,
+                PATIENCE,
                 () -> progress(replica).path("bytes").asLong() > 0);
 
         assertRefused(replica, "already in progress");
@@ -61,7 +64,7 @@ class ReinitializeIT {
         processCluster.awaitSettled();
         WaitFor.until(
                 "nothing more to be told of the copy",
-                LIMIT,
+                PATIENCE,
                 () -> progress(replica).isMissingNode());
         assertDoneInPause(processCluster, replica);
     }
@@ -81,8 +84,9 @@ class ReinitializeIT {
 
     @Test
     @Spec({"LES-108", "LES-109", "LES-111"})
+    @Order(Clusters.FIRST)
     void a_copy_whose_agent_dies_is_ended_and_made_anew_while_the_leader_recycles_its_log() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(3, 2);
         processCluster.configure(copiesAt("3M"));
         processCluster.configure(
                 "{\"postgresql\":{\"parameters\":{\"wal_keep_size\":\"16MB\",\"max_wal_size\":\"32MB\",\"min_wal_size\":\"32MB\"}}}");
@@ -95,7 +99,7 @@ class ReinitializeIT {
             replica.startAgent();
             WaitFor.until(
                     "the copy to be made anew",
-                    LIMIT,
+                    PATIENCE,
                     () -> progress(replica).path("bytes").asLong() > 0);
             assertThat(copies(replica)).as("one copy at a time").hasSizeLessThan(2);
             reinitialize(replica);
@@ -116,7 +120,7 @@ class ReinitializeIT {
         List<String> written = Sql.query(leader, "SELECT count(*)::text FROM written");
         WaitFor.until(
                 "the copy to have every row",
-                LIMIT,
+                PATIENCE,
                 () -> Sql.query(replica, "SELECT count(*)::text FROM written").equals(written));
     }
 
@@ -136,7 +140,7 @@ class ReinitializeIT {
         String record = "/service/%s/members/%s".formatted(processCluster.scope(), replica.name());
         WaitFor.until(
                 "the store to have it",
-                LIMIT,
+                PATIENCE,
                 () -> keys.get(record)
                         .filter(entry -> entry.value().contains("\"phase\":\"copying\""))
                         .isPresent());
@@ -151,20 +155,20 @@ class ReinitializeIT {
         assertThat(Rest.post(node.url("/reload"), "{}").status()).isEqualTo(202);
         WaitFor.until(
                 "the tag to be told",
-                LIMIT,
+                PATIENCE,
                 () -> Rest.get(node.url("/cluster")).body().contains("clonefrom"));
     }
 
     private static void reinitialize(Node replica) {
         WaitFor.until(
                 "the request to be taken",
-                LIMIT,
+                PATIENCE,
                 () -> Rest.post(replica.url("/reinitialize"), "{\"force\":true}")
                                 .status()
                         == 200);
         WaitFor.until(
                 "the copy to be under way",
-                LIMIT,
+                PATIENCE,
                 () -> progress(replica).path("bytes").asLong() > 0);
     }
 

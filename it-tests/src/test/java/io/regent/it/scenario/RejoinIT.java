@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
@@ -14,15 +15,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What becomes of a primary whose log went another way, as the operator wants it. */
 class RejoinIT {
-
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -38,7 +36,7 @@ class RejoinIT {
         assertThat(former.logText()).doesNotContain("pg_rewind in progress");
         WaitFor.until(
                 "it to run and nobody to be sent to it",
-                LIMIT,
+                PATIENCE,
                 () -> former.status("/health") == 200 && former.status("/replica") == 503);
         assertStuck(processCluster, former, "its data diverged: ");
 
@@ -64,14 +62,14 @@ class RejoinIT {
         execute(processCluster.awaitLeader(), "ALTER ROLE rewinder NOLOGIN");
         WaitFor.until(
                 "the replica to have it as well",
-                LIMIT,
+                PATIENCE,
                 () -> Sql.query(replica, "SELECT 1 FROM pg_roles WHERE rolname = 'rewinder' AND rolcanlogin")
                         .isEmpty());
         var former = diverged(processCluster);
 
         WaitFor.until(
                 "the rewind to wait for its source",
-                LIMIT,
+                PATIENCE,
                 () -> former.logText().contains("pg_rewind has to wait: leader "));
         assertThat(former.logText()).doesNotContain("pg_rewind failed");
 
@@ -79,10 +77,10 @@ class RejoinIT {
         execute(leader, "REVOKE EXECUTE ON FUNCTION pg_read_binary_file(text, bigint, bigint, boolean) FROM rewinder");
         execute(leader, "ALTER ROLE rewinder LOGIN");
         WaitFor.until(
-                "the rewind to fail", LIMIT, () -> former.logText().contains("pg_rewind failed: pg_rewind from "));
+                "the rewind to fail", PATIENCE, () -> former.logText().contains("pg_rewind failed: pg_rewind from "));
         WaitFor.until(
                 "the rewind to be retried",
-                LIMIT,
+                PATIENCE,
                 () -> Rest.get(former.url("/patroni"))
                         .json()
                         .path("problem")
@@ -108,14 +106,14 @@ class RejoinIT {
         var replica = processCluster.replicas().getFirst();
         WaitFor.until(
                 "no slot to be kept",
-                LIMIT,
+                PATIENCE,
                 () -> Sql.query(leader, "SELECT slot_name::text FROM pg_replication_slots")
                         .isEmpty());
         assertThat(replica.stop()).isZero();
 
         String before = Sql.query(leader, "SELECT pg_walfile_name(pg_current_wal_lsn() + 1)")
                 .getFirst();
-        WaitFor.until("the log that it needs to be gone", LIMIT, () -> {
+        WaitFor.until("the log that it needs to be gone", PATIENCE, () -> {
             Sql.query(leader, "SELECT pg_logical_emit_message(false, 'fill', repeat('x', 1000000))::text");
             Sql.query(leader, "SELECT pg_switch_wal()::text");
             execute(leader, "CHECKPOINT");
@@ -126,7 +124,7 @@ class RejoinIT {
         assertStuck(processCluster, replica, "it does not stream from " + leader.name());
         WaitFor.until(
                 "the cause to be told",
-                LIMIT,
+                PATIENCE,
                 () -> Rest.get(replica.url("/patroni"))
                         .json()
                         .path("stuck")
@@ -143,7 +141,7 @@ class RejoinIT {
     private static void isNoLongerStuck(Node replica) {
         WaitFor.until(
                 "nothing more to be said of it",
-                LIMIT,
+                PATIENCE,
                 () -> !Rest.get(replica.url("/patroni")).json().has("stuck"));
     }
 
@@ -154,7 +152,7 @@ class RejoinIT {
                 "{\"postgresql\":{\"pg_ctl_timeout\":1,\"recovery_conf\":{\"restore_command\":\"sleep 2; false\"}}}");
         WaitFor.until(
                 "the archive to be asked",
-                LIMIT,
+                PATIENCE,
                 () -> Sql.query(replica, "SHOW restore_command").equals(List.of("sleep 2; false")));
         replica.killBoth();
         long starts = starts(replica);
@@ -162,7 +160,7 @@ class RejoinIT {
         replica.startAgent();
         WaitFor.until(
                 "it to be told that the server is starting",
-                LIMIT,
+                PATIENCE,
                 () -> Rest.get(replica.url("/patroni"))
                         .json()
                         .path("state")
@@ -183,13 +181,13 @@ class RejoinIT {
     private static void assertStuck(ProcessCluster processCluster, Node node, String why) {
         WaitFor.until(
                 "it to say that it is stuck",
-                LIMIT.multipliedBy(2),
+                PATIENCE,
                 () -> Rest.get(node.url("/patroni"))
                         .json()
                         .path("stuck")
                         .asText()
                         .startsWith(why));
-        WaitFor.until("the list to say so", LIMIT, () -> {
+        WaitFor.until("the list to say so", PATIENCE, () -> {
             String list = processCluster.ctl("list", processCluster.scope()).orFail();
             return list.contains("| stuck ") && list.contains(" " + node.name() + " is stuck: " + why);
         });
@@ -207,7 +205,7 @@ class RejoinIT {
     private static void awaitItsOwnData(Node former) {
         WaitFor.until(
                 "it to run on its own data",
-                LIMIT,
+                PATIENCE,
                 () -> Sql.query(former, "SELECT coalesce(to_regclass('never_sent')::text, 'not there')")
                         .contains("never_sent"));
     }

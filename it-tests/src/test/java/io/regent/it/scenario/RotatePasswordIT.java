@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Clusters;
@@ -8,6 +9,7 @@ import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.SecretScan;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -16,15 +18,12 @@ import io.regent.postgres.ScramVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Each role of the agents gets a new password, while a client writes and standbys stream. */
 class RotatePasswordIT {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** The cluster's own superuser is the client's here, and the test's; the agents have one more. */
     private static final String SUPERUSER = "username: keeper, password: ";
@@ -33,7 +32,7 @@ class RotatePasswordIT {
     private static final String REWIND = "username: rewinder, password: ";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     void every_role_gets_a_new_password_and_nobody_is_ever_locked_out() throws Exception {

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -7,26 +8,29 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replication slots that are not those of members. */
+@TestMethodOrder(OrderAnnotation.class)
 class SlotsIT {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Pattern INSERTED = Pattern.compile("numbers: INSERT: n\\[integer\\]:([0-9]+)");
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"CFG-037", "HA-131"})
@@ -38,7 +42,7 @@ class SlotsIT {
         for (Node node : processCluster.nodes()) {
             WaitFor.until(
                     node.name() + " to know which slots are not its own",
-                    SOON,
+                    PATIENCE,
                     () -> Rest.get(node.url("/config")).body().contains("theirs"));
             for (String name : List.of("theirs", "unknown")) {
                 Sql.query(node, "SELECT pg_create_physical_replication_slot('%s', true)".formatted(name));
@@ -57,20 +61,21 @@ class SlotsIT {
 
     @Test
     @Spec({"CFG-033", "CFG-035", "HA-127", "HA-129", "LES-081"})
+    @Order(Clusters.LAST)
     void the_consumer_of_a_logical_slot_misses_nothing_when_another_member_leads() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(2);
         var former = processCluster.awaitLeader();
         var other = processCluster.replicas().getFirst();
         giveLogicalSlot(processCluster, former);
         WaitFor.until(
                 "feedback of " + other,
-                SOON,
+                PATIENCE,
                 () -> Sql.query(other, "SHOW hot_standby_feedback").equals(List.of("on")));
         execute(former, "INSERT INTO numbers SELECT generate_series(1, 10)");
         List<Integer> read = consumed(former);
         WaitFor.until(
                 "it can be used on " + other.name(),
-                SOON,
+                PATIENCE,
                 () -> other.logText().contains("Logical slot app can be used"));
         execute(former, "INSERT INTO numbers SELECT generate_series(11, 20)");
 
@@ -113,7 +118,7 @@ class SlotsIT {
         for (Node node : processCluster.nodes()) {
             WaitFor.until(
                     "the slot to go from " + node.name(),
-                    SOON,
+                    PATIENCE,
                     () -> !slots(node).contains("backup"));
         }
     }
@@ -124,7 +129,7 @@ class SlotsIT {
         for (Node node : processCluster.nodes()) {
             WaitFor.until(
                     node + " to want a restart",
-                    SOON,
+                    PATIENCE,
                     () -> Rest.get(node.url("/patroni")).body().contains("pending_restart"));
             node.restartPostgres();
         }
@@ -135,7 +140,7 @@ class SlotsIT {
         for (Node node : processCluster.nodes()) {
             WaitFor.until(
                     "the slot to be on " + node.name(),
-                    SOON,
+                    PATIENCE,
                     () -> !Sql.query(node, "SELECT 'there' FROM pg_replication_slots WHERE slot_name = 'app'")
                             .isEmpty());
         }
@@ -159,7 +164,7 @@ class SlotsIT {
     private static void awaitPosition(Node node, String wanted) throws Exception {
         WaitFor.until(
                 "the slot on %s to be %s".formatted(node.name(), wanted),
-                SOON,
+                PATIENCE,
                 () -> Sql.query(
                                 node,
                                 "SELECT 1 FROM pg_replication_slots WHERE slot_name = 'backup' AND restart_lsn "
@@ -171,7 +176,7 @@ class SlotsIT {
     private static void awaitOnly(Node node, String slot) throws SQLException {
         WaitFor.until(
                 "only %s to be left on %s".formatted(slot, node.name()),
-                SOON,
+                PATIENCE,
                 () -> !slots(node).contains("unknown"));
         assertThat(slots(node)).contains(slot);
     }

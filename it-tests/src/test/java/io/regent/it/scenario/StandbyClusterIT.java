@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -12,7 +13,6 @@ import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import io.regent.it.rollout.RolledCluster;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,10 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Two sites, of which one replicates the other, and then the other way round. */
 class StandbyClusterIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({
@@ -32,7 +30,7 @@ class StandbyClusterIT {
     void a_standby_cluster_is_built_from_the_other_one_and_keeps_a_leader_that_follows_it() throws Exception {
         var east = clusters.of(1);
         var primary = east.awaitLeader();
-        var west = west(east, primary);
+        var west = west(east, primary, SettingsOfCluster.QUICK, 2);
 
         var leader = west.awaitStandbyLeader();
         var replica = other(west, leader);
@@ -168,7 +166,7 @@ class StandbyClusterIT {
     void two_sites_change_roles_without_a_loss_and_without_a_rewind() throws Exception {
         var east = clusters.of(2);
         var primary = east.awaitLeader();
-        var west = west(east, primary);
+        var west = west(east, primary, SettingsOfCluster.LONG_LEASE, 1);
         var leader = west.awaitStandbyLeader();
         awaitFollower(primary, leader);
 
@@ -200,9 +198,8 @@ class StandbyClusterIT {
         east.nodes().forEach(node -> assertThat(node.logText()).doesNotContain("running pg_rewind"));
     }
 
-    private ProcessCluster west(ProcessCluster east, Node primary) {
-        var west = east.another(
-                clusters.workspace(), "west", SettingsOfCluster.QUICK.replicating(primary.postgresPort()), 2);
+    private ProcessCluster west(ProcessCluster east, Node primary, SettingsOfCluster settings, int members) {
+        var west = east.another(clusters.workspace(), "west", settings.replicating(primary.postgresPort()), members);
         west.nodes().forEach(Node::startAgent);
         return west;
     }

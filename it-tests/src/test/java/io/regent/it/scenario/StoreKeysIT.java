@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,7 +14,6 @@ import io.regent.it.harness.Rest;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -23,13 +23,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What other programs find in the store. */
+@TestMethodOrder(OrderAnnotation.class)
 class StoreKeysIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @RegisterExtension
@@ -121,8 +124,9 @@ class StoreKeysIT {
 
     @Test
     @Spec("HA-002")
+    @Order(Clusters.FIRST)
     void a_key_appears_with_the_feature_that_needs_it_and_no_other_key_ever_does() throws IOException {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(2);
         var keys = new KeysInEtcd(processCluster.etcd());
         var leader = processCluster.awaitLeader();
         var candidate = processCluster.replicas().getFirst();
@@ -151,6 +155,9 @@ class StoreKeysIT {
         known.add(key(processCluster, "failover"));
         known.add(key(processCluster, "history"));
         awaitKeys(keys, known);
+
+        processCluster.configure("{\"synchronous_mode\":null,\"failsafe_mode\":null}");
+        processCluster.awaitStandbyNames("");
     }
 
     @Test

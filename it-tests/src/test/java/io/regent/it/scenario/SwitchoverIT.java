@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -8,37 +9,40 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@TestMethodOrder(OrderAnnotation.class)
 class SwitchoverIT {
 
     /** {@code admin_shutdown} of the manual's appendix A. */
     private static final String STOPPED_BY_THE_OPERATOR = "57P01";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"HA-118", "HA-215", "LES-063"})
     void the_command_line_moves_the_leader_and_the_former_one_needs_no_rewind() throws Exception {
-        var processCluster = clusters.of(3);
+        var processCluster = clusters.shared(3);
         processCluster.acknowledgeOnTwoNodes();
         var former = processCluster.awaitLeader();
         var candidate = processCluster.replicas().getFirst();
         var bystander = processCluster.replicas().getLast();
+        int before = former.logText().length();
         try (var writer = Writer.start(processCluster.nodes());
                 var session = Sql.connect(bystander)) {
             var started = Sql.query(session, "SELECT pg_postmaster_start_time()::text");
@@ -55,7 +59,7 @@ class SwitchoverIT {
             processCluster.awaitLeader(candidate);
             writer.awaitProgress();
             processCluster.awaitSettled();
-            assertThat(former.logText()).doesNotContain("running pg_rewind");
+            assertThat(former.logText(before)).doesNotContain("running pg_rewind");
             assertThat(writer.missingOn(candidate)).isEmpty();
             assertThat(Sql.query(session, "SELECT pg_postmaster_start_time()::text"))
                     .as("the session of a client of the third member")
@@ -65,8 +69,9 @@ class SwitchoverIT {
 
     @Test
     @Spec({"API-052", "HA-073", "LES-029", "LES-120"})
+    @Order(Clusters.FIRST)
     void the_api_moves_the_leader_to_a_replica_of_its_own_choice() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(3, 2);
         a_switchover_from_a_member_that_does_not_lead_is_refused(processCluster);
         var former = processCluster.awaitLeader();
         var other = processCluster.replicas().getFirst();

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,16 +16,17 @@ import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator who must not lose a commit. */
+@TestMethodOrder(OrderAnnotation.class)
 class SynchronousIT {
-
-    private static final Duration CHANGE = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -84,8 +86,12 @@ class SynchronousIT {
 
     @Test
     @Spec({"HA-142", "CFG-017", "IF-006"})
+    @Order(Clusters.LAST)
     void a_strict_leader_without_standbys_does_not_commit_and_says_why() throws Exception {
-        var processCluster = clusters.of(2);
+        var processCluster = clusters.shared(3);
+        processCluster.configure("{\"synchronous_mode\": false}");
+        processCluster.awaitStandbyNames("");
+        assertThat(processCluster.replicas().getLast().stop()).isZero();
         processCluster.configure("{\"synchronous_mode\": true, \"synchronous_mode_strict\": true}");
         var standby = awaitSynchronous(processCluster);
         var leader = processCluster.awaitLeader();
@@ -93,7 +99,7 @@ class SynchronousIT {
         standby.killBoth();
         WaitFor.until(
                 "the leader to say that commits wait",
-                CHANGE,
+                PATIENCE,
                 () -> leader.logText()
                         .contains("No active replication connections from Patroni members and synchronous_mode_strict"
                                 + " is requested"));
@@ -103,7 +109,7 @@ class SynchronousIT {
         assertThat(names(leader)).isEqualTo("\"" + standby.name() + "\"");
         WaitFor.until(
                 "the member to count who waits",
-                CHANGE,
+                PATIENCE,
                 () -> Rest.get(leader.url("/patroni"))
                         .json()
                         .path("problem")
@@ -134,7 +140,7 @@ class SynchronousIT {
         execute(former, "CREATE TABLE told AS SELECT 'everybody' AS whom");
         WaitFor.until(
                 "the first commit everywhere",
-                CHANGE,
+                PATIENCE,
                 () -> Sql.query(other, "SELECT whom FROM told").size() == 1);
         other.killBoth();
         execute(former, "INSERT INTO told VALUES ('one standby')");
@@ -159,7 +165,7 @@ class SynchronousIT {
     }
 
     private static Node awaitSynchronous(ProcessCluster processCluster) throws IOException {
-        Node standby = WaitFor.value("a synchronous standby", CHANGE, () -> synchronous(processCluster));
+        Node standby = WaitFor.value("a synchronous standby", PATIENCE, () -> synchronous(processCluster));
         processCluster.awaitStandbyNames("\"" + standby.name() + "\"");
         return standby;
     }
@@ -172,7 +178,7 @@ class SynchronousIT {
     private static void awaitRoles(ProcessCluster processCluster, String role, int count) {
         WaitFor.until(
                 count + " times the role " + role,
-                CHANGE,
+                PATIENCE,
                 () -> members(processCluster, role).size() == count);
     }
 

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -14,7 +15,7 @@ import io.regent.it.harness.WatchdogPipe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
+import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The watchdog of real agents. Method: a fifo for each device, spoken to by the testing driver, which writes timeouts as text. */
 class WatchdogIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern FED_AFTER_15 = Pattern.compile("V15\n1+");
     private static final Pattern FED_THEN_25 = Pattern.compile("V15\n1+V25\n1+");
 
@@ -33,7 +33,7 @@ class WatchdogIT {
     final Clusters clusters = new Clusters();
 
     @Test
-    @Spec({"IF-014", "HA-182", "CFG-118"})
+    @Spec({"IF-014", "HA-181", "HA-182", "CFG-118"})
     void a_leader_feeds_its_watchdog_and_lets_it_rest_in_pause_and_after_a_clean_stop() throws Exception {
         ProcessCluster processCluster = clusters.prepared(2);
         Map<Node, WatchdogPipe> fifos = fifos(processCluster);
@@ -66,15 +66,12 @@ class WatchdogIT {
         WatchdogPipe successors = of(replica, fifos);
         WaitFor.until("feedings", PATIENCE, () -> successors.text().startsWith("V25\n1"));
         assertThat(successors.text()).doesNotContain("1V");
+
+        a_watchdog_is_fed_until_the_last_backend_is_gone(replica, successors);
     }
 
-    @Test
-    @Spec("HA-181")
-    void a_watchdog_is_fed_until_the_last_backend_is_gone() throws Exception {
-        ProcessCluster processCluster = clusters.prepared(1);
-        WatchdogPipe watchdogPipe = of(processCluster.nodes().getFirst(), fifos(processCluster));
-        processCluster.startAgents();
-        Node leader = processCluster.awaitLeader();
+    private static void a_watchdog_is_fed_until_the_last_backend_is_gone(Node leader, WatchdogPipe watchdogPipe)
+            throws SQLException {
         try (var session = Sql.connect(leader)) {
             var backend = new Pid(
                     Long.parseLong(Sql.query(session, "SELECT pg_backend_pid()").getFirst()));

@@ -1,4 +1,4 @@
-package io.regent.it.scenario;
+package io.regent.it.replication;
 
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;

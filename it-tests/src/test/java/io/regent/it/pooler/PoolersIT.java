@@ -1,4 +1,4 @@
-package io.regent.it.scenario;
+package io.regent.it.pooler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,10 +8,6 @@ import io.regent.it.harness.Pid;
 import io.regent.it.harness.Psql;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.WaitFor;
-import io.regent.it.pooler.Accident;
-import io.regent.it.pooler.HandOver;
-import io.regent.it.pooler.PooledCluster;
-import io.regent.it.pooler.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;

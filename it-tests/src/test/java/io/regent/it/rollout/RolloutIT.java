@@ -1,10 +1,9 @@
-package io.regent.it.scenario;
+package io.regent.it.rollout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Writer;
-import io.regent.it.rollout.RolledCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

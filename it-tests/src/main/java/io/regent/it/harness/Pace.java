@@ -1,0 +1,21 @@
+package io.regent.it.harness;
+
+/**
+ * How much CPU time the harness spends to be quick. The benchmark, the demonstration and the other tools measure outages, so they poll and write
+ * often, and run the agents as shipped. Tests share the processors with many others and measure nothing.
+ */
+public final class Pace {
+
+    private static volatile boolean frugal;
+
+    private Pace() {}
+
+    /** The first value for a tool, the second while a test runs with {@link Clusters}. */
+    public static <T> T of(T tool, T test) {
+        return frugal ? test : tool;
+    }
+
+    static void frugal(boolean on) {
+        frugal = on;
+    }
+}

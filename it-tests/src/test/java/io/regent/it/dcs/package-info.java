@@ -1,0 +1,5 @@
+/** Real clusters and their DCS: its keys, its outages, and the embedded one. */
+@NullMarked
+package io.regent.it.dcs;
+
+import org.jspecify.annotations.NullMarked;

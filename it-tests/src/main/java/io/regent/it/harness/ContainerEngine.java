@@ -20,7 +20,7 @@ public final class ContainerEngine implements AutoCloseable {
 
     public static final String IMAGE = "localhost/regent:latest";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /**
      * When it ends, everything here ends with it, and it does when nobody holds its standard input open any more. The groups of processes
@@ -58,10 +58,13 @@ public final class ContainerEngine implements AutoCloseable {
             echo there
 
             packages=/run/context/target/packages
-            mkdir -p $packages /run/java/regent
+            mkdir -p $packages /run/java/regent/lib
+            # the time for a cache grows with its classes; the package checks make them from the whole lists
+            for list in "$project"/target/regent/lib/*.classes; do head -n 500 "$list" >"/run/java/regent/lib/${list##*/}"; done
             "$project/agent/distribution/src/main/packages/runtime" /run/java/regent/runtime >&2 || exit
-            tar -cf $packages/regent-test-linux-$(uname -m).tar.gz --exclude='*.aot' -C "$project/target" regent -C /run/java regent/runtime || exit
-            podman build -t regent --build-arg BASE=localhost/postgres -f "$project/Containerfile" /run/context >&2 || exit
+            archive=$packages/regent-test-linux-$(uname -m).tar.gz
+            tar -cf $archive --exclude='*.aot' --exclude='*.classes' -C "$project/target" regent && tar -rf $archive -C /run/java regent || exit
+            podman build --layers=false -t regent --build-arg BASE=localhost/postgres -f "$project/Containerfile" /run/context >&2 || exit
             rm -r /run/context /run/java
             podman system service --time=0 "unix://$socket" >&2 &
             until [ -S "$socket" ]; do kill -0 $! && sleep 0.05 || exit; done

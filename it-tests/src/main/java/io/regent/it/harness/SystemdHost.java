@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SystemdHost implements AutoCloseable {
 
-    private static final Duration BOOT = Duration.ofSeconds(60);
+    private static final Duration BOOT = Duration.ofMinutes(3);
 
     /**
      * Keeps the files, and process numbers of their own: when it ends, everything here ends with it, and it does when nobody holds its standard
-     * input open any more.
+     * input open any more. The cgroups alone are the machine's, so the host has one with a name of its own.
      */
     private static final String GROUND = """
             command -V systemd-nspawn >&2 || exit
@@ -32,13 +32,22 @@ public final class SystemdHost implements AutoCloseable {
             mount -t tmpfs -o mode=755 tmpfs /mnt && mkdir /mnt/upper /mnt/work /mnt/root || exit
             mount -t overlay -o lowerdir=/,upperdir=/mnt/upper,workdir=/mnt/work overlay /mnt/root || exit
             rm -r /mnt/root/etc/systemd/system && mkdir -p /mnt/root/etc/systemd/system /mnt/root/opt/regent || exit
+            mount -t cgroup2 cgroup2 /sys/fs/cgroup && group=$(mktemp -d /sys/fs/cgroup/regent-host.XXXXXX) || exit
+            ln -s "$group" /run/cgroup
             echo there
-            cat >/dev/null""";
+            cat >/dev/null
+            find "$group" -depth -type d -exec rmdir {} +""";
+
+    /** systemd manages the cgroup in which it is started. */
+    private static final String IN_NEW_CGROUP = """
+            echo $$ >"$(mktemp -d /run/cgroup/boot.XXXXXX)/cgroup.procs" && exec "$@"
+            """;
 
     private final Process ground;
     private final Path root;
     private final Path log;
     private @Nullable Process machine;
+    private Optional<ProcessHandle> systemd = Optional.empty();
 
     private SystemdHost(Process ground, Path log) {
         this.ground = ground;
@@ -89,6 +98,10 @@ public final class SystemdHost implements AutoCloseable {
                 "--target=" + firstOf(ground).pid(),
                 "--mount",
                 "--pid",
+                "sh",
+                "-c",
+                IN_NEW_CGROUP,
+                "sh",
                 "systemd-nspawn",
                 "--quiet",
                 "--boot",
@@ -157,20 +170,26 @@ public final class SystemdHost implements AutoCloseable {
                 .strip();
     }
 
-    /** The process that the container's supervisor has started. */
+    /** The process that the container's supervisor has started. It is remembered, because a search reads all of {@code /proc}. */
     private Optional<ProcessHandle> processOne() {
-        return Optional.ofNullable(machine).stream()
-                .flatMap(Process::descendants)
-                .filter(process -> process.info()
-                        .command()
-                        .filter(name -> name.endsWith("/systemd"))
-                        .isPresent())
-                .findFirst();
+        systemd = systemd.filter(ProcessHandle::isAlive)
+                .or(() -> Optional.ofNullable(machine).stream()
+                        .flatMap(Process::descendants)
+                        .filter(process -> process.info()
+                                .command()
+                                .filter(name -> name.endsWith("/systemd"))
+                                .isPresent())
+                        .findFirst());
+        return systemd;
     }
 
     @Override
-    public void close() {
-        ground.descendants().forEach(ProcessHandle::destroyForcibly);
+    public void close() throws IOException {
+        try {
+            cutPower();
+        } finally {
+            ground.getOutputStream().close();
+        }
         WaitFor.until("the host to be gone", BOOT, () -> !ground.isAlive());
     }
 }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The agent as a service of systemd, which is process 1 of a host of its own. */
 class SystemdIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    private static final Duration WATCHDOG = Duration.ofSeconds(30);
 
     /** What the member finds when it looks for its store: itself, and in one of the tests a witness. */
     private static final String STORE = """
@@ -52,9 +55,9 @@ class SystemdIT {
     @Spec("LES-050")
     @Test
     void our_units_carry_a_member_and_a_witness_through_their_life() throws IOException {
-        install("regent.service", "TimeoutStopSec=2\nWatchdogSec=10");
+        install("regent.service", "TimeoutStopSec=10\nWatchdogSec=" + WATCHDOG.toSeconds());
         install("regent-witness.service", "User=postgres\nGroup=postgres");
-        host.write("/etc/regent/regent.yml", member("127.0.0.1:2223", "/var/lib/regent/raft", "sleep 3"));
+        host.write("/etc/regent/regent.yml", member("127.0.0.1:2223", "/var/lib/regent/raft", "sleep 11"));
         host.write("/etc/regent/witness.yml", STORE.formatted(2223, "127.0.0.1:2222", "/var/lib/regent/witness"));
 
         host.run("systemctl", "enable", "--now", "regent-witness", "regent").orFail();
@@ -71,6 +74,11 @@ class SystemdIT {
                 PATIENCE,
                 () -> !pid("postgres: .*walwriter").equals(writer));
         awaitStatus("regent", "leader, timeline 1, no standby streams");
+        var overdue = timestamp("ActiveEnter").plus(WATCHDOG);
+        WaitFor.until(
+                "a keep-alive after the watchdog's first timeout",
+                PATIENCE,
+                () -> timestamp("Watchdog").compareTo(overdue) > 0);
         assertThat(host.property("regent", "MainPID")).isEqualTo(agent);
 
         host.run("regent", "--replace").orFail();
@@ -135,6 +143,11 @@ class SystemdIT {
                 () -> host.property(service, "StatusText").matches(line));
     }
 
+    /** When systemd has last seen that event of the agent, counted from the start of the machine. */
+    private Duration timestamp(String event) {
+        return Duration.of(Long.parseLong(host.property("regent", event + "TimestampMonotonic")), ChronoUnit.MICROS);
+    }
+
     private boolean answersPrimary() {
         var request =
                 "exec 3<>/dev/tcp/127.0.0.1/8008 && printf 'GET /primary HTTP/1.0\\r\\n\\r\\n' >&3 && head -n 1 <&3";
@@ -155,7 +168,7 @@ class SystemdIT {
             name: pg-1
             restapi: {listen: 0.0.0.0:8008, connect_address: 127.0.0.2:8008}
             bootstrap:
-              dcs: {ttl: 60, loop_wait: 1, retry_timeout: 3}
+              dcs: {ttl: 120, loop_wait: 2, retry_timeout: 20}
               pg_hba: [local all all trust, host all all 127.0.0.1/32 trust]
             postgresql:
               listen: 0.0.0.0:5432

@@ -1,5 +1,5 @@
-# Read by what tries the packages on hosts of its own and is called with SYSTEM PACKAGE...: what comes after it is done in a network where three
-# etcd run, and switch_on makes hosts there, copies of the folder SYSTEM whose process 1 is systemd. The commands typed on them are read out of
+# Read by what tries the packages on hosts of its own and is called with SYSTEM PACKAGE...: what comes after it is done in a network where etcd
+# runs, and switch_on makes hosts there, copies of the folder SYSTEM whose process 1 is systemd. The commands typed on them are read out of
 # the file $manual, and $address is how clients find the primary. What is typed and answered goes to the standard output. Ends with 77 where this
 # machine cannot have such hosts.
 # shellcheck shell=bash
@@ -12,6 +12,11 @@ fi
 lab=$2 system=$3 packages=("${@:4}")
 password=of-the-user
 declare -A supervisor
+# Only a failure takes this long: the machine may be busy with other tests.
+readonly PATIENCE_SECONDS=300
+export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
+# Debian's psql is a Perl script that takes longer than the program which it starts.
+for folder in /usr/lib/postgresql/*/bin; do PATH=$folder:$PATH; done
 
 skip() { echo "skipped: $*" && exit 77; }
 
@@ -60,15 +65,21 @@ enter_step() {
     done
 }
 
-# wait_for SECONDS WHAT COMMAND...
+# wait_for WHAT COMMAND...
 wait_for() {
-    local end=$((SECONDS + $1))
-    until "${@:3}" >/dev/null 2>&1; do
-        [ $SECONDS -lt $end ] || fail "waited $1 s for $2"
-        sleep 0.2
+    local end=$((SECONDS + PATIENCE_SECONDS))
+    until "${@:2}" >/dev/null 2>&1; do
+        [ $SECONDS -lt $end ] || fail "waited $PATIENCE_SECONDS s for $1"
+        sleep 1
     done
-    echo "--- after $SECONDS s: $2"
+    echo "--- after $SECONDS s: $1"
 }
+
+# all_run HOST: whether its REST API knows three running members. That costs far less than a start of regentctl or patronictl.
+all_run() (
+    exec 3<>"/dev/tcp/10.0.0.1$1/8008" && printf 'GET /cluster HTTP/1.0\r\n\r\n' >&3 \
+        && [ "$(timeout 60 cat <&3 | grep -oE '"state": ?"(running|streaming)"' | wc -l)" = 3 ]
+)
 
 # switch_on HOST LAYERS: boots a host whose files are those of the layers, and what it writes itself
 switch_on() {
@@ -82,7 +93,7 @@ switch_on() {
             --console=pipe --machine="node-$1" --directory="disk-$1"
     ) >"console-$1" 2>&1 </dev/null &
     supervisor[$1]=$!
-    wait_for 60 "host $1 to have started" has_started "$1"
+    wait_for "host $1 to have started" has_started "$1"
     kill -0 "${supervisor[$1]}" 2>/dev/null || skip "systemd-nspawn does not run here: $(cat "console-$1")"
     nsenter --net --target "$(process_one "$1")" sh -c "ip address add 10.0.0.1$1/24 dev host0 && ip link set host0 up"
 }
@@ -101,21 +112,18 @@ leave_nothing() {
 
 # client STATEMENT: finds the primary by $address
 client() {
-    PGPASSWORD=$password-postgres PGCONNECT_TIMEOUT=2 timeout 20 \
+    PGPASSWORD=$password-postgres PGCONNECT_TIMEOUT=60 timeout $PATIENCE_SECONDS \
         psql -qAtX "$address user=postgres dbname=postgres" -c "$1"
 }
 
-# ---- the machines, and an etcd on three others
+# ---- the machines, and an etcd
 mount -t tmpfs -o mode=755 tmpfs "$lab" && cd "$lab" || skip "nothing can be mounted here"
 mount -t tmpfs tmpfs /run && mount -t cgroup2 cgroup2 /sys/fs/cgroup || skip "there are no control groups here"
 trap leave_nothing EXIT
 # without an address of its own a bridge takes another one whenever a host comes, and those that are there lose the etcd for a while
 ip link set lo up && ip link add lan address 02:00:00:00:00:01 type bridge && ip link set lan up || skip "there is no network to be made here"
-for store in 1 2 3; do
-    ip address add "10.0.0.2$store/24" dev lan
-    [ $store = 1 ] && beside=,http://127.0.0.1:2379 || beside=
-    etcd --name "$store" --data-dir "etcd-$store" --initial-cluster-state new \
-        --initial-cluster 1=http://10.0.0.21:2380,2=http://10.0.0.22:2380,3=http://10.0.0.23:2380 \
-        --initial-advertise-peer-urls "http://10.0.0.2$store:2380" --listen-peer-urls "http://10.0.0.2$store:2380" \
-        --advertise-client-urls "http://10.0.0.2$store:2379" --listen-client-urls "http://10.0.0.2$store:2379$beside" >"etcd-$store.log" 2>&1 &
-done
+for store in 1 2 3; do ip address add "10.0.0.2$store/24" dev lan; done
+# One server has all three addresses of the manual: no try makes etcd fail, and three would hold elections on a busy machine.
+urls=http://10.0.0.21:2379,http://10.0.0.22:2379,http://10.0.0.23:2379
+etcd --data-dir etcd --bcrypt-cost 4 --advertise-client-urls "$urls" --listen-client-urls "$urls,http://127.0.0.1:2379" >etcd.log 2>&1 &
+wait_for "etcd to answer" etcdctl endpoint health

@@ -1,4 +1,4 @@
-# ./package gives: version, distribution, project
+# ./package gives: version, distribution, project, _binary_payload
 Name: regent
 Version: %{version}
 Release: 1
@@ -14,7 +14,6 @@ Recommends: postgresql-server
 %global _build_id_links none
 %global __provides_exclude_from ^/usr/lib/regent/.*$
 %global __requires_exclude ^lib[a-z_]+[.]so[(](SUNWprivate_[0-9.]+)?[)]
-%global _binary_payload w1.xzdio
 %global _unitdir /usr/lib/systemd/system
 %global own_settings if getent group postgres >/dev/null && [ "$(stat -c %%U:%%G /etc/regent/regent.yml)" = root:root ]; then chgrp postgres /etc/regent/regent.yml; fi
 %global helper /usr/lib/systemd/systemd-update-helper

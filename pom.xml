@@ -479,7 +479,6 @@
                 <palantirJavaFormat>
                   <version>${palantir-java-format.version}</version>
                 </palantirJavaFormat>
-                <removeUnusedImports></removeUnusedImports>
               </java>
             </configuration>
             <executions>
@@ -508,6 +507,50 @@
               <compilerArgs combine.children="append">
                 <arg>-XDprocloader=KeptPlugins</arg>
               </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!--
+      Tests alone, for the lanes of ./test (.ci/lanes.sh). Nothing is compiled or copied, because other lanes use the same classes.
+      Each module names its lane in lane.skip, and each lane turns its own tests on. A module that names none is tested with the real clusters.
+    -->
+    <profile>
+      <id>lane</id>
+      <properties>
+        <skip.postgres>true</skip.postgres>
+        <skip.dcs>true</skip.dcs>
+        <skip.agent>true</skip.agent>
+        <skip.simulation>true</skip.simulation>
+        <lane.skip>false</lane.skip>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>${lane.skip}</skipTests>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <skipTests>${lane.skip}</skipTests>
             </configuration>
           </plugin>
         </plugins>

@@ -154,8 +154,8 @@ provide() {
     install_packages "${missing[@]}"
 }
 
-# Maven itself on JDK 25 (the formatter needs it), with the compiler inside it (decision 53).
-maven() {
+# Maven itself on JDK 25, which the formatter needs.
+bare_maven() {
     local options package
     options="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xms512m"
     # C2 would take more time than it saves; without it, Java has less room for machine code than all the checks need
@@ -164,13 +164,19 @@ maven() {
     for package in api code comp file main model parser processing tree util; do
         options+=" --add-opens=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED"
     done
+    MAVEN_OPTS="$options -Xbootclasspath/a:target/compiler" mvn -B -ntp "$@"
+}
+
+# The same with the compiler inside it (decision 53).
+maven() {
     if [ .ci/KeptPlugins.java -nt target/compiler/KeptPlugins.class ]; then
         "$JAVA_HOME/bin/javac" -Xlint:all -Werror -d target/compiler .ci/KeptPlugins.java || return
     fi
-    MAVEN_OPTS="$options -Xbootclasspath/a:target/compiler" mvn -B -ntp -P one-compiler "$@"
+    bare_maven -P one-compiler "$@"
 }
 
 BUILD_TOOLS=(mvn:maven)
+LINT_TOOLS=(shellcheck:shellcheck)
 PACKAGE_TOOLS=(dh:debhelper dpkg-buildpackage:dpkg-dev fakeroot:fakeroot rpmbuild:rpm lowdown:lowdown zip:zip unzip:unzip)
 # What the packages are checked with.
 CHECK_TOOLS=(lintian:lintian rpmlint:rpmlint mmdebstrap:mmdebstrap ip:iproute2 cpio:cpio dnf:dnf systemd-nspawn:systemd-container etcd:etcd-server etcdctl:etcd-client psql:postgresql-client)

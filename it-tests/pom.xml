@@ -27,7 +27,7 @@
       <artifactId>assertj-core</artifactId>
       <scope>compile</scope>
     </dependency>
-    <!-- For the order alone: beside the simulation, which computes without a break, real clusters miss their deadlines. -->
+    <!-- For the order of "mvn -T" alone: real clusters miss their deadlines beside a simulation of the same priority. -->
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>regent-agent-simulation</artifactId>

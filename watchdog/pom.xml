@@ -9,6 +9,10 @@
   </parent>
   <artifactId>regent-watchdog</artifactId>
 
+  <properties>
+    <lane.skip>${skip.dcs}</lane.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>net.java.dev.jna</groupId>

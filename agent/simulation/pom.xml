@@ -9,6 +9,10 @@
   </parent>
   <artifactId>regent-agent-simulation</artifactId>
 
+  <properties>
+    <lane.skip>${skip.simulation}</lane.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

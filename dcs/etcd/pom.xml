@@ -9,6 +9,10 @@
   </parent>
   <artifactId>regent-dcs-etcd</artifactId>
 
+  <properties>
+    <lane.skip>${skip.dcs}</lane.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

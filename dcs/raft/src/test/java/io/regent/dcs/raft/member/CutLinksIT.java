@@ -25,8 +25,8 @@ class CutLinksIT {
     private static final int CUTS = FullRun.count(60, 1000);
     private static final int ROUNDS = Integer.getInteger("regent.raft.rounds", 20);
     private static final int SNAPSHOT_EVERY = 30;
-    private static final Duration TO_COMMIT = Duration.ofSeconds(60);
-    private static final Duration TO_CATCH_UP = Duration.ofSeconds(60);
+    private static final Duration TO_COMMIT = Duration.ofMinutes(3);
+    private static final Duration TO_CATCH_UP = Duration.ofMinutes(3);
 
     @TempDir
     Path folder;

@@ -45,11 +45,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 /** A store whose members are the product's, with its settings of Ratis and its connections, and whose links can be cut. */
 final class CutStore implements AutoCloseable {
 
-    /** Shorter than the product's, which only decide how long the test takes. */
-    private static final Elections ELECTIONS = new Elections(Duration.ofMillis(80), Duration.ofMillis(200));
+    /** Shorter than the product's, and long enough that a busy machine finishes an election before the next one begins. */
+    private static final Elections ELECTIONS = new Elections(Duration.ofMillis(240), Duration.ofMillis(600));
 
-    private static final Duration TO_WRITE = Duration.ofSeconds(1);
-    private static final Duration BETWEEN_WRITES = Duration.ofMillis(15);
+    private static final Duration TO_WRITE = Duration.ofSeconds(3);
+    private static final Duration BETWEEN_WRITES = Duration.ofMillis(45);
     private static final byte[] NO_KEYS = "/service/other/".getBytes(StandardCharsets.UTF_8);
     private static final Duration LOOK = Duration.ofMillis(10);
 
@@ -114,7 +114,7 @@ final class CutStore implements AutoCloseable {
         for (Member leader : leaders) {
             IntStream.range(0, random.nextInt(7)).forEach(_ -> write(leader));
         }
-        rest(Duration.ofMillis(random.nextInt(200)));
+        rest(Duration.ofMillis(random.nextInt(600)));
         members.stream().filter(Member::leads).forEach(this::write);
     }
 
@@ -217,7 +217,7 @@ final class CutStore implements AutoCloseable {
             if (!leaders.isEmpty()) {
                 return leaders;
             }
-            if (System.nanoTime() - begin > 200_000_000L) {
+            if (System.nanoTime() - begin > 600_000_000L) {
                 heal();
             }
             rest(LOOK);

@@ -164,6 +164,8 @@ bare_maven() {
     for package in api code comp file main model parser processing tree util; do
         options+=" --add-opens=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED"
     done
+    # lanes download side by side on a new machine, and resumable downloads share one temporary file
+    options+=" -Daether.connector.resumeDownloads=false"
     MAVEN_OPTS="$options -Xbootclasspath/a:target/compiler" mvn -B -ntp "$@"
 }
 

@@ -72,7 +72,7 @@ public final class DynamicConfigFile {
         }
 
         @Override
-        public void replace(String text) throws IOException {
+        public synchronized void replace(String text) throws IOException {
             Path fresh = directory.resolve(name + ".new");
             boolean groupReads = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory))
                     .startsWith("r", 3);

@@ -170,7 +170,8 @@ public final class ActionExecutor implements Performer {
     @Override
     public void carryOut(Action.Command command, View view) {
         switch (command) {
-            case Action.Wait _, Action.Exit _ -> {}
+            case Action.Wait _ -> {}
+            case Action.Exit _ -> endOfTurnWrites.saveDynamicFileBeforeExit(view);
             case Action.LookAgain(Duration within) -> wakeIn(within);
             case Action.StandBack(Duration atMost) -> wakeIn(atMost);
             case Action.Bootstrap _ -> server.bootstrap();

@@ -8,6 +8,7 @@ import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.agent.waiting.LeaseKeeper;
+import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.Member;
@@ -24,6 +25,7 @@ import io.regent.postgres.SlotPattern;
 import io.regent.postgres.SlotPlan;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -136,6 +138,36 @@ final class EndOfTurnWrites {
         if (view.work() instanceof BackgroundWork.Succeeded(Task task) && replacesData(task)) {
             dynamicFile.forget();
         }
+        if (isDynamicFileDue(view)) {
+            slot.chore("dynamic configuration", this::saveDynamicFile);
+        }
+    }
+
+    /**
+     * Chores end with the agent, and this one may still wait behind others. An agent that comes back to an empty DCS knows of a pause from this
+     * file alone.
+     */
+    void saveDynamicFileBeforeExit(View view) {
+        if (!view.stopping()
+                || !isDynamicFileDue(view)
+                || slot.running().filter(EndOfTurnWrites::replacesData).isPresent()) {
+            return;
+        }
+        Duration limit = view.settings().unhurried().retryTimeout();
+        var saving = TimeLimitedCall.ask(agentComponents.clocks().monotonic(), () -> {
+            saveDynamicFile();
+            return true;
+        });
+        if (!saving.within(limit, false)) {
+            LOG.warn("The dynamic configuration was not saved in the data directory within {} s", limit.toSeconds());
+        }
+    }
+
+    private void saveDynamicFile() {
+        dynamicFile.save(agentComponents.settings().dynamic());
+    }
+
+    private boolean isDynamicFileDue(View view) {
         boolean hasData = switch (view.postgres()) {
             case PostgresState.Running _, PostgresState.Stopped _, PostgresState.Unresponsive _ -> true;
             case PostgresState.NoData _,
@@ -144,9 +176,7 @@ final class EndOfTurnWrites {
                     PostgresState.Starting _ -> false;
         };
         LiveSettings settings = agentComponents.settings();
-        if (hasData && view.cluster().config().isPresent() && dynamicFile.isOutdated(settings.dynamic())) {
-            slot.chore("dynamic configuration", () -> dynamicFile.save(settings.dynamic()));
-        }
+        return hasData && view.cluster().config().isPresent() && dynamicFile.isOutdated(settings.dynamic());
     }
 
     private static boolean replacesData(Task task) {

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -209,6 +210,24 @@ class EndOfTurnWritesTest extends PerformerUnderTest {
         given.finish(node.view());
 
         Await.until(() -> saved().equals("{\"ttl\":40}"));
+    }
+
+    @Test
+    void an_agent_that_stops_saves_a_pause_although_an_earlier_chore_hangs() {
+        node.postgres.is(Samples.standby(1));
+        node.dcs.put(FakeNode.PREFIX + "leader", "node-2");
+        var reload = new CompletableFuture<Boolean>();
+        node.slot.chore("reload", reload::join);
+        node.dcs.put(FakeNode.PREFIX + "config", "{\"pause\":true}");
+        given.finish(node.view());
+        assertThat(saved()).isEmpty();
+
+        node.requests.stop();
+        given.performer.carryOut(new Action.Exit(0, "stopped"), node.view());
+
+        assertThat(saved()).isEqualTo("{\"pause\":true}");
+        node.slot.close();
+        reload.complete(true);
     }
 
     @Test

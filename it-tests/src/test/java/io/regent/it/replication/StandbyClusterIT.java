@@ -145,6 +145,10 @@ class StandbyClusterIT {
                                     node,
                                     "SELECT relname FROM pg_class WHERE relname IN ('written_on', 'written_beside')")
                             .equals(List.of("written_on")));
+            WaitFor.until(
+                    node + " to report the timeline of the other site",
+                    PATIENCE,
+                    () -> Rest.get(node.url("/patroni")).json().path("timeline").asInt() == 1);
         }
     }
 

@@ -5,6 +5,8 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.PostgresState.HalfDone.Work;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.control.ControlFields;
+import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.HalfDoneMarker;
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.ConfigurationFiles;
@@ -20,6 +22,8 @@ import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.sql.Readiness;
 import io.regent.postgres.wal.SystemIdentifier;
+import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,8 +81,27 @@ public record Rewinder(
         if (majorVersion < LEAVES_SLOTS) {
             SlotDirectories.of(files.data()).clear();
         }
+        removeAbandonedSegments();
         marker.clear();
         return new Outcome.Done();
+    }
+
+    /**
+     * Recent minor versions of {@code pg_rewind} keep the WAL segment in which the abandoned timeline begins, without its history file. If the
+     * source is on an older timeline, that segment would pass for the end of this standby's WAL.
+     */
+    private void removeAbandonedSegments() throws IOException, InterruptedException {
+        ControlFields fields = new Tools(settings)
+                .controlFields()
+                .orElseThrow(() -> new IOException("the control file cannot be read after pg_rewind"));
+        Timeline rewoundTo = fields.data().orElseThrow().newestTimeline();
+        DataDirectory data = files.data();
+        for (WalSegment segment : data.segments(fields.segmentBytes())) {
+            if (rewoundTo.isBefore(segment.timeline())
+                    && data.history(segment.timeline()).isEmpty()) {
+                Files.deleteIfExists(data.wal().resolve(segment.fileName(fields.segmentBytes())));
+            }
+        }
     }
 
     /**

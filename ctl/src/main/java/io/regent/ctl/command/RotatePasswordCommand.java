@@ -197,7 +197,8 @@ final class RotatePasswordCommand implements Command {
         private OfMember ask(Member member, boolean leads) {
             return switch (rest.ask(member, "password-check", question())) {
                 case Replied(int status, String body, var _)
-                when status == OK -> new OfMember(member.name(), leads, streams(member), roles(body), Optional.empty());
+                when status == OK ->
+                    new OfMember(member.name(), leads, member.isStreaming(), roles(body), Optional.empty());
                 case Replied(int status, String _, var _)
                 when status == UNKNOWN_REQUEST || status == NOT_FOUND ->
                     silent(member, leads, PasswordStanding.KNOWS_ONE);
@@ -209,11 +210,7 @@ final class RotatePasswordCommand implements Command {
         }
 
         private static OfMember silent(Member member, boolean leads, String why) {
-            return new OfMember(member.name(), leads, streams(member), List.of(), Optional.of(why));
-        }
-
-        private static boolean streams(Member member) {
-            return member.replicationState().filter("streaming"::equals).isPresent();
+            return new OfMember(member.name(), leads, member.isStreaming(), List.of(), Optional.of(why));
         }
 
         private Map<String, String> question() {

@@ -236,20 +236,16 @@ public final class MemberSheet {
         static final LagText NONE = new LagText("", "");
 
         static LagText received(Member member, Lsn leader) {
-            return of(isOld(member) && isStreaming(member) ? member.walPosition() : member.receiveLsn(), leader);
+            return of(isOld(member) && member.isStreaming() ? member.walPosition() : member.receiveLsn(), leader);
         }
 
         static LagText replayed(Member member, Lsn leader) {
-            return of(isOld(member) && !isStreaming(member) ? member.walPosition() : member.replayLsn(), leader);
+            return of(isOld(member) && !member.isStreaming() ? member.walPosition() : member.replayLsn(), leader);
         }
 
         /** Members from before 4.1 publish one position only, and it is the received one while they stream. */
         private static boolean isOld(Member member) {
             return Stream.of(member.receiveLsn(), member.replayLsn()).allMatch(Optional::isEmpty);
-        }
-
-        private static boolean isStreaming(Member member) {
-            return member.replicationState().filter("streaming"::equals).isPresent();
         }
 
         private static LagText of(Optional<Lsn> position, Lsn leader) {

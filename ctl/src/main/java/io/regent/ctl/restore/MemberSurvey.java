@@ -77,14 +77,10 @@ public record MemberSurvey(
         return all.stream()
                 .filter(survey -> survey.unfit().isEmpty())
                 .min(Comparator.comparing((MemberSurvey survey) -> !survey.hasRoomForCopy())
-                        .thenComparing(survey -> !survey.streams())
+                        .thenComparing(survey -> !survey.member().isStreaming())
                         .thenComparing(survey -> !cluster.isLedBy(survey.name()))
                         .thenComparing(survey -> !survey.member.isRunning())
                         .thenComparingInt(survey -> -survey.member.tags().failoverPriority())
                         .thenComparing(MemberSurvey::name));
-    }
-
-    private boolean streams() {
-        return member.replicationState().equals(Optional.of("streaming"));
     }
 }

@@ -88,6 +88,11 @@ public record Member(MemberName name, Map<String, Object> data) {
         return text("replication_state");
     }
 
+    /** Whether its standby receives WAL by streaming replication. */
+    public boolean isStreaming() {
+        return replicationState().filter("streaming"::equals).isPresent();
+    }
+
     /** How far long work is, field by field: what keeps its server away, else a restore or a backup beside it. Empty when there is none. */
     public Map<String, Object> progress() {
         Object ofBackup = data.get("backup") instanceof Map<?, ?> note ? note.get("progress") : null;

@@ -69,8 +69,7 @@ public record WritesBlocked(Cause cause, String detail) {
     private static boolean hasUnmanagedPrimary(Cluster cluster) {
         List<Member> running =
                 cluster.members().stream().filter(Member::isRunning).toList();
-        boolean allStream = !running.isEmpty()
-                && running.stream().allMatch(member -> member.replicationState().equals(Optional.of("streaming")));
+        boolean allStream = !running.isEmpty() && running.stream().allMatch(Member::isStreaming);
         return cluster.config().filter(config -> config.value().isPaused()).isPresent()
                 && (allStream
                         || running.stream().anyMatch(member -> member.role().equals(Optional.of(MemberRole.PRIMARY))));

@@ -282,7 +282,7 @@ public enum Rule {
     STEP_DOWN_STANDBY_LEADER("D-125", "manual failover: released the leader lock of the standby cluster"),
     COMPARE("D-104", "comparing histories with the leader"),
     FOLLOW("D-107", "following a new leader ({leader})"),
-    FOLLOW_REMOTE("D-101", "following the remote primary because nobody leads"),
+    FOLLOW_REMOTE("D-101", "following the remote primary until a standby leader is ready"),
     FOLLOW_ARCHIVE("D-100", "following nobody, the log comes from the archive"),
     FOLLOW_LATER(
             "LES-023", "I am ({me}), a secondary, and compare my log with that of the new leader before I follow it"),

@@ -377,7 +377,7 @@ public final class Views {
     public Views inStandbyCluster() {
         settings.standbyCluster = Optional.of(new Settings.StandbyCluster(
                 List.of(new HostPort(Servers.REMOTE, 5432)), Optional.of("remote_slot"), false));
-        return this;
+        return withMember("pg-1", Map.of("timeline", 3));
     }
 
     /** The cluster replicates another one by its archive. */

@@ -4,6 +4,7 @@ import static io.regent.agent.simulation.fault.Kind.POWER_CUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.oracle.Healthy;
 import io.regent.agent.simulation.server.Data;
 import io.regent.agent.simulation.server.Server;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -119,6 +121,44 @@ class StandbyClusterScenariosTest {
                             () -> new Healthy().complaint(stage.world()).isEmpty(),
                             MINUTES))
                     .isTrue();
+        });
+    }
+
+    /** PostgreSQL fetches the history file of its upstream's timeline, and does not start again with that of an abandoned one. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void a_rewound_replica_does_not_connect_to_a_standby_leader_that_is_not_rewound_yet(long seed) {
+        play(seed, (stage, site) -> {
+            handOver(stage, site);
+            stage.world().store(ClusterKey.CONFIG, Wire.config(Configuration.FIRST));
+            assertThat(stage.runUntil(() -> writes(stage), MINUTES)).isTrue();
+            stage.runFor(Duration.ofMinutes(1));
+
+            stage.world().store(ClusterKey.CONFIG, Wire.config(Configuration.replicating(Configuration.FIRST)));
+            assertThat(stage.runUntil(
+                            () -> stage.leader()
+                                    .filter(node -> node.server().runsAs(Role.STANDBY))
+                                    .isPresent(),
+                            MINUTES))
+                    .isTrue();
+            SimulatedNode slow = stage.leader().orElseThrow();
+            stage.happen(Kind.SLOW_STOP_WORKER, slow.name(), Duration.ofMinutes(1));
+            Predicate<SimulatedNode> isRewound = node -> node.server()
+                    .data()
+                    .filter(data -> data.wal().isPrefixOf(wal(site.front())))
+                    .isPresent();
+            BooleanSupplier connects = () -> !isRewound.test(slow)
+                    && stage.world().nodes().stream()
+                            .filter(isRewound)
+                            .map(SimulatedNode::server)
+                            .anyMatch(server -> server.runsAs(Role.STANDBY)
+                                    && server.upstream()
+                                            .equals(Optional.of(slow.name().value())));
+
+            assertThat(runUntil(stage, site, connects, MINUTES))
+                    .describedAs(stage.story())
+                    .isFalse();
+            assertThat(isReplicated(stage, site)).describedAs(stage.story()).isTrue();
         });
     }
 

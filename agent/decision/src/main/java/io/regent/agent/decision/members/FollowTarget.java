@@ -3,8 +3,12 @@ package io.regent.agent.decision.members;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ServerFacts;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Whom this member streams from. */
 public sealed interface FollowTarget {
@@ -27,7 +31,8 @@ public sealed interface FollowTarget {
             return remote(view).<FollowTarget>map(Server::new).orElseGet(Archive::new);
         }
         return KnownMembers.upstream(view)
-                .<FollowTarget>map(member -> new Server(new DataSource.Peer(member.name())))
+                .<FollowTarget>map(member -> new Server(
+                        remote(view).filter(_ -> mustBypass(view, member)).orElseGet(() -> peer(member.name()))))
                 .orElseGet(Unknown::new);
     }
 
@@ -54,6 +59,29 @@ public sealed interface FollowTarget {
         boolean leads = view.lease() instanceof Lease.Mine;
         boolean nobodyLeads = view.cluster().leader().isEmpty() && !view.paused();
         return view.isStandbyCluster() && (leads || nobodyLeads);
+    }
+
+    /**
+     * Each member of a standby cluster is rewound to the remote on its own. One that connects to an upstream on an abandoned timeline fetches that
+     * timeline's history file, and PostgreSQL then refuses its next start.
+     */
+    private static boolean mustBypass(View view, Member upstream) {
+        boolean attached = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                && UpstreamChoice.of(peer(upstream.name()), view)
+                        .flatMap(wanted -> facts.upstream().filter(wanted::isSameAs))
+                        .isPresent();
+        return !attached
+                && !view.paused()
+                && Stream.concat(Stream.of(upstream), view.cluster().leaderMember().stream())
+                        .anyMatch(member -> mayBeOnAbandonedTimeline(view, member));
+    }
+
+    /** A member publishes no timeline during its rewind. */
+    private static boolean mayBeOnAbandonedTimeline(View view, Member member) {
+        return !member.isStreaming()
+                && member.timeline()
+                        .flatMap(theirs -> view.timeline().map(mine -> mine.isBefore(theirs)))
+                        .orElse(true);
     }
 
     private static Optional<DataSource> remote(View view) {

@@ -154,21 +154,26 @@ public final class NotRunning {
         if (mustWait(view, control)) {
             return Decisions.waits(Rule.WAIT_TO_COMPARE);
         }
-        return RunningStandby.needsProof(view)
+        return RunningStandby.needsProof(view) && !needsMoreWal(control)
                 ? Decisions.does(new Action.StartStandby(Optional.empty()), Rule.START_UNCOMPARED)
                 : Decisions.does(start, rule);
     }
 
     /**
-     * A former primary that was stopped cleanly would lose the proof of where it ended. Data that were rewound need log that the leader may not have
-     * flushed yet: without it as their upstream the server never gets ready, and so is never compared again. A remote may be a standby itself that is
-     * promoted later on, so there is nothing to wait for.
+     * A former primary that was stopped cleanly would lose the proof of where it ended. A remote may be a standby itself that is promoted later
+     * on, so there is nothing to wait for.
      */
     private static boolean mustWait(View view, ControlData control) {
         boolean stoppedCleanly = control.isFromPrimary() && !control.isUncleanPrimary();
-        boolean needsMoreLog =
-                control.backupLabel() && control.recoveryEnd().lsn().isAfter(Lsn.NONE);
-        return (stoppedCleanly || needsMoreLog) && !view.isStandbyCluster();
+        return (stoppedCleanly || needsMoreWal(control)) && !view.isStandbyCluster();
+    }
+
+    /**
+     * Rewound data need WAL that their source may not have flushed yet. Without an upstream the server never becomes consistent, and so is never
+     * compared again.
+     */
+    private static boolean needsMoreWal(ControlData control) {
+        return control.backupLabel() && control.recoveryEnd().lsn().isAfter(Lsn.NONE);
     }
 
     static boolean needsRecovery(View view, ControlData control) {

@@ -14,6 +14,7 @@ import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.view.BackgroundWork;
+import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Task;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
@@ -234,6 +235,18 @@ class NotRunningTest {
 
     @Test
     void rewound_data_wait_until_the_leader_has_flushed_the_log_that_makes_them_consistent() {
+        isWait(rewoundAndUncompared(), Rule.WAIT_TO_COMPARE);
+    }
+
+    @Test
+    void a_rewound_standby_leader_starts_with_the_upstream_that_makes_it_consistent() {
+        is(
+                rewoundAndUncompared().inStandbyCluster().whileLeaseIsMine(),
+                new Action.StartStandby(Optional.of(new DataSource.Remote())),
+                Rule.START_AS_STANDBY_LEADER);
+    }
+
+    private static Views rewoundAndUncompared() {
         var known = Servers.control(Views.SYSTEM, ControlData.State.IN_ARCHIVE_RECOVERY);
         var rewound = new ControlData(
                 known.state(),
@@ -244,11 +257,8 @@ class NotRunningTest {
                 true,
                 false,
                 known.settings());
-
-        isWait(
-                due(seenBy("pg-2").with(new PostgresState.Stopped(rewound)))
-                        .withDivergence(new Divergence.NotKnown("the leader is still at 0/3025AD8")),
-                Rule.WAIT_TO_COMPARE);
+        return due(seenBy("pg-2").with(new PostgresState.Stopped(rewound)))
+                .withDivergence(new Divergence.NotKnown("the leader is still at 0/3025AD8"));
     }
 
     @Test

@@ -61,6 +61,24 @@ class StandbyLeaderTest {
     }
 
     @Test
+    void a_replica_bypasses_a_leader_on_a_later_timeline_until_that_streams() {
+        Views replica = cluster().asStandbyOfRemote().whileLeaseIsHeldBy("pg-1");
+
+        isWait(replica.withMember("pg-1", Map.of("timeline", 4)), Rule.STANDBY);
+        is(
+                replica.withMember("pg-1", Map.of("timeline", 4, "replication_state", "streaming")),
+                follow(member("pg-1")),
+                Rule.FOLLOW);
+    }
+
+    @Test
+    void a_replica_that_follows_the_leader_already_does_not_bypass_it() {
+        isWait(
+                cluster().asStandbyOf("pg-1").whileLeaseIsHeldBy("pg-1").withMember("pg-1", Map.of("timeline", 4)),
+                Rule.STANDBY);
+    }
+
+    @Test
     @Spec("HA-154")
     void without_a_leader_everybody_follows_the_remote_unless_it_is_not_known_who_leads() {
         is(

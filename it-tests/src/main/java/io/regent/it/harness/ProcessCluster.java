@@ -279,28 +279,31 @@ public final class ProcessCluster {
         });
     }
 
-    /** Returns when every member knows that the cluster is paused; the command line waits for a moment only. */
+    /** Returns when every member knows that the cluster is paused. */
     public void pause() {
-        ctl("pause", scope, "--wait").orFail();
-        awaitPause(true);
+        setPause("pause", "Cluster is already paused", true);
     }
 
     /** Returns when every member knows that the pause is over. */
     public void resume() {
-        ctl("resume", scope, "--wait").orFail();
-        awaitPause(false);
+        setPause("resume", "Cluster is not paused", false);
     }
 
-    private void awaitPause(boolean wanted) {
-        WaitFor.until("every member to know that the pause is " + (wanted ? "on" : "over"), PATIENCE, () -> {
-            for (Node node : nodes) {
-                var status = Rest.get(node.url("/patroni")).json();
-                if (status.path("pause").asBoolean() != wanted) {
-                    return false;
-                }
+    /** As in patronictl, the command exits with 0 when the write to the DCS has timed out. Such a write may have been applied. */
+    private void setPause(String command, String alreadyDone, boolean wanted) {
+        WaitFor.until(command + " to succeed", PATIENCE, () -> {
+            String output = ctl(command, scope, "--wait").output();
+            if (!output.contains("Success: ") && !output.contains(alreadyDone)) {
+                throw new AssertionError(output);
             }
             return true;
         });
+        for (Node node : nodes) {
+            WaitFor.until(
+                    "%s to report pause: %s".formatted(node, wanted),
+                    PATIENCE,
+                    () -> Rest.get(node.url("/patroni")).json().path("pause").asBoolean() == wanted);
+        }
     }
 
     /** Changes the dynamic configuration through the leader. */

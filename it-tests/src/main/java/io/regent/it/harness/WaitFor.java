@@ -67,7 +67,9 @@ public final class WaitFor {
             pause(Pace.of(
                     usual, Math.clamp(PAUSE_PER_POLL * (now - polled), usual, LONGEST_PAUSE_AFTER_POLL.toNanos())));
         }
-        throw new AssertionError("waited %d s in vain for: %s".formatted(limit.toSeconds(), what), last);
+        // the summary of a run shows the message alone
+        String cause = last == null ? "" : "; last error: " + last;
+        throw new AssertionError("waited %d s in vain for: %s%s".formatted(limit.toSeconds(), what, cause), last);
     }
 
     private static void pause(long nanos) {

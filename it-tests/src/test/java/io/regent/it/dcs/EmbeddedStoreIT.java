@@ -90,6 +90,10 @@ class EmbeddedStoreIT {
         processCluster.nodes().forEach(node -> node.changeStore(store.section(node.name())));
         processCluster.nodes().forEach(Node::startAgent);
         processCluster.awaitLeader(leader);
+        WaitFor.until(
+                "the new DCS to have the pause",
+                PATIENCE,
+                () -> processCluster.ctl("show-config").orFail().contains("pause: true"));
         processCluster.resume();
         processCluster.awaitSettled();
         assertThat(processCluster.nodes()).extracting(Node::postmaster).isEqualTo(servers);

@@ -12,7 +12,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Goal: with {@code failsafe_mode} on, no order of faults of the store, the network and the members makes two writers. */
@@ -50,8 +49,12 @@ class FailsafeSimulationTest {
     private static final Histories THREE = new Histories(3, LENGTH, AROUND_THE_STORE, FAILSAFE);
 
     @Test
-    void trouble_with_the_store_makes_no_second_writer() {
-        assertSound(THREE, SimulationTest.seeds(501, 600));
+    void leaders_go_on_without_the_dcs_and_there_is_no_second_writer() {
+        List<Histories.Ended> all = SimulationTest.assertSound(THREE, SimulationTest.seeds(501, 600));
+
+        assertThat(all)
+                .filteredOn(ended -> ended.verdict().fired().containsKey(Rule.LEAD_BY_CONSENT))
+                .hasSizeGreaterThan(all.size() / 2);
     }
 
     @Test
@@ -70,15 +73,6 @@ class FailsafeSimulationTest {
     @Test
     void every_kind_of_trouble_makes_no_second_writer() {
         assertSound(new Histories(3, LENGTH, Kind.random(), FAILSAFE), SimulationTest.seeds(601, 630));
-    }
-
-    @Test
-    void leaders_do_go_on_without_the_store_in_these_histories() {
-        long byConsent = THREE.all(LongStream.rangeClosed(501, 520).boxed().toList()).stream()
-                .filter(ended -> ended.verdict().fired().containsKey(Rule.LEAD_BY_CONSENT))
-                .count();
-
-        assertThat(byConsent).isGreaterThan(10);
     }
 
     private static void assertSound(Histories histories, Collection<Long> seeds) {

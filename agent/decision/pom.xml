@@ -32,6 +32,12 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>regent-dcs-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>regent-postgres</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

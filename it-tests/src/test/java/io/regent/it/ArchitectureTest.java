@@ -80,7 +80,6 @@ class ArchitectureTest {
     private static final String[] CLOCKS = {
         "io.regent.dcs",
         "io.regent.dcs.adapter..",
-        "io.regent.dcs.memory..",
         "io.regent.transport.http",
         "io.regent.transport.net",
         "io.regent.postgres.server..",

@@ -29,12 +29,13 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <junit.parallel>false</junit.parallel>
+    <junit.timeout>15 m</junit.timeout>
     <!-- A test that waits in vain, or runs in circles, is named after its limit, with what all threads do, and the others go on. -->
     <junit.parameters>
       junit.jupiter.displayname.generator.default=org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores
       jqwik.database=target/jqwik-database
       jqwik.reporting.onlyfailures=true
-      junit.jupiter.execution.timeout.testable.method.default=15 m
+      junit.jupiter.execution.timeout.testable.method.default=${junit.timeout}
       junit.jupiter.execution.timeout.thread.mode.default=SEPARATE_THREAD
       junit.jupiter.execution.timeout.threaddump.enabled=true
       junit.jupiter.execution.parallel.enabled=${junit.parallel}

@@ -29,7 +29,10 @@ run_lanes() {
     lane simulation low       build     -               "${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am
     if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then
         lane packages normal  build,dcs -               check_packages
+        last+=,packages
     fi
+    # after all that use the distribution, because it builds that again when a source has changed meanwhile
+    if [ "$1" = full ]; then lane demo normal "build,$last" - ./demo --auto; fi
     wait
     trap - INT
 }

@@ -38,7 +38,8 @@ final class TrainingCluster {
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/v3/kv/range", exchange -> {
             exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(200, answer.length);
+            // chunked, as etcd sends all but short answers
+            exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(answer);
             exchange.close();
         });

@@ -88,6 +88,8 @@ launch() {
 # compiled. All of them share a cache, which Java accepts when regent-ctl is the first of the jars.
 launch_tool() {
     flags="-Dregent.program=$1 -Xmx64m -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:-UsePerfData -XX:CompileThresholdScaling=10"
+    # Java would wait 300 ms at exit for the threads that poll sockets, which never return from the kernel.
+    flags="$flags -XX:UserThreadWaitAttemptsAtExit=0"
     tool_jars=$2 tool=$3
     shift 3
     launch regentctl "$tool_jars" "$tool" "$flags" "$@"

@@ -15,6 +15,7 @@ import io.regent.postgres.discarded.DiscardedLogs;
 import io.regent.postgres.files.ConnectionWords;
 import io.regent.postgres.progress.ProgramWords;
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.server.ControlAnswer;
 import io.regent.postgres.server.HostTrouble;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.server.SourceWatch;
@@ -91,9 +92,10 @@ public record Rewinder(
      * source is on an older timeline, that segment would pass for the end of this standby's WAL.
      */
     private void removeAbandonedSegments() throws IOException, InterruptedException {
-        ControlFields fields = new Tools(settings)
-                .controlFields()
-                .orElseThrow(() -> new IOException("the control file cannot be read after pg_rewind"));
+        if (!(new Tools(settings).askControlData() instanceof ControlAnswer.Known(ControlFields fields))) {
+            // The rewind is complete all the same, and the next HA cycle reports the control file.
+            return;
+        }
         Timeline rewoundTo = fields.data().orElseThrow().newestTimeline();
         DataDirectory data = files.data();
         for (WalSegment segment : data.segments(fields.segmentBytes())) {

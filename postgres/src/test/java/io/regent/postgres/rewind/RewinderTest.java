@@ -13,6 +13,7 @@ import io.regent.postgres.Upstream;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.HalfDoneMarker;
+import io.regent.postgres.control.WrittenLog;
 import io.regent.postgres.directory.ConfigurationFiles;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.server.Program;
@@ -50,6 +51,25 @@ class RewinderTest {
 
         assertThat(slots).isDirectory();
         assertThat(Files.exists(slots.resolve("app"))).isEqualTo(stay);
+    }
+
+    @Test
+    void only_the_segments_of_an_abandoned_later_timeline_are_removed() throws Exception {
+        Path wal = Files.createDirectories(folder.resolve("pg/pg_wal"));
+        Path rewoundTo = Files.createFile(wal.resolve("000000010000000000000004"));
+        Path abandoned = Files.createFile(wal.resolve("000000020000000000000004"));
+        Path ofTheSource = Files.createFile(wal.resolve("000000030000000000000004"));
+        Files.writeString(wal.resolve("00000003.history"), "1\t0/400100\tno recovery target specified\n");
+        program("true");
+        Script.write(folder.resolve("pg_controldata"), "#!/bin/sh\ncat <<END\n" + WrittenLog.CONTROL_DATA + "END\n");
+        PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());
+        marker(settings).set(HalfDone.Work.REWIND);
+
+        assertThat(rewinder(settings, 15).run(LEADER, List.of())).isEqualTo(new Outcome.Done());
+
+        assertThat(abandoned).doesNotExist();
+        assertThat(rewoundTo).exists();
+        assertThat(ofTheSource).exists();
     }
 
     /** Who reads files of a server can only be told from version 11 on. */

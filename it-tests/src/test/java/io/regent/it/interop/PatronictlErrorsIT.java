@@ -17,8 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Scripts match the errors of patronictl, so regentctl prints the same first line and ends with the same exit code. */
@@ -85,8 +87,10 @@ class PatronictlErrorsIT {
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
+    /** Starts over a hundred programs, one after the other, with the tenth of a processor that the other tests leave to it. */
     @Spec("CTL-063")
     @Test
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
     @FullRun.Only
     void every_error_begins_with_the_line_of_patronictl() throws IOException {
         assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();

@@ -2,6 +2,7 @@ package io.regent.agent.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
@@ -50,7 +51,7 @@ class AvailabilitySimulationTest {
     @ParameterizedTest
     @MethodSource("setups")
     void each_fault_of_the_primary_keeps_its_bound(Wiring setup) {
-        assertEachFaultKeepsItsBound(setup, Play::leader);
+        assertEachFaultKeepsItsBound(setup, faultsFor(setup, setups()), Play::leader);
     }
 
     @ParameterizedTest
@@ -58,6 +59,7 @@ class AvailabilitySimulationTest {
     void each_fault_of_a_synchronous_standby_keeps_its_bound(Wiring setup) {
         assertEachFaultKeepsItsBound(
                 setup,
+                faultsFor(setup, synchronousSetups()),
                 stage -> stage.world()
                         .node(stage.world()
                                 .cluster()
@@ -93,8 +95,18 @@ class AvailabilitySimulationTest {
         });
     }
 
-    private static void assertEachFaultKeepsItsBound(Wiring setup, Function<Stage, SimulatedNode> target) {
-        assertThat(Kind.random())
+    /** In {@code ./test all} each set-up meets every fault. In {@code ./test} each fault meets one of the set-ups. */
+    private static List<Kind> faultsFor(Wiring setup, List<Wiring> all) {
+        List<Kind> faults = Kind.random().stream().sorted().toList();
+        return faults.stream()
+                .filter(kind -> FullRun.isOn() || faults.indexOf(kind) % all.size() == all.indexOf(setup))
+                .toList();
+    }
+
+    private static void assertEachFaultKeepsItsBound(
+            Wiring setup, List<Kind> faults, Function<Stage, SimulatedNode> target) {
+        assertThat(faults)
+                .isNotEmpty()
                 .allSatisfy(kind -> Play.play(setup, stage -> {
                     stage.runFor(Play.TTL);
                     stage.happen(kind, target.apply(stage).name(), LASTING);

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,7 +49,7 @@ class MutantsTest {
                 .collect(Collectors.toMap(words -> words[0], words -> Long.valueOf(words[1])));
         try (var threads = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
             var trials = new HashMap<Mutant, Future<OptionalLong>>();
-            for (Mutant mutant : Mutant.all()) {
+            for (Mutant mutant : mutants()) {
                 trials.put(mutant, threads.submit(() -> caughtIn(mutant, remembered.get(mutant.name()))));
             }
             for (var trial : trials.entrySet()) {
@@ -83,8 +84,22 @@ class MutantsTest {
         }
     }
 
+    @Test
+    void every_patch_fits_the_production_code() {
+        assertThat(Mutant.all())
+                .flatMap(mutant -> mutant.experiment().patches())
+                .isNotEmpty()
+                .allSatisfy(patch ->
+                        assertThat(Path.of("..", patch.file())).content().containsOnlyOnce(patch.original()));
+    }
+
+    /** A mutant that patches the production code has to compile it and load the agent again, which is left to {@code ./test all}. */
     static List<Mutant> mutants() {
-        return Mutant.all();
+        return Mutant.all().stream()
+                .filter(mutant -> FullRun.isOn()
+                        || REWRITE
+                        || mutant.experiment().patches().isEmpty())
+                .toList();
     }
 
     static List<Covered> covered() {

@@ -38,8 +38,7 @@ class SimulationTest {
     private static final Histories THREE = new Histories(3, LENGTH, Kind.random(), Wiring.whole());
 
     /** Run once for all tests that look at them. */
-    private static final Supplier<List<Histories.Ended>> KNOWN =
-            once(() -> THREE.all(LongStream.rangeClosed(1, 200).boxed().toList()));
+    private static final Supplier<List<Histories.Ended>> KNOWN = once(() -> THREE.all(seeds(1, 200)));
 
     @Test
     void the_known_seeds_keep_every_promise() {
@@ -48,6 +47,7 @@ class SimulationTest {
 
     /** A rule that speaks in no history is not tested against the others; {@link SilentRules} says why that is so. */
     @Test
+    @FullRun.Only
     void every_rule_speaks_in_some_history_or_it_is_said_why_not() {
         Set<Rule> silent = EnumSet.allOf(Rule.class);
         KNOWN.get().forEach(ended -> silent.removeAll(ended.verdict().fired().keySet()));

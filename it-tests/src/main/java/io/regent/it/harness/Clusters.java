@@ -54,12 +54,21 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
     /** The same for the {@link #FIRST} test, when that needs fewer members: the others join for the next test. */
     public ProcessCluster shared(int members, int started) {
+        return shared(Collections.nCopies(members, UNDER_TEST), started);
+    }
+
+    /** A shared cluster with one member for each product named. */
+    public ProcessCluster shared(List<Product> products) {
+        return shared(products, products.size());
+    }
+
+    private ProcessCluster shared(List<Product> products, int started) {
         var kept = Objects.requireNonNull(ofTheClass, "only inside a test");
-        shared = kept.get(members, Shared.class);
+        shared = kept.get(products, Shared.class);
         if (shared == null) {
-            var home = new Workspace(workspace().logs().resolveSibling("shared-by-" + members));
-            shared = new Shared(home, ProcessCluster.prepare(home, settings, Collections.nCopies(members, UNDER_TEST)));
-            kept.put(members, shared);
+            var home = new Workspace(workspace().logs().resolveSibling("shared-by-" + products.size()));
+            shared = new Shared(home, products, ProcessCluster.prepare(home, settings, products));
+            kept.put(products, shared);
         }
         shared.cluster().startAgents(started);
         return shared.cluster();
@@ -123,12 +132,12 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
         if (shared != null && ofTheClass != null) {
             System.err.println(shared.home().lastLines());
             shared.close();
-            ofTheClass.remove(shared.cluster().nodes().size());
+            ofTheClass.remove(shared.products());
         }
     }
 
     /** JUnit closes it after the last test of the class. */
-    private record Shared(Workspace home, ProcessCluster cluster) implements AutoCloseable {
+    private record Shared(Workspace home, List<Product> products, ProcessCluster cluster) implements AutoCloseable {
 
         @Override
         public void close() {

@@ -281,23 +281,26 @@ public final class ProcessCluster {
 
     /** Returns when every member knows that the cluster is paused. */
     public void pause() {
-        setPause("pause", "Cluster is already paused", true);
+        setPause(true);
     }
 
     /** Returns when every member knows that the pause is over. */
     public void resume() {
-        setPause("resume", "Cluster is not paused", false);
+        setPause(false);
     }
 
-    /** As in patronictl, the command exits with 0 when the write to the DCS has timed out. Such a write may have been applied. */
-    private void setPause(String command, String alreadyDone, boolean wanted) {
-        WaitFor.until(command + " to succeed", PATIENCE, () -> {
-            String output = ctl(command, scope, "--wait").output();
-            if (!output.contains("Success: ") && !output.contains(alreadyDone)) {
-                throw new AssertionError(output);
-            }
+    /** Sends the request of {@code regentctl pause} or {@code resume}, again when the write to the DCS has timed out. */
+    private void setPause(boolean wanted) {
+        String change = wanted ? "{\"pause\": true}" : "{\"pause\": null}";
+        WaitFor.until("the DCS to accept " + change, PATIENCE, () -> {
+            Rest.patch(nodes.getFirst().url("/config"), change).orFail();
             return true;
         });
+        awaitPause(wanted);
+    }
+
+    /** Returns when every member reports that the cluster is paused, or that it is not. */
+    public void awaitPause(boolean wanted) {
         for (Node node : nodes) {
             WaitFor.until(
                     "%s to report pause: %s".formatted(node, wanted),

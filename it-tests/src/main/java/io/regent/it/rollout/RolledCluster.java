@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Three members that begin with older agents, and the roll-outs that they go through, each with what must hold afterwards. */
+/** Three members, and the roll-outs that they go through, each with what must hold afterwards. */
 public final class RolledCluster {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -39,14 +39,22 @@ public final class RolledCluster {
     private final Path programs;
     private final ProcessCluster members;
 
-    /** Returns when all of them replicate. */
-    public RolledCluster(Workspace workspace) throws IOException {
+    /** Returns when all members replicate. */
+    public static RolledCluster start(Workspace workspace) throws IOException {
+        return new RolledCluster(workspace, Product.REGENT.agent());
+    }
+
+    /** The same with agents that report an older version, for {@link #agentsAreReplaced}. */
+    public static RolledCluster withOlderAgents(Workspace workspace) throws IOException {
+        return new RolledCluster(workspace, OtherBuilds.agent(workspace.path("older-regent")));
+    }
+
+    private RolledCluster(Workspace workspace, Path agent) throws IOException {
         this.workspace = workspace;
         this.programs = Files.createSymbolicLink(workspace.path("programs"), PostgresBinaries.folder());
         this.members =
                 ProcessCluster.prepare(workspace, LONG_LEASE.with(programs), Collections.nCopies(3, Product.REGENT));
-        Path older = OtherBuilds.agent(workspace.path("older-regent"));
-        members.nodes().forEach(node -> node.startAgent(older));
+        members.nodes().forEach(node -> node.startAgent(agent));
         members.startAgents();
     }
 

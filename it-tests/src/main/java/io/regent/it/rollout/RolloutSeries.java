@@ -41,7 +41,7 @@ public final class RolloutSeries {
                 if (kind.equals(KINDS.getLast())) {
                     twoSites(workspace);
                 } else {
-                    underLoad(new RolledCluster(workspace), kind);
+                    underLoad(RolledCluster.withOlderAgents(workspace), kind);
                 }
             }
         }

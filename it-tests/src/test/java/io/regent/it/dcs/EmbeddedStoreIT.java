@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.AgentsStore;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -84,7 +85,7 @@ class EmbeddedStoreIT {
     private static void moveFromEtcd(ProcessCluster processCluster, AgentsStore store) throws IOException {
         var leader = processCluster.awaitLeader();
         var servers = processCluster.nodes().stream().map(Node::postmaster).toList();
-        var config = processCluster.ctl("show-config").orFail();
+        var config = InProcessRegentctl.run(processCluster, "show-config").orFail();
         processCluster.pause();
         processCluster.nodes().forEach(node -> assertThat(node.stop()).isZero());
         processCluster.nodes().forEach(node -> node.changeStore(store.section(node.name())));
@@ -93,11 +94,14 @@ class EmbeddedStoreIT {
         WaitFor.until(
                 "the new DCS to have the pause",
                 PATIENCE,
-                () -> processCluster.ctl("show-config").orFail().contains("pause: true"));
+                () -> InProcessRegentctl.run(processCluster, "show-config")
+                        .orFail()
+                        .contains("pause: true"));
         processCluster.resume();
         processCluster.awaitSettled();
         assertThat(processCluster.nodes()).extracting(Node::postmaster).isEqualTo(servers);
-        assertThat(processCluster.ctl("show-config").orFail()).isEqualTo(config);
+        assertThat(InProcessRegentctl.run(processCluster, "show-config").orFail())
+                .isEqualTo(config);
     }
 
     /** The address of the member that leads the consensus, which has nothing to do with the primary. */
@@ -118,7 +122,8 @@ class EmbeddedStoreIT {
     }
 
     private static Stream<JsonNode> members(ProcessCluster processCluster) throws IOException {
-        return JSON.readTree(processCluster.ctl("raft", "status", "-f", "json").orFail())
+        return JSON.readTree(InProcessRegentctl.run(processCluster, "raft", "status", "-f", "json")
+                        .orFail())
                 .valueStream();
     }
 

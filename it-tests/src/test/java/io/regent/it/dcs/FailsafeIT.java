@@ -3,6 +3,7 @@ package io.regent.it.dcs;
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -27,7 +28,7 @@ class FailsafeIT {
     @Spec({"CFG-020", "HA-168", "HA-176"})
     @Test
     void a_leader_outlasts_the_dcs_for_as_long_as_every_member_consents() throws Exception {
-        var processCluster = clusters.of(3);
+        var processCluster = clusters.of(FullRun.count(2, 3));
         processCluster.configure("{\"failsafe_mode\":true}");
         WaitFor.until("all members on the list", PATIENCE, () -> isListedEverywhere(processCluster));
         var leader = processCluster.awaitLeader();
@@ -35,7 +36,10 @@ class FailsafeIT {
 
         try (var writer = Writer.start(processCluster.nodes())) {
             processCluster.etcd().kill();
-            WaitFor.until("the failsafe mode on all members", PATIENCE, () -> active(processCluster) == 3);
+            WaitFor.until(
+                    "the failsafe mode on all members",
+                    PATIENCE,
+                    () -> active(processCluster) == processCluster.nodes().size());
             long end = System.nanoTime() + LEASE.multipliedBy(2).toNanos();
             WaitFor.until("twice the lease to pass", PATIENCE, () -> {
                 assertThat(leader.answersPrimary()).isTrue();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -100,6 +101,6 @@ class MigrationIT {
     }
 
     private static String settings(ProcessCluster processCluster) {
-        return processCluster.ctl(REGENT, "show-config").orFail();
+        return InProcessRegentctl.run(processCluster, "show-config").orFail();
     }
 }

@@ -11,53 +11,74 @@ import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members of Debian's Patroni and of ours, on the same scope and the same store. */
+@TestMethodOrder(OrderAnnotation.class)
 class MixedClusterIT {
 
+    private static final List<Product> MEMBERS = List.of(PATRONI, REGENT);
     private static final Duration TWO_LEASES = Duration.ofSeconds(40);
     private static final Duration LONG = Duration.ofSeconds(90);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
+    @BeforeAll
+    static void needsPatroni() {
+        assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
+    }
+
     /** Debian's release still writes {@code master}. */
+    @Test
+    @Spec({"HA-007", "HA-026", "HA-034", "HA-038", "HA-040", "API-065"})
+    @Order(Clusters.FIRST)
+    void patroni_and_regent_switch_over_and_fail_over_to_each_other() throws Exception {
+        switchOverAndFailOver(clusters.shared(MEMBERS));
+    }
+
     @ParameterizedTest
     @EnumSource
-    @Spec({"HA-007", "HA-026", "HA-034", "HA-038", "HA-040", "API-065"})
-    void patroni_and_regent_take_over_from_each_other_on_every_store(SharedStore store) throws Exception {
-        FullRun.onlyUnless(store == SharedStore.ETCD3);
-        assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
+    @FullRun.Only
+    void patroni_and_regent_do_so_on_every_other_dcs(SharedStore store) throws Exception {
         assumeThat(store.isInstalled()).as("%s and its Python module", store).isTrue();
         try (var server = store.start()) {
-            var processCluster = clusters.of(List.of(PATRONI, REGENT), server.section());
-            var first = processCluster.awaitLeader();
-            var second = processCluster.replicas().getFirst();
-            leadFrom(processCluster, second);
-            leadFrom(processCluster, first);
-            processCluster.acknowledgeOnTwoNodes();
-
-            assertThat(lose(processCluster, first)).isEqualTo(second);
-            assertThat(lose(processCluster, second)).isEqualTo(first);
+            switchOverAndFailOver(clusters.of(MEMBERS, server.section()));
         }
+    }
+
+    private static void switchOverAndFailOver(ProcessCluster processCluster) throws Exception {
+        var first = processCluster.awaitLeader();
+        var second = processCluster.replicas().getFirst();
+
+        leadFrom(processCluster, second);
+        leadFrom(processCluster, first);
+
+        processCluster.acknowledgeOnTwoNodes();
+        assertThat(lose(processCluster, first)).isEqualTo(second);
+        assertThat(lose(processCluster, second)).isEqualTo(first);
     }
 
     @Test
     void patroni_and_regent_consent_to_a_leader_of_the_other_without_the_dcs() throws Exception {
-        assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
-        var processCluster = clusters.of(List.of(PATRONI, REGENT, REGENT));
+        var processCluster = clusters.shared(MEMBERS);
         processCluster.configure("{\"failsafe_mode\":true}");
-        for (Node leader : List.of(processCluster.node("pg-2"), processCluster.node("pg-1"))) {
+        for (Node leader :
+                List.of(processCluster.awaitLeader(), processCluster.replicas().getFirst())) {
             leadFrom(processCluster, leader);
             WaitFor.until("all members on the list", LONG, () -> isComplete(processCluster));
 

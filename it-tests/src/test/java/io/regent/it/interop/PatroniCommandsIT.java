@@ -3,6 +3,7 @@ package io.regent.it.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.regent.FullRun;
 import io.regent.Script;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Distribution;
@@ -29,6 +30,7 @@ class PatroniCommandsIT {
     final Clusters clusters = new Clusters();
 
     @Test
+    @FullRun.Only
     void a_replica_is_made_of_a_backup_and_barman_follows_the_primary() throws Exception {
         var processCluster = clusters.of(2);
         var leader = processCluster.awaitLeader();

@@ -5,15 +5,8 @@ import io.regent.dcs.consul.ConsulAgent;
 import io.regent.dcs.zookeeper.ZooKeeperProcess;
 import io.regent.it.harness.Shell;
 
-/** The stores in which members of both products can meet. */
+/** The DCSs besides etcd v3 that members of both products can share. */
 enum SharedStore {
-    ETCD3("urllib3") {
-        @Override
-        Server start() {
-            var etcd = EtcdServer.start();
-            return new Server("etcd3:\n  hosts: " + etcd.address(), etcd::close);
-        }
-    },
     ETCD("etcd") {
         @Override
         Server start() {

@@ -15,9 +15,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@TestMethodOrder(OrderAnnotation.class)
 class FailoverIT {
 
     /** Runs in the data directory. */
@@ -27,23 +31,39 @@ class FailoverIT {
     final Clusters clusters = new Clusters();
 
     @Test
-    void a_replica_takes_over_and_the_diverged_primary_returns_by_rewind() throws Exception {
-        var processCluster = clusters.of(3);
+    @Order(Clusters.FIRST)
+    void the_doctor_reports_that_a_single_member_has_no_failover_candidate() {
+        Explanations.assertDiagnosisOfSingleMember(clusters.shared(3, 1));
+    }
+
+    @Test
+    void a_replica_is_promoted_the_diverged_primary_is_rewound_and_all_of_it_is_explained() throws Exception {
+        var processCluster = clusters.shared(3);
         processCluster.acknowledgeOnTwoNodes();
+        var first = processCluster.awaitLeader();
+        var former = processCluster.replicas().getFirst();
+        Explanations.assertLastDecisionHasTrace(first);
+        processCluster.switchOver(first, former);
+        processCluster.awaitLeader(former);
+        processCluster.awaitSettled();
+        Explanations.assertSwitchover(processCluster, first, former);
+
         try (var writer = Writer.start(processCluster.nodes())) {
-            var former = processCluster.awaitLeader();
             former.killBothWithUnsentWal();
             var leader = processCluster.awaitLeaderOtherThan(former);
             writer.awaitProgress();
-
+            Explanations.assertFailoverAfterSwitchover(processCluster, first, former, leader);
+            int before = former.logText().length();
             former.startAgent();
             processCluster.awaitSettled();
 
-            assertThat(former.logText()).contains("pg_rewind");
+            assertThat(former.logText(before)).contains("pg_rewind");
             assertThat(Sql.query(former, "SELECT to_regclass('never_sent')::text"))
                     .containsOnlyNulls();
             assertThat(writer.missingOn(leader)).isEmpty();
         }
+        processCluster.nodes().forEach(Node::stop);
+        Explanations.assertJournalsReplay(processCluster);
     }
 
     /** Both replicas wait for their archive; the one that has not taken the lease is given an answer. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -45,8 +46,8 @@ class ReinitializeIT {
         var replica = processCluster.replicas().getLast();
         offersCopies(source);
 
-        var waiting = CompletableFuture.supplyAsync(
-                () -> processCluster.ctl("reinit", processCluster.scope(), replica.name(), "--force", "--wait"));
+        var waiting = CompletableFuture.supplyAsync(() -> InProcessRegentctl.run(
+                processCluster, "reinit", processCluster.scope(), replica.name(), "--force", "--wait"));
         WaitFor.until(
                 "the copy to be under way",
                 PATIENCE,
@@ -72,8 +73,7 @@ class ReinitializeIT {
     private static void assertDoneInPause(ProcessCluster processCluster, Node replica) throws IOException {
         processCluster.configure(copiesAt("1000M"));
         processCluster.pause();
-        processCluster
-                .ctl("reinit", processCluster.scope(), replica.name(), "--force", "--wait")
+        InProcessRegentctl.run(processCluster, "reinit", processCluster.scope(), replica.name(), "--force", "--wait")
                 .orFail();
         assertThat(Rest.get(replica.url("/patroni"))
                         .json()
@@ -144,7 +144,8 @@ class ReinitializeIT {
                 () -> keys.get(record)
                         .filter(entry -> entry.value().contains("\"phase\":\"copying\""))
                         .isPresent());
-        assertThat(processCluster.ctl("list", processCluster.scope()).orFail())
+        assertThat(InProcessRegentctl.run(processCluster, "list", processCluster.scope())
+                        .orFail())
                 .contains(" %s: clone from %s, ".formatted(replica.name(), source.name()));
         assertThat(Rest.get(replica.url("/metrics")).body())
                 .contains("regent_work_info{scope=\"demo\",name=\"%s\",work=\"clone\"} 1".formatted(replica.name()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -130,8 +131,7 @@ class RejoinIT {
                         .path("stuck")
                         .asText()
                         .contains(" has already been removed"));
-        processCluster
-                .ctl("reinit", processCluster.scope(), replica.name(), "--force")
+        InProcessRegentctl.run(processCluster, "reinit", processCluster.scope(), replica.name(), "--force")
                 .orFail();
         processCluster.awaitSettled();
         isNoLongerStuck(replica);
@@ -188,7 +188,8 @@ class RejoinIT {
                         .asText()
                         .startsWith(why));
         WaitFor.until("the list to say so", PATIENCE, () -> {
-            String list = processCluster.ctl("list", processCluster.scope()).orFail();
+            String list = InProcessRegentctl.run(processCluster, "list", processCluster.scope())
+                    .orFail();
             return list.contains("| stuck ") && list.contains(" " + node.name() + " is stuck: " + why);
         });
     }

@@ -4,6 +4,7 @@ import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -46,7 +47,7 @@ class StandbyClusterIT {
         WaitFor.until(
                 "the switchover to " + leader,
                 PATIENCE,
-                () -> west.ctl("switchover", west.scope(), "--candidate", leader.name(), "--force")
+                () -> InProcessRegentctl.run(west, "switchover", west.scope(), "--candidate", leader.name(), "--force")
                         .orFail()
                         .contains("Successfully switched over to"));
         WaitFor.until(leader + " to lead", PATIENCE, () -> leader.status("/standby_leader") == 200);
@@ -118,7 +119,7 @@ class StandbyClusterIT {
 
     /** The other site was thought to be lost, and was not. */
     private static void comesBackAfterItWasPromoted(ProcessCluster west, Node primary) throws Exception {
-        west.ctl("promote-cluster", west.scope(), "--force").orFail();
+        InProcessRegentctl.run(west, "promote-cluster", west.scope(), "--force").orFail();
         var promoted = west.awaitLeader();
         try (var here = Sql.connect(promoted);
                 var there = Sql.connect(primary)) {
@@ -126,7 +127,8 @@ class StandbyClusterIT {
             Sql.execute(there, "CREATE TABLE written_on ()");
         }
 
-        west.ctl(
+        InProcessRegentctl.run(
+                        west,
                         "demote-cluster",
                         west.scope(),
                         "--host",
@@ -174,12 +176,13 @@ class StandbyClusterIT {
         var leader = west.awaitStandbyLeader();
         awaitFollower(primary, leader);
 
-        var refused = west.ctl("promote-cluster", west.scope());
+        var refused = InProcessRegentctl.run(west, "promote-cluster", west.scope());
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.output()).contains("accepts writes; stop or demote that cluster first");
 
         try (var writer = Writer.start(List.of(primary, leader))) {
-            east.ctl(
+            InProcessRegentctl.run(
+                            east,
                             "demote-cluster",
                             east.scope(),
                             "--host",
@@ -190,7 +193,8 @@ class StandbyClusterIT {
                     .orFail();
             assertThat(east.nodes().stream().noneMatch(Node::answersPrimary)).isTrue();
 
-            var promoted = west.ctl("promote-cluster", west.scope(), "--force").orFail();
+            var promoted = InProcessRegentctl.run(west, "promote-cluster", west.scope(), "--force")
+                    .orFail();
             assertThat(promoted).contains("cluster is successfully promoted");
             assertThat(west.awaitLeader()).isSameAs(leader);
             writer.awaitProgress();
@@ -215,7 +219,7 @@ class StandbyClusterIT {
         assertThat(leader.status("/replica")).isEqualTo(503);
         assertThat(replica.status("/replica")).isEqualTo(200);
         assertThat(replica.status("/leader")).isEqualTo(503);
-        assertThat(west.ctl("list", west.scope()).orFail()).contains("Standby Leader");
+        assertThat(InProcessRegentctl.run(west, "list", west.scope()).orFail()).contains("Standby Leader");
         assertThat(Rest.get(leader.url("/cluster")).json().path("members").valueStream())
                 .anyMatch(member -> member.path("name").asText().equals(leader.name())
                         && member.path("role").asText().equals("standby_leader"));

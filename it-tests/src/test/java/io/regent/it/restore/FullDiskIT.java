@@ -4,6 +4,7 @@ import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -55,7 +56,7 @@ class FullDiskIT {
         WaitFor.until(
                 "list to tell of the work",
                 PATIENCE,
-                () -> cluster.ctl("list").output().contains("pg-1: restore, fetching a backup"));
+                () -> InProcessRegentctl.run(cluster, "list").output().contains("pg-1: restore, fetching a backup"));
         clusters.workspace().write("go", "");
 
         assertThat(refusal.get()).contains("was about to be full, so the copy is removed");

@@ -3,6 +3,7 @@ package io.regent.it.scenario;
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -41,12 +42,16 @@ class AdoptionIT {
         var leader = processCluster.awaitLeader();
         String standby = processCluster.replicas().getFirst().name();
         processCluster.configure("{\"postgresql\": {\"parameters\": {\"max_connections\": 60}}}");
-        startAgentsAnew(processCluster);
+        if (FullRun.isOn()) {
+            startAgentsAnew(processCluster);
+        }
         processCluster.configure("{\"synchronous_mode\": true}");
         processCluster.awaitStandbyNames("\"%s\"".formatted(standby));
         startAgentsAnew(processCluster);
         processCluster.pause();
-        startAgentsAnew(processCluster);
+        if (FullRun.isOn()) {
+            startAgentsAnew(processCluster);
+        }
         processCluster.configure("{\"synchronous_mode\": \"quorum\"}");
         processCluster.awaitStandbyNames("ANY 1 (\"%s\")".formatted(standby));
         startAgentsAnew(processCluster);

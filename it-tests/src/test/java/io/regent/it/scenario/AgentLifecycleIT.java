@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -152,7 +153,8 @@ class AgentLifecycleIT {
             for (var node : processCluster.nodes()) {
                 change(node, "password: replication-secret", "password: another-secret");
             }
-            processCluster.ctl("reload", processCluster.scope(), "--force").orFail();
+            InProcessRegentctl.run(processCluster, "reload", processCluster.scope(), "--force")
+                    .orFail();
             WaitFor.until(
                     "the password file to have it",
                     PATIENCE,

@@ -4,6 +4,7 @@ import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.SettingsOfCluster;
@@ -57,7 +58,8 @@ class CallbacksIT {
         first.restartPostgres();
         tells(first, "before_stop", "on_restart replica " + scope);
 
-        processCluster.ctl("reload", scope, second.name(), "--force").orFail();
+        InProcessRegentctl.run(processCluster, "reload", scope, second.name(), "--force")
+                .orFail();
         tells(second, "on_reload primary " + scope);
 
         second.killPostgres();

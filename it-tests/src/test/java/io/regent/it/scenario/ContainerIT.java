@@ -38,6 +38,7 @@ import org.testcontainers.lifecycle.Startables;
 import org.testcontainers.utility.DockerImageName;
 
 /** The image that {@code Containerfile} makes, with the configuration of {@code config-samples/compose}. */
+@FullRun.Only
 class ContainerIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -74,7 +75,6 @@ class ContainerIT {
 
     @Test
     @Spec({"IF-002", "IF-003"})
-    @FullRun.Only
     void others_take_over_from_a_container_that_is_killed_and_from_one_that_is_stopped() throws IOException {
         var network = clusters.workspace().closing(Network.newNetwork());
         var members = new ArrayList<>(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -127,8 +128,7 @@ class DynamicSettingsIT {
         WaitFor.until(
                 "maintenance mode to be " + wanted,
                 PATIENCE,
-                () -> processCluster
-                                .ctl("list", processCluster.scope())
+                () -> InProcessRegentctl.run(processCluster, "list", processCluster.scope())
                                 .orFail()
                                 .contains("Maintenance mode: on")
                         == wanted);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -49,10 +50,11 @@ class FullPrimaryDiskIT {
         String report = "Writes are blocked (disk_full): the data volume of %s is full".formatted(primary);
         WaitFor.until(
                 "the agent log to report it", PATIENCE, () -> primary.logText().contains(report));
-        assertThat(cluster.ctl("list").output()).contains(report);
+        assertThat(InProcessRegentctl.run(cluster, "list").output()).contains(report);
         assertThat(Rest.get(primary.url("/console/now")).body()).contains(report);
         assertThat(Rest.get(primary.url("/metrics")).body()).contains("cause=\"disk_full\"} 1");
-        assertThat(cluster.ctl("doctor").output()).contains("the data volume of %s has".formatted(primary));
+        assertThat(InProcessRegentctl.run(cluster, "doctor").output())
+                .contains("the data volume of %s has".formatted(primary));
 
         cluster.configure("{\"regent\":{\"switchover_on_full_disk\":null}}");
 
@@ -68,7 +70,7 @@ class FullPrimaryDiskIT {
         WaitFor.until(
                 "list to stop reporting it",
                 PATIENCE,
-                () -> !cluster.ctl("list").output().contains("Writes are blocked"));
+                () -> !InProcessRegentctl.run(cluster, "list").output().contains("Writes are blocked"));
     }
 
     /** Bytes are left, and no file can be created. The volume gets its inodes back afterwards. */
@@ -80,13 +82,13 @@ class FullPrimaryDiskIT {
         WaitFor.until("list to report the inodes", PATIENCE, () -> {
             // takes again what PostgreSQL has freed meanwhile
             Shell.run("sh", "-c", "cd \"$0\" && seq 3000 | xargs touch", ballast.toString());
-            return cluster.ctl("list").output().contains(report);
+            return InProcessRegentctl.run(cluster, "list").output().contains(report);
         });
         Shell.run("mount", "-o", "remount,nr_inodes=100000", volume.toString()).orFail();
         WaitFor.until(
                 "list to stop reporting the inodes",
                 PATIENCE,
-                () -> !cluster.ctl("list").output().contains("Writes are blocked"));
+                () -> !InProcessRegentctl.run(cluster, "list").output().contains("Writes are blocked"));
     }
 
     private Path smallVolumeFor(Node node) throws IOException {

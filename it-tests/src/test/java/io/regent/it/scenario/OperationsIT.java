@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.Spec;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -74,7 +75,9 @@ class OperationsIT {
     @Test
     void in_pause_a_server_that_stops_stays_stopped() throws Exception {
         var processCluster = clusters.shared(3);
-        processCluster.pause();
+        assertThat(processCluster.ctl("pause", processCluster.scope(), "--wait").orFail())
+                .contains("Success: cluster management is paused");
+        processCluster.awaitPause(true);
         var replica = processCluster.replicas().getFirst();
         int before = replica.logText().length();
 
@@ -87,7 +90,10 @@ class OperationsIT {
         assertThat(Rest.get(replica.url("/patroni")).body()).contains("\"pause\": true");
         the_primary_is_started_again_on_request(processCluster);
 
-        processCluster.resume();
+        assertThat(processCluster
+                        .ctl("resume", processCluster.scope(), "--wait")
+                        .orFail())
+                .contains("Success: cluster management is resumed");
         processCluster.awaitSettled();
     }
 
@@ -100,8 +106,7 @@ class OperationsIT {
                 PATIENCE,
                 () -> leader.logText(before).contains("released leader key voluntarily as PostgreSQL is not running"));
 
-        assertThat(processCluster
-                        .ctl("restart", processCluster.scope(), leader.name(), "--force")
+        assertThat(InProcessRegentctl.run(processCluster, "restart", processCluster.scope(), leader.name(), "--force")
                         .orFail())
                 .contains("Success: restart on member");
         assertThat(processCluster.awaitLeader()).isSameAs(leader);
@@ -120,7 +125,9 @@ class OperationsIT {
             assertThat(Rest.get(node.url("/patroni")).json().path("pending_restart_reason"))
                     .isEqualTo(JSON.readTree("{\"max_connections\": {\"old_value\": \"50\", \"new_value\": \"77\"}}"));
         }
-        assertThat(processCluster.ctl("list", processCluster.scope()).orFail()).contains("max_connections: 50->77");
+        assertThat(InProcessRegentctl.run(processCluster, "list", processCluster.scope())
+                        .orFail())
+                .contains("max_connections: 50->77");
         connections(processCluster, 50);
         awaitPending(processCluster.nodes(), false);
 

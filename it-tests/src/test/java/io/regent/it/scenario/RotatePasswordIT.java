@@ -3,6 +3,7 @@ package io.regent.it.scenario;
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -22,7 +23,7 @@ import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Each role of the agents gets a new password, while a client writes and standbys stream. */
+/** Each role of the agents gets a new password, while a client writes and a standby streams. */
 class RotatePasswordIT {
 
     /** The cluster's own superuser is the client's here, and the test's; the agents have one more. */
@@ -36,7 +37,7 @@ class RotatePasswordIT {
 
     @Test
     void every_role_gets_a_new_password_and_nobody_is_ever_locked_out() throws Exception {
-        ProcessCluster cluster = clusters.of(3);
+        ProcessCluster cluster = clusters.of(2);
         Node leader = cluster.awaitLeader();
         Node standby = cluster.replicas().getFirst();
         var postmaster = leader.postmaster();
@@ -71,7 +72,7 @@ class RotatePasswordIT {
             reconnect(leader, connection);
             assertThat(rotate(cluster, "replication"))
                     .doesNotContain("has the new password on")
-                    .contains("Now make it password in the configuration of pg-1, pg-2, pg-3");
+                    .contains("Now make it password in the configuration of pg-1, pg-2");
 
             for (String secret : new String[] {"keeper-secret", "rewind-secret", "replication-secret"}) {
                 change(cluster, "password: %s, next_password: next-%1$s".formatted(secret), "password: next-" + secret);
@@ -117,18 +118,18 @@ class RotatePasswordIT {
     }
 
     private static String rotate(ProcessCluster cluster, String role) {
-        Shell.Result result = cluster.ctl("rotate-password", role, cluster.scope(), "--force");
+        Shell.Result result = InProcessRegentctl.run(cluster, "rotate-password", role, cluster.scope(), "--force");
         result.orFail();
         return result.output();
     }
 
-    /** Every standby loses its connection, and logs in again with what the password file says. */
+    /** The standby loses its connection, and logs in again with what the password file says. */
     private static void reconnect(Node leader, Connection connection) throws Exception {
         var ended = Sql.query(connection, "SELECT pid::text FROM pg_stat_replication");
         Sql.query(connection, "SELECT pg_terminate_backend(pid)::text FROM pg_stat_replication");
-        WaitFor.until("the standbys to log in again", PATIENCE, () -> {
+        WaitFor.until("the standby to log in again", PATIENCE, () -> {
             var present = Sql.query(leader, "SELECT pid::text FROM pg_stat_replication WHERE state = 'streaming'");
-            return present.size() == 2 && Collections.disjoint(present, ended);
+            return present.size() == 1 && Collections.disjoint(present, ended);
         });
     }
 

@@ -1,4 +1,4 @@
-package io.regent.it.scenario;
+package io.regent.it.replication;
 
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +7,7 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.journal.CycleRecording;
 import io.regent.agent.journal.DecisionStep;
-import io.regent.it.harness.Clusters;
+import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
@@ -18,45 +18,29 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What real agents decided is explained, and is decided again from what they recorded. */
-class ExplainIT {
+/** Assertions on what {@code explain}, {@code doctor} and the journals report about a real cluster. */
+final class Explanations {
 
-    @RegisterExtension
-    final Clusters clusters = new Clusters();
+    private Explanations() {}
 
-    @Test
-    void a_switchover_and_a_failover_are_explained_by_one_command_and_decided_again_from_their_traces()
-            throws Exception {
-        var processCluster = clusters.of(3);
-        var first = processCluster.awaitLeader();
-        thatTheLastDecisionIsToldInFull(first);
-        var second = processCluster.replicas().getFirst();
-        processCluster.switchOver(first, second);
-        processCluster.awaitLeader(second);
-        processCluster.awaitSettled();
-        thatTheHeadlineIs(
+    static void assertSwitchover(ProcessCluster processCluster, Node from, Node to) {
+        assertHeadline(
                 processCluster,
                 "%1$s handed over the lead at [0-9: -]+ because of a switchover from %1$s to %2$s; %2$s took over after .+ s\\."
-                        .formatted(first, second));
-        second.killBoth();
-        var third = processCluster.awaitLeaderOtherThan(second);
+                        .formatted(from, to));
+    }
 
-        thatTheStoryIsTold(processCluster, first, second, third);
-        thatTheHeadlineIs(
+    /** The three leaders in their order; the second one is down. */
+    static void assertFailoverAfterSwitchover(ProcessCluster processCluster, Node first, Node second, Node third) {
+        assertDecisions(processCluster, first, second, third);
+        assertHeadline(
                 processCluster,
                 "%s lost the lead at [0-9: -]+ because its lease ended .*; %s took over after .+ s\\."
                         .formatted(second, third));
-
-        second.startAgent();
-        processCluster.awaitSettled();
-        processCluster.nodes().forEach(Node::stop);
-        thatEveryStepIsDecidedAgain(processCluster);
     }
 
-    private static void thatTheLastDecisionIsToldInFull(Node node) throws IOException {
+    static void assertLastDecisionHasTrace(Node node) throws IOException {
         var answer = Rest.get(node.url("/decisions?last"));
 
         assertThat(answer.json().path("decisions").path(0).path("trace").isArray())
@@ -65,7 +49,7 @@ class ExplainIT {
     }
 
     /** The command begins with it, and the console has the same. */
-    private static void thatTheHeadlineIs(ProcessCluster processCluster, String pattern) {
+    private static void assertHeadline(ProcessCluster processCluster, String pattern) {
         WaitFor.until("the headline " + pattern, PATIENCE, () -> {
             var shown = Rest.get(processCluster.awaitLeader().url("/console/events"))
                     .json()
@@ -74,12 +58,13 @@ class ExplainIT {
                             + shown.path("after").asText())
                     .matches(pattern);
         });
-        assertThat(processCluster.ctl("explain").orFail()).containsPattern("(?m)^" + pattern + "\n\n");
+        assertThat(InProcessRegentctl.run(processCluster, "explain").orFail())
+                .containsPattern("(?m)^" + pattern + "\n\n");
     }
 
-    private static void thatTheStoryIsTold(ProcessCluster processCluster, Node first, Node second, Node third) {
+    private static void assertDecisions(ProcessCluster processCluster, Node first, Node second, Node third) {
         WaitFor.until("the story of the failover to be told", PATIENCE, () -> {
-            var told = processCluster.ctl("explain", first.name(), third.name(), "--since", "1h");
+            var told = InProcessRegentctl.run(processCluster, "explain", first.name(), third.name(), "--since", "1h");
             return told.code() == 0
                     && told.output().contains("manual failover: demoting myself")
                     && told.output().contains(second.name() + " unknown: did not answer")
@@ -87,10 +72,12 @@ class ExplainIT {
                             .lines()
                             .anyMatch(line -> line.contains(third.name() + "  promoted self to leader"));
         });
-        assertThat(processCluster.ctl("explain", "-f", "json").orFail()).contains("\"decisions\": [{\"member\": ");
+        assertThat(InProcessRegentctl.run(processCluster, "explain", "-f", "json")
+                        .orFail())
+                .contains("\"decisions\": [{\"member\": ");
     }
 
-    private static void thatEveryStepIsDecidedAgain(ProcessCluster processCluster) throws IOException {
+    static void assertJournalsReplay(ProcessCluster processCluster) throws IOException {
         var asked = new HashSet<Class<?>>();
         for (Node node : processCluster.nodes()) {
             assertThat(Files.readString(node.journal())).doesNotContain("-secret");
@@ -108,11 +95,7 @@ class ExplainIT {
         assertThat(asked).contains(Action.AcquireLease.class, Action.AskPeers.class, Action.Promote.class);
     }
 
-    @Test
-    void the_doctor_asks_a_real_cluster_and_tells_what_is_wrong_with_it() throws Exception {
-        var processCluster = clusters.of(1);
-        processCluster.awaitLeader();
-
+    static void assertDiagnosisOfSingleMember(ProcessCluster processCluster) {
         var told = WaitFor.value(
                 "a diagnosis for which everybody answered in time",
                 PATIENCE,

@@ -56,6 +56,12 @@ class RotatePasswordIT {
                     REPLICATION + "replication-secret",
                     REPLICATION + "replication-secret, next_password: next-replication-secret");
             reload(cluster);
+            WaitFor.until(
+                    "every member to have the next passwords",
+                    PATIENCE,
+                    () -> InProcessRegentctl.run(cluster, "rotate-password", "replication", cluster.scope(), "--status")
+                            .output()
+                            .contains("All members have the next password"));
 
             assertThat(rotate(cluster, "superuser")).contains("keeper has the new password on " + leader);
             assertThat(rotate(cluster, "rewind")).contains("rewinder has the new password on " + leader);
@@ -79,7 +85,10 @@ class RotatePasswordIT {
             }
             reload(cluster);
             for (String role : new String[] {"superuser", "replication", "rewind"}) {
-                assertThat(rotate(cluster, role)).contains("with the same password, and there is no next one");
+                WaitFor.until(
+                        "every member to have reloaded the password of " + role,
+                        PATIENCE,
+                        () -> rotate(cluster, role).contains("with the same password, and there is no next one"));
             }
             reconnect(leader, connection);
             writer.awaitProgress();

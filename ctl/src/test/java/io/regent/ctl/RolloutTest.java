@@ -82,8 +82,8 @@ class RolloutTest {
         assertThat(outcome.code()).isZero();
         assertThat(orders())
                 .containsExactly(
-                        "pg-2 POST /restart {}",
-                        "pg-3 POST /restart {}",
+                        "pg-2 POST /restart {\"role\":\"replica\"}",
+                        "pg-3 POST /restart {\"role\":\"replica\"}",
                         "pg-1 POST /switchover {\"leader\":\"pg-1\",\"candidate\":\"pg-2\"}");
         assertThat(cli.run("history", "demo").output()).contains("| Roll-out", "| work: 1->2 |", "| done ");
         assertThat(cli.run("history", "demo", "-f", "json").output()).doesNotContain("work");
@@ -244,7 +244,7 @@ class RolloutTest {
 
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.errors()).startsWith("Error: bob@db2 ").endsWith(", so it ends here\n");
-        assertThat(orders()).containsExactly("pg-2 POST /restart {}");
+        assertThat(orders()).containsExactly("pg-2 POST /restart {\"role\":\"replica\"}");
     }
 
     @Test
@@ -336,6 +336,65 @@ class RolloutTest {
                         .errors())
                 .isEqualTo("Error: /service/demo/rollout holds something else than roll-outs; delete it there\n");
         assertThat(cli.get("rollout")).isEqualTo("mine");
+    }
+
+    @Test
+    void a_standby_that_is_promoted_meanwhile_is_not_restarted_as_a_standby() {
+        members.whenAsked(request -> {
+            act(request);
+            if (request.startsWith("pg-2 POST /restart")) {
+                cli.put("leader", "pg-3");
+            }
+        });
+
+        Outcome outcome = cli.run("rollout", "run", "demo", "--force", "--timeout", "20");
+
+        assertThat(outcome.output()).contains("The leader is pg-3 now", "Success");
+        assertThat(orders())
+                .map(order -> order.replaceFirst(" \\{.*", ""))
+                .containsExactly("pg-2 POST /restart", "pg-1 POST /restart", "pg-3 POST /switchover");
+    }
+
+    @Test
+    void a_failure_says_when_the_server_of_the_leader_is_down() {
+        members.refusing("pg-2", "POST /restart", 503, "restart failed", "the disk is full")
+                .whenAsked(request -> {
+                    if (request.contains("POST /restart")) {
+                        cli.put("members/pg-1", cli.get("members/pg-1").replace("running", "stopped"));
+                    }
+                });
+
+        assertThat(cli.run("rollout", "run", "demo", "--force").errors())
+                .contains("pg-1 holds the leader lease, but its PostgreSQL is not running");
+    }
+
+    @Test
+    void an_absent_member_is_named_before_the_question() {
+        cli.put("status", "{\"optime\":9,\"retain_slots\":[\"pg_1\",\"pg_2\",\"pg_3\",\"pg_4\"]}");
+
+        assertThat(cli.answering("n").run("rollout", "run", "demo").errors())
+                .containsOnlyOnce("is absent")
+                .contains("slot pg_4");
+    }
+
+    @Test
+    void none_begins_during_a_restore() {
+        cli.put("restore", "{\"step\":\"waiting\",\"member\":\"pg-2\",\"copy\":true,\"beside\":true}");
+
+        assertThat(cli.run("rollout", "run", "demo", "--force").errors()).contains("a restore is open");
+        assertThat(orders()).isEmpty();
+    }
+
+    @Test
+    void a_switchover_says_that_one_is_in_progress() {
+        cli.put(
+                "rollout",
+                "{\"rollouts\":[{\"number\":7,\"by\":\"eve@db3\",\"state\":\"running\",\"what\":\"work: 1->2\"}]}");
+
+        assertThat(cli.answering("n")
+                        .run("switchover", "demo", "--leader", "pg-1", "--candidate", "pg-2", "--scheduled", "now")
+                        .errors())
+                .contains("A rolling restart by eve@db3 is in progress (work: 1->2)");
     }
 
     private List<String> orders() {

@@ -48,6 +48,17 @@ class RotatePasswordTest {
     }
 
     @Test
+    void an_absent_member_is_named_before_the_question() {
+        Cli cli = cli();
+        cli.put("status", "{\"optime\":9,\"retain_slots\":[\"pg_1\",\"pg_2\",\"pg_3\",\"pg_4\"]}");
+
+        assertThat(cli.answering("n")
+                        .run("rotate-password", "superuser", "demo")
+                        .errors())
+                .contains("slot pg_4 is absent", "next_password before it starts");
+    }
+
+    @Test
     void without_a_yes_nothing_is_changed() {
         Outcome outcome = cli().answering("n").run("rotate-password", "superuser", "demo");
 

@@ -210,6 +210,10 @@ final class RolloutCommand implements Command {
             }
             say("Roll-out in %s: %s".formatted(recorded.arguments(), wish.words(cluster)));
             commandContext.terminal().print(RolloutText.plan(steps, RolloutJournal.in(cluster)));
+            AbsentMembers.warn(
+                    cluster,
+                    commandContext.terminal(),
+                    "It takes no part; check it with regentctl list when it returns.");
             return true;
         }
 

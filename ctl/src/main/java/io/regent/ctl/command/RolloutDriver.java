@@ -96,10 +96,17 @@ final class RolloutDriver {
             List<RolloutStep> left = planned(readiness(patience).await(_ -> Optional.empty()));
             while (!left.isEmpty()) {
                 RolloutStep step = left.getFirst();
+                Cluster before = readiness(patience).await(_ -> Optional.empty());
+                if (!step.fits(before)) {
+                    terminal.say("The leader is %s now, so the remaining steps are planned again"
+                            .formatted(before.leader().orElseThrow()));
+                    left = planned(before);
+                    continue;
+                }
                 update(now -> now.stepBegun(OffsetDateTime.now(ZoneId.systemDefault())));
                 terminal.say(terminal.time() + "  " + step.deed());
                 long began = System.nanoTime();
-                perform(step);
+                perform(step, before);
                 long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
                 update(now -> now.stepEnded(State.DONE, millis));
                 terminal.say("     Done after %.1f s".formatted(millis / 1_000.0));
@@ -115,7 +122,9 @@ final class RolloutDriver {
     }
 
     private List<RolloutStep> planned(Cluster cluster) {
-        List<RolloutStep> steps = wish.steps(cluster);
+        // The record says whether the parameters are changed already; another operator may have reverted them since.
+        List<RolloutStep> steps =
+                RolloutWish.of(update(UnaryOperator.identity()), commandContext).steps(cluster);
         update(now -> now.planned(steps));
         return steps;
     }
@@ -126,8 +135,11 @@ final class RolloutDriver {
             RolloutRun last = update(now -> now.stepEnded(State.STOPPED, 0)
                     .ended(State.STOPPED, reason, OffsetDateTime.now(ZoneId.systemDefault())));
             state = recorded.read()
-                            .leader()
-                            .map(leader -> leader + " leads.")
+                            .leaderMember()
+                            .map(leader -> leader.isRunning()
+                                    ? leader.name() + " leads."
+                                    : "%s holds the leader lease, but its PostgreSQL is not running. See why: regentctl explain."
+                                            .formatted(leader.name()))
                             .orElse("Nobody leads, see why: regentctl explain.")
                     + RolloutWish.wayBack(last);
         } catch (TakenAway | Refusal e) {
@@ -154,8 +166,7 @@ final class RolloutDriver {
         });
     }
 
-    private void perform(RolloutStep step) {
-        Cluster before = readiness(patience).await(_ -> Optional.empty());
+    private void perform(RolloutStep step, Cluster before) {
         switch (step) {
             case RolloutStep.Change(List<ParameterChange> changes) -> {
                 wish.change(recorded);
@@ -255,7 +266,9 @@ final class RolloutDriver {
     }
 
     private void restart(Cluster cluster, MemberName member) {
-        RestAnswer answer = members.act(record(cluster, member), Method.POST, "restart", Map.of());
+        // The member itself refuses when it has been promoted since.
+        Map<String, String> condition = cluster.isLedBy(member) ? Map.of() : Map.of("role", "replica");
+        RestAnswer answer = members.act(record(cluster, member), Method.POST, "restart", condition);
         switch (answer) {
             case Replied(int status, String body, var _) when status == 200 || body.contains(STARTING) -> {}
             case Replied(int status, String body, var reason) ->

@@ -153,6 +153,10 @@ final class RotatePasswordCommand implements Command {
                             new Selection(recorded.named(cluster), recorded.place(), RoleFilter.LEADER).nobody()));
             String user = standing.user().orElse(role.word());
             tell(standing);
+            AbsentMembers.warn(
+                    cluster,
+                    terminal,
+                    "Give it the new password as next_password before it starts, or it cannot log in.");
             if (!isForced
                     && !terminal.confirm(
                             ("Give %s the new password now? Whoever else logs in as %1$s, as a backup may, needs it from"

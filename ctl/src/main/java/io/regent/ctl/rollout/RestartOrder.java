@@ -27,8 +27,8 @@ public final class RestartOrder {
     }
 
     /**
-     * The members one after the other. A standby comes twice when some settings grow and others shrink: it takes over the one before its primary,
-     * and the other after it.
+     * The members one after the other. A standby comes twice when a limit is lowered together with another change: it applies that change
+     * before its primary, and the lower limit after it.
      *
      * @param needs of those who restart, and of nobody else
      */
@@ -55,7 +55,16 @@ public final class RestartOrder {
         Optional<MemberName> leader = cluster.leader().filter(needs::containsKey);
         boolean primaryFirst =
                 leader.map(needs::get).filter(RestartNeed::isForPrimaryFirst).isPresent();
+        boolean hasUntriedSettings =
+                leader.map(needs::get).filter(need -> !need.isLeftToPrimary()).isPresent();
         var order = new ArrayList<>(standbys(need -> !primaryFirst || need.isForStandbysFirst()));
+        if (order.isEmpty()) {
+            // A setting that no server starts with must fail on a standby.
+            standbys(need -> !need.isLeftToPrimary()).stream()
+                    .findFirst()
+                    .filter(_ -> hasUntriedSettings)
+                    .ifPresent(order::add);
+        }
         leader.ifPresent(order::add);
         if (primaryFirst) {
             order.addAll(standbys(need -> !need.isForStandbysFirst() || need.isForPrimaryFirst()));

@@ -8,6 +8,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.wire.RestoreRecord;
 import io.regent.dcs.wire.Wire;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,6 +103,10 @@ public final class RolloutPlan {
         if (new Roles(cluster).isPaused()) {
             hindrances.add("%1$s is paused; end that first: regentctl resume %1$s".formatted(name));
         }
+        RestoreRecord.in(cluster)
+                .underWay()
+                .ifPresent(
+                        _ -> hindrances.add("a restore is open; confirm or abort it first: regentctl restore " + name));
         cluster.failover()
                 .map(Versioned::value)
                 .flatMap(FailoverRequest::scheduledAt)

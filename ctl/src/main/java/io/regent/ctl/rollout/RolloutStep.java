@@ -1,5 +1,6 @@
 package io.regent.ctl.rollout;
 
+import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.catalogue.ParameterChange;
 import java.util.List;
@@ -105,5 +106,16 @@ public sealed interface RolloutStep {
 
     private static String ofSwitchover(MemberName from) {
         return "Connections to %s end, and nobody can write for a moment.".formatted(from);
+    }
+
+    /** Whether the members still have the roles for which the step was planned. */
+    default boolean fits(Cluster cluster) {
+        return switch (this) {
+            case RestartStandby(MemberName member, boolean _) -> !cluster.isLedBy(member);
+            case RestartPrimary(MemberName member, String _) -> cluster.isLedBy(member);
+            case RestartStandbyLeader(MemberName member) -> cluster.isLedBy(member);
+            case SwitchOver(MemberName from, MemberName _) -> cluster.isLedBy(from);
+            case Change _, SwitchBack _, ReplaceAgent _ -> true;
+        };
     }
 }

@@ -63,7 +63,11 @@ class RolloutPlanTest {
                 arguments(
                         "fewer connections, and a setting of each server for itself",
                         Map.of("max_connections", "200->100", "shared_buffers", "1GB->2GB"),
-                        List.of("restart primary pg-1", "restart standby pg-2", "restart standby pg-3")),
+                        List.of(
+                                "restart standby pg-2",
+                                "restart primary pg-1",
+                                "restart standby pg-2",
+                                "restart standby pg-3")),
                 arguments(
                         "fewer connections and more workers",
                         Map.of("max_connections", "200->100", "max_worker_processes", "8->16"),

@@ -214,4 +214,24 @@ class RestoreTest {
         assertThat(outcome.code()).isEqualTo(5);
         assertThat(outcome.output()).contains("[restore-fails]", "checksum of base/5/1259 is wrong");
     }
+
+    @Test
+    void a_rolling_restart_excludes_a_restore_but_not_a_check() {
+        cli.put(
+                "rollout",
+                "{\"rollouts\":[{\"number\":7,\"by\":\"eve@db3\",\"state\":\"running\",\"what\":\"work: 1->2\"}]}");
+
+        assertThat(refusal("restore", "demo", "--to", "latest")).contains("A roll-out is under way");
+        assertThat(cli.run("restore", "demo", "--to", "latest", "--check").code())
+                .isZero();
+    }
+
+    @Test
+    void an_absent_member_is_named_before_the_confirmation() {
+        open("waiting", "");
+        cli.put("status", "{\"optime\":9,\"retain_slots\":[\"pg_1\",\"pg_2\",\"pg_3\",\"pg_4\"]}");
+
+        assertThat(cli.answering("n").run("restore", "demo", "--confirm").errors())
+                .contains("slot pg_4 is absent", "nothing was changed");
+    }
 }

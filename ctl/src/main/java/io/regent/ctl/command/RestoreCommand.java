@@ -1,12 +1,12 @@
 package io.regent.ctl.command;
 
 import io.regent.ctl.output.NamedCluster;
+import io.regent.ctl.restore.RecoveryTime;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.wire.WrittenTime;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
@@ -105,9 +105,7 @@ final class RestoreCommand implements Command {
 
     private static RestoreDialogue.Wish wish(String written, Given arguments) {
         RestoreTarget target = RestoreTarget.parse(written)
-                .or(() -> WrittenTime.read(written)
-                        .map(time -> new RestoreTarget.Time(
-                                time.at(ZoneId.systemDefault(), Instant.now()).toInstant())))
+                .or(() -> time(written).map(RestoreTarget.Time::new))
                 .orElseThrow(() -> new Refusal(
                         "%s: '%s' is not allowed, it must be %s".formatted(TO, written, RestoreTarget.ALLOWED)));
         if (arguments.text(MEMBER).filter(String::isBlank).isPresent()) {
@@ -119,6 +117,14 @@ final class RestoreCommand implements Command {
                 arguments.text(MEMBER).map(String::strip).map(MemberName::new),
                 arguments.has(BESIDE),
                 arguments.has(CHECK));
+    }
+
+    private static Optional<Instant> time(String written) {
+        try {
+            return RecoveryTime.parse(written, ZoneId.systemDefault(), Instant.now());
+        } catch (IllegalArgumentException e) {
+            throw new Refusal("%s: '%s' %s".formatted(TO, written, e.getMessage()));
+        }
     }
 
     private static Optional<Integer> positive(Given arguments, String option) {

@@ -12,11 +12,13 @@ import io.regent.ctl.session.Refusal;
 import io.regent.ctl.session.Terminal;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.dcs.wire.RestoreRecord.Step;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestorePlan;
+import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,6 +114,12 @@ final class RestoreDialogue {
                             .formatted(place.name(), name, text.target(wish.target())),
                     () -> RestoreMembers.plan(members.order(place.name(), RestoreOrder.CHECK)));
             terminal.print(text.plan(plan, place, surveys));
+            if (plan.target() instanceof RestoreTarget.Latest
+                    && (wish.timeline().isPresent()
+                            || cluster.leaderMember().filter(Member::isRunning).isEmpty())) {
+                terminal.warn(
+                        "Only a running leader on this timeline can confirm where the WAL ends. Without one, later commits may be missing: check the last commit.");
+            }
             if (wish.onlyCheck()) {
                 giveUpCheck();
                 return;
@@ -172,10 +180,11 @@ final class RestoreDialogue {
                     "%1$s is paused, so nobody would keep writers out: regentctl resume %1$s, or restore --beside"
                             .formatted(name));
         }
-        if (RolloutJournal.in(cluster)
-                .last()
-                .filter(run -> run.is(RolloutRun.State.RUNNING))
-                .isPresent()) {
+        if (!wish.onlyCheck()
+                && RolloutJournal.in(cluster)
+                        .last()
+                        .filter(run -> run.is(RolloutRun.State.RUNNING))
+                        .isPresent()) {
             throw new Refusal("A roll-out is under way; end it first: regentctl rollout abort " + name);
         }
     }
@@ -232,6 +241,10 @@ final class RestoreDialogue {
                 """
                 %s goes back to the target %s. All that was written after it is gone from the cluster.
                 The servers of %s stop, and their old data are kept. %s leads on a new timeline, and the others copy it.""".formatted(name, text.target(seen.target()), Selection.names(cluster.members()), seen.member()));
+        AbsentMembers.warn(
+                cluster,
+                terminal,
+                "When it returns it has to be rewound or reinitialized, and its old data are not kept.");
         ask("Put the copy in the place of the data?");
         finish(journal.takeOver(seen, seen.with("paused", true).at(Step.SEALING)));
     }

@@ -1,18 +1,23 @@
 package io.regent.ctl.doctor;
 
+import static io.regent.ctl.doctor.finding.Check.ARCHIVE_FOREIGN_TIMELINE;
 import static io.regent.ctl.doctor.finding.Check.ARCHIVE_GAP;
 import static io.regent.ctl.doctor.finding.Check.ARCHIVE_STUCK;
 import static io.regent.ctl.doctor.finding.Check.BACKUPS_UNKNOWN;
 import static io.regent.ctl.doctor.finding.Check.BACKUP_FAILED;
 import static io.regent.ctl.doctor.finding.Check.BACKUP_OLD;
 import static io.regent.ctl.doctor.finding.Check.RESTORE_IMPOSSIBLE;
+import static io.regent.ctl.doctor.finding.Check.RESTORE_UNSUPPORTED;
 
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.output.BackupText;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
 import io.regent.dcs.backup.Catalogue;
 import io.regent.dcs.backup.ClusterBackups;
+import io.regent.postgres.wal.Timeline;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,6 +28,8 @@ final class BackupRules {
     static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
             BackupRules::impossible,
             BackupRules::stuck,
+            BackupRules::unsupported,
+            BackupRules::foreignTimeline,
             BackupRules::old,
             BackupRules::failed,
             BackupRules::unknown,
@@ -66,6 +73,39 @@ final class BackupRules {
                                 new RemedyStep(
                                         "on the primary, make this command work; PostgreSQL tries again by itself",
                                         "psql -c 'SHOW archive_command'"))));
+    }
+
+    private static Optional<Finding> unsupported(Observations seen) {
+        return backups(seen)
+                .flatMap(_ -> seen.cluster().seen())
+                .map(ClusterBackups::restoreObstacles)
+                .filter(obstacles -> !obstacles.isEmpty())
+                .map(obstacles -> new Finding(
+                        RESTORE_UNSUPPORTED,
+                        obstacles,
+                        List.of(new RemedyStep(
+                                "rehearse a restore with bootstrap.method (docs/restore.md, \"Restore by hand\"), or remove the cause and check",
+                                new Remedies(seen)
+                                        .run("restore", "--to latest --check")
+                                        .change()))));
+    }
+
+    /** The archive may have been listed between a promotion and its publication. */
+    private static Optional<Finding> foreignTimeline(Observations seen) {
+        Optional<Timeline> own =
+                seen.cluster().seen().flatMap(Cluster::leaderMember).flatMap(Member::timeline);
+        return catalogue(seen)
+                .flatMap(Catalogue::foreignTimeline)
+                .filter(foreign ->
+                        own.filter(timeline -> timeline.number() >= foreign).isEmpty())
+                .map(foreign -> new Finding(
+                        ARCHIVE_FOREIGN_TIMELINE,
+                        "a clone, a test restore or a standby promoted by hand has archived timeline %d. Archiving can fail when this cluster gets the same number"
+                                .formatted(foreign),
+                        new RemedyStep(
+                                "find that server and give it an archive of its own, then move the files %08X* out of this archive"
+                                        .formatted(foreign),
+                                "psql -c 'SHOW archive_command'")));
     }
 
     private static Optional<Finding> old(Observations seen) {

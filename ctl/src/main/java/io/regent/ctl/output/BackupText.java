@@ -49,6 +49,9 @@ public final class BackupText {
         lines.add("Backups: %slooked after by %s"
                 .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "nobody" : who));
         catalogue.ifPresent(known -> lines.addAll(catalogue(known, isStuck, now)));
+        ClusterBackups.restoreObstacles(cluster)
+                .forEach(obstacle ->
+                        lines.add("Only with the backup tool itself; regentctl restore refuses " + obstacle));
         backups.failures()
                 .forEach((member, failure) -> lines.add(
                         "Failed backup: on %s, %s: %s".formatted(member, ago(failure.at(), now), failure.words())));

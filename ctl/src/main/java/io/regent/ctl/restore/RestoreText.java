@@ -62,8 +62,8 @@ public record RestoreText(String cluster, ZoneId zone) {
                                         plan.timeline(),
                                         plan.log().unarchived() == 0
                                                 ? ""
-                                                : "; %d of its segments from %s, not in the archive"
-                                                        .formatted(plan.log().unarchived(), place.name())))
+                                                : "; %d of its segments from members, not in the archive"
+                                                        .formatted(plan.log().unarchived())))
                 + rows("Member", "%s, with %s free".formatted(place.name(), ByteCount.words(place.room())))
                 + rows("Warning", tight)
                 + commits(plan.commits());
@@ -88,11 +88,14 @@ public record RestoreText(String cluster, ZoneId zone) {
     }
 
     private String commit(Commit commit) {
-        return "%s  xid %d%s"
-                .formatted(
-                        time(commit.time(), ".SSSSSS"),
-                        commit.xid(),
-                        commit.removedFiles() > 0 ? "  drops, truncates or rewrites a table or index" : "");
+        return "%s  xid %d%s".formatted(time(commit.time(), ".SSSSSS"), commit.xid(), removal(commit));
+    }
+
+    private static String removal(Commit commit) {
+        if (commit.dropsDatabase()) {
+            return "  drops a database";
+        }
+        return commit.removesData() ? "  drops, truncates or rewrites a table or index" : "";
     }
 
     /** What can be done with a copy that waits. */

@@ -161,6 +161,16 @@ class DiagnosisTest {
                         "there is no backup",
                         "list demo -e"),
                 new Ill(
+                        Check.RESTORE_UNSUPPORTED,
+                        ill -> ill.member(PG_1, "backup", Map.of("restore_obstacle", "/data has tablespaces")),
+                        "pg-1: /data has tablespaces",
+                        "--to latest --check"),
+                new Ill(
+                        Check.ARCHIVE_FOREIGN_TIMELINE,
+                        catalogue(Map.of("asked_at", time, "foreign_timeline", 26)),
+                        "has archived timeline 26",
+                        "SHOW archive_command"),
+                new Ill(
                         Check.BACKUP_OLD,
                         catalogue(Map.of("asked_at", time, "newest", time, "too_old", true)),
                         "finished at 2027-01-03 02:30:00 UTC",

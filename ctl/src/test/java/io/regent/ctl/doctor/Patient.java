@@ -113,6 +113,8 @@ final class Patient {
                         "postgres://%s:5432/postgres".formatted(host),
                         "api_url",
                         "https://%s:8008/patroni".formatted(host),
+                        "regent",
+                        "0.2.0",
                         "state",
                         "running",
                         "role",

@@ -64,6 +64,14 @@ class BackupTextTest {
                 .endsWith(" pg-2: backup, copying: 512 of 2048 MB (25%)\n");
     }
 
+    @Test
+    void what_a_restore_would_refuse_is_reported_beforehand() {
+        assertThat(BackupText.of(cluster("{\"restore_obstacle\": \"/data is a mount point\"}", "null"), NOW))
+                .contains(
+                        "regentctl restore refuses pg-1: /data is a mount point",
+                        "regentctl restore refuses pg-2: It runs Patroni");
+    }
+
     private static Cluster cluster(String ofLeader, String ofStandby) {
         Member leader = member("pg-1", ofLeader);
         return Cluster.EMPTY.ledBy(leader.name(), leader).with(member("pg-2", ofStandby));

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 public final class Barman implements Repository {
 
     private final ProcessCluster cluster;
+    private final String program;
     private final Path home;
     private final Path file;
     private final Optional<SshServer> ssh;
@@ -29,23 +30,30 @@ public final class Barman implements Repository {
      * @param settings further lines of the section {@code backup}: a schedule, or {@link #WATCH_ONLY}
      */
     public Barman(Workspace workspace, ProcessCluster cluster, String... settings) {
-        this(workspace, cluster, Optional.empty(), settings);
+        this(workspace, cluster, Optional.empty(), "barman", settings);
+    }
+
+    /** The same with another program, where the test takes the backups. */
+    public static Barman watched(Workspace workspace, ProcessCluster cluster, String program) {
+        return new Barman(workspace, cluster, Optional.empty(), program, WATCH_ONLY);
     }
 
     /** The same for a Barman that they reach by ssh, as it does them. */
     public static Barman overSsh(Workspace workspace, ProcessCluster cluster, String... settings) {
-        return new Barman(workspace, cluster, Optional.of(new SshServer(workspace)), settings);
+        return new Barman(workspace, cluster, Optional.of(new SshServer(workspace)), "barman", settings);
     }
 
-    private Barman(Workspace workspace, ProcessCluster cluster, Optional<SshServer> ssh, String... settings) {
+    private Barman(
+            Workspace workspace, ProcessCluster cluster, Optional<SshServer> ssh, String program, String... settings) {
+        this.program = program;
         this.cluster = cluster;
         this.ssh = ssh;
         home = workspace.path("barman-" + cluster.scope());
         Path incoming = Archiving.folder(home.resolve(cluster.scope()).resolve("incoming"));
         Account.own(home);
         file = workspace.write("barman-%s.conf".formatted(cluster.scope()), file());
-        var section =
-                new ArrayList<>(List.of("tool: barman", "program: barman -c " + file, "server: " + cluster.scope()));
+        var section = new ArrayList<>(
+                List.of("tool: barman", "program: " + program + " -c " + file, "server: " + cluster.scope()));
         ssh.ifPresent(server -> section.addAll(List.of("ssh: " + server.command(), "ssh_back: " + server.command())));
         section.addAll(List.of(settings));
         String archive = "cp %%p %1$s/%%f.tmp && mv %1$s/%%f.tmp %1$s/%%f".formatted(incoming);
@@ -91,7 +99,7 @@ public final class Barman implements Repository {
 
     private String run(String... words) {
         return Shell.runUnprivileged(
-                        Stream.concat(Stream.of("barman", "-c", file.toString()), Stream.of(words))
+                        Stream.concat(Stream.of(program, "-c", file.toString()), Stream.of(words))
                                 .toList(),
                         Map.of())
                 .orFail();

@@ -14,8 +14,12 @@ import java.util.stream.Stream;
 /** A repository of pgBackRest in a folder that all members share. Each has a file of its own, in which it is the first host. */
 public final class PgBackRest implements Repository {
 
+    private static final String OPENED = "stanza-created";
+
     private final Workspace workspace;
     private final ProcessCluster cluster;
+    private final String program;
+    private final String options;
 
     /**
      * Tells the members, which have not started yet.
@@ -23,6 +27,17 @@ public final class PgBackRest implements Repository {
      * @param settings further lines of the section {@code backup}: a schedule, or {@link #WATCH_ONLY}
      */
     public PgBackRest(Workspace workspace, ProcessCluster cluster, String... settings) {
+        this(workspace, cluster, "pgbackrest", "", settings);
+    }
+
+    /** The same with another program and further options of its section {@code global}, where the test takes the backups. */
+    public static PgBackRest watched(Workspace workspace, ProcessCluster cluster, String program, String options) {
+        return new PgBackRest(workspace, cluster, program, options, new String[] {WATCH_ONLY});
+    }
+
+    private PgBackRest(Workspace workspace, ProcessCluster cluster, String program, String options, String[] settings) {
+        this.program = program;
+        this.options = options;
         this.workspace = workspace;
         this.cluster = cluster;
         Archiving.folder(repository());
@@ -30,10 +45,15 @@ public final class PgBackRest implements Repository {
             workspace.write(fileName(node), file(node));
             var section = new ArrayList<>(List.of(
                     "tool: pgbackrest",
-                    "program: pgbackrest --config=" + workspace.path(fileName(node)),
+                    "program: " + program + " --config=" + workspace.path(fileName(node)),
                     "stanza: " + cluster.scope()));
             section.addAll(List.of(settings));
-            Archiving.configure(node, String.join(" ", command(node, "archive-push", "%p")), section);
+            // An asynchronous push that meets the lock of stanza-create waits for a minute.
+            Archiving.configure(
+                    node,
+                    "test -e %s && ".formatted(workspace.path(OPENED))
+                            + String.join(" ", command(node, "archive-push", "%p")),
+                    section);
         }
     }
 
@@ -56,8 +76,10 @@ public final class PgBackRest implements Repository {
                 log-level-file=off
                 compress-type=lz4
                 start-fast=y
+                spool-path=%2$s.spool
+                %s
                 [%s]
-                """.formatted(repository(), workspace.path(own.name() + ".pgbackrest.lock"), cluster.scope()));
+                """.formatted(repository(), workspace.path(own.name() + ".pgbackrest.lock"), options, cluster.scope()));
         List<Node> hosts = Stream.concat(Stream.of(own), cluster.nodes().stream())
                 .distinct()
                 .toList();
@@ -75,10 +97,7 @@ public final class PgBackRest implements Repository {
     /** The words that call it on a member. */
     public List<String> command(Node node, String... words) {
         return Stream.concat(
-                        Stream.of(
-                                "pgbackrest",
-                                "--config=" + workspace.path(fileName(node)),
-                                "--stanza=" + cluster.scope()),
+                        Stream.of(program, "--config=" + workspace.path(fileName(node)), "--stanza=" + cluster.scope()),
                         Stream.of(words))
                 .toList();
     }
@@ -91,6 +110,7 @@ public final class PgBackRest implements Repository {
     @Override
     public void open() {
         run("stanza-create");
+        workspace.write(OPENED, "");
         archiveNow();
     }
 

@@ -120,8 +120,8 @@ class RestoreIT {
             Files.delete(node.dataDirectory().resolve("pg_wal").resolve(lost));
         }
         String gap = restored.refusal("--to", "latest");
-        assertThat(gap).contains("The log has a gap: segment " + lost);
-        assertThat(restored.refusal("--to", "xid:" + later)).contains("The log has a gap: segment " + lost);
+        assertThat(gap).contains("The WAL has a gap: segment " + lost);
+        assertThat(restored.refusal("--to", "xid:" + later)).contains("The WAL has a gap: segment " + lost);
         restored.restore("--to", found("--to (xid:\\d+)", gap), "--check").orFail();
         restored.restore("--to", "xid:" + third, "--check").orFail();
 

@@ -36,6 +36,7 @@ class RestoreManualIT {
     final Clusters clusters = new Clusters();
 
     @Test
+    @FullRun.Only
     void with_pgbackrest() throws Exception {
         var cluster = clusters.prepared(2);
         var repository = new PgBackRest(clusters.workspace(), cluster, Repository.WATCH_ONLY);

@@ -17,7 +17,6 @@ import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Psql;
 import io.regent.it.harness.SettingsOfCluster;
-import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.pooler.PooledCluster;
@@ -27,7 +26,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,7 +61,7 @@ class RestoreVariantsIT {
         }
         cluster.startAgents();
         restored.commit("CREATE TABLE orders AS SELECT 1 AS n");
-        backUp(programs, cluster.awaitLeader(), backups);
+        RestoredCluster.backUp(programs, cluster.awaitLeader(), backups.resolve("first"));
         cluster.ctl("rollout", "run", cluster.scope(), "--force", "-p", "max_connections=60")
                 .orFail();
         restored.commit("INSERT INTO orders VALUES (2)");
@@ -106,7 +104,7 @@ class RestoreVariantsIT {
                     StandardOpenOption.APPEND);
         }
         cluster.ctl("reload", cluster.scope(), "--force").orFail();
-        backUp(PostgresBinaries.folder(), former, backups);
+        RestoredCluster.backUp(PostgresBinaries.folder(), former, backups.resolve("first"));
         String drop = restored.commit("DROP TABLE pgbench_branches");
         restored.awaitReplay();
 
@@ -118,19 +116,6 @@ class RestoreVariantsIT {
         pooled.poolers()
                 .forEach(pooler -> assertThat(Psql.at(pooler.port(), "SELECT count(*) FROM pgbench_branches"))
                         .isEqualTo("1"));
-    }
-
-    private static void backUp(Path programs, Node node, Path backups) {
-        Shell.runUnprivileged(
-                        List.of(
-                                programs.resolve("pg_basebackup").toString(),
-                                "--host=127.0.0.1",
-                                "--port=" + node.postgresPort(),
-                                "--username=replicator",
-                                "--checkpoint=fast",
-                                "--pgdata=" + backups.resolve("first")),
-                        Map.of("PGPASSWORD", "replication-secret"))
-                .orFail();
     }
 
     private Path folder(String name) throws IOException {

@@ -124,6 +124,31 @@ final class RestoredCluster {
         }
     }
 
+    /** Runs a statement on the leader outside a transaction block. */
+    void execute(String statement) throws SQLException {
+        try (var connection = Sql.connect(cluster.awaitLeader())) {
+            Sql.execute(connection, statement);
+        }
+    }
+
+    /** Replaces text in the configuration file of every member. */
+    void edit(String text, String replacement) throws IOException {
+        for (Node node : cluster.nodes()) {
+            String file = Files.readString(node.configuration());
+            assertThat(file).contains(text);
+            Files.writeString(node.configuration(), file.replace(text, replacement));
+        }
+    }
+
+    /** Waits until the leader has archived every complete WAL segment. */
+    void awaitArchiver() {
+        WaitFor.until(
+                "the archiver to catch up",
+                PATIENCE,
+                () -> ask("SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")
+                        .equals("0"));
+    }
+
     /** Waits until every standby has replayed what the leader has now. */
     void awaitReplay() throws SQLException {
         String end = ask("SELECT pg_current_wal_flush_lsn()");
@@ -145,6 +170,20 @@ final class RestoredCluster {
                     () -> Sql.query(node, query).equals(List.of(answer)));
         }
         cluster.awaitStreaming();
+    }
+
+    /** Takes a plain base backup. */
+    static void backUp(Path programs, Node node, Path directory) {
+        Shell.runUnprivileged(
+                        List.of(
+                                programs.resolve("pg_basebackup").toString(),
+                                "--host=127.0.0.1",
+                                "--port=" + node.postgresPort(),
+                                "--username=replicator",
+                                "--checkpoint=fast",
+                                "--pgdata=" + directory),
+                        Map.of("PGPASSWORD", "replication-secret"))
+                .orFail();
     }
 
     /** Makes the tables of {@code pgbench}. */

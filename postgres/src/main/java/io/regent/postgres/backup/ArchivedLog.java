@@ -43,6 +43,14 @@ public final class ArchivedLog {
         return histories.contains("%08X".formatted(timeline.number()));
     }
 
+    /** The highest timeline of which the archive has a history file; 1 when it has none. */
+    public long newestTimeline() {
+        return histories.stream()
+                .mapToLong(name -> Long.parseLong(name, HEXADECIMAL))
+                .max()
+                .orElse(1);
+    }
+
     /** Whether the archive has it. */
     public boolean has(WalSegment segment, int segmentBytes) {
         String name = segment.fileName(segmentBytes);

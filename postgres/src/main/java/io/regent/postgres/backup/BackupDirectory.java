@@ -5,6 +5,7 @@ import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.progress.ProgramWords;
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.server.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,6 +79,15 @@ public record BackupDirectory(
             throw new BackupFailure("%s cannot be copied: %s".formatted(folder, e), e);
         }
         Fetching.complete(name(), target);
+    }
+
+    /** {@code cp} exits with 1 for every error, and a volume that is not mounted has no files either. */
+    @Override
+    public boolean meansAbsent(Program.Result failure) {
+        return archiveDirectory
+                .filter(archive -> copyFrom(archive).equals(restoreCommand))
+                .map(archive -> Files.isDirectory(archive) && failure.errors().contains("No such file"))
+                .orElseGet(() -> BackupTool.super.meansAbsent(failure));
     }
 
     @Override

@@ -1,8 +1,9 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.control.BackupLabel;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.wal.Lsn;
-import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,8 +23,6 @@ record BackupFolder(Path path) {
 
     private static final String LABEL = "backup_label";
     private static final String MANIFEST = "backup_manifest";
-    private static final Pattern START =
-            Pattern.compile("START WAL LOCATION: ([0-9A-F]{1,8}/[0-9A-F]{1,8}) \\(file ([0-7][0-9A-F]{7})");
     private static final Pattern END = Pattern.compile("\"End-LSN\": \"([0-9A-F]{1,8}/[0-9A-F]{1,8})\"");
     private static final int MANIFEST_TAIL = 4096;
 
@@ -38,19 +36,19 @@ record BackupFolder(Path path) {
         if (last.isEmpty() || (base.isEmpty() && !Files.exists(path.resolve(LABEL)))) {
             return Optional.empty();
         }
-        Matcher start = START.matcher(
+        Optional<WalPosition> start = BackupLabel.start(
                 base.isPresent()
                         ? ToolHost.LOCAL.ask(
                                 "tar", List.of("tar", "-xOf", base.get().toString(), "--occurrence=1", LABEL))
                         : Files.readString(path.resolve(LABEL), StandardCharsets.ISO_8859_1));
-        if (!start.find()) {
+        if (start.isEmpty()) {
             throw new BackupFailure("the %s of %s does not say where the backup begins".formatted(LABEL, path));
         }
         boolean compressed = base.isPresent() && !base.get().toString().endsWith(".tar");
         return Optional.of(new Backup(
                 path.getFileName().toString(),
-                new Timeline(Integer.parseInt(start.group(2), 16)),
-                Lsn.parse(start.group(1)),
+                start.get().timeline(),
+                start.get().lsn(),
                 end(),
                 Files.getLastModifiedTime(last.get()).toInstant(),
                 compressed ? OptionalLong.empty() : OptionalLong.of(new DirectoryTree(path).size()),

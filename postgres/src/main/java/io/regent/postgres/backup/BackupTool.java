@@ -1,6 +1,7 @@
 package io.regent.postgres.backup;
 
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.server.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,14 @@ public interface BackupTool {
      * the working directory or in the live data directory.
      */
     String restoreCommand();
+
+    /**
+     * Whether a failure of {@link #restoreCommand} says that the archive does not have the file; any other is an error. Of an unknown command
+     * only PostgreSQL's own rule can be expected: a signal and a command that cannot be run are errors.
+     */
+    default boolean meansAbsent(Program.Result failure) {
+        return failure.exitCode() > 0 && failure.exitCode() <= 125;
+    }
 
     /** Which segments the archive has; empty when the tool cannot tell. */
     Optional<ArchivedLog> archive() throws BackupFailure, InterruptedException;

@@ -1,6 +1,7 @@
 package io.regent.postgres.backup;
 
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.server.Program;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Barman, by its command {@code barman} on this host or on its own (its manual, "Server commands" and "Backup commands"). */
+/** Barman 3.4 or newer, by its command {@code barman} on this host or on its own (its manual, "Server commands" and "Backup commands"). */
 public final class Barman implements BackupTool {
 
     private static final String ORIGINAL = ".origin";
@@ -77,18 +78,27 @@ public final class Barman implements BackupTool {
         if (backup == null) {
             ToolAnswer shown = ask("show-backup", id);
             ToolAnswer base = shown.at("base_backup_information");
-            String size = base.optional("disk_usage_bytes").isPresent() ? "disk_usage_bytes" : "backup_size_bytes";
             backup = new Backup(
                     id,
                     base.timelineOf("begin_wal"),
                     base.lsn("begin_lsn"),
                     Optional.of(base.lsn("end_lsn")),
                     Instant.ofEpochSecond(base.number("end_time_timestamp")),
-                    base.optional(size).isPresent() ? OptionalLong.of(base.number(size)) : OptionalLong.empty(),
+                    restoredSize(shown, base),
                     !shown.items("tablespaces").isEmpty());
             known.put(id, backup);
         }
         return backup;
+    }
+
+    /** The {@code backup_size_bytes} of newer releases is the size after deduplication, and says nothing about the restored data. */
+    private static OptionalLong restoredSize(ToolAnswer shown, ToolAnswer base) throws BackupFailure {
+        if (shown.optional("cluster_size_bytes").isPresent()) {
+            return OptionalLong.of(shown.number("cluster_size_bytes"));
+        }
+        return base.optional("disk_usage_bytes").isPresent()
+                ? OptionalLong.of(base.number("disk_usage_bytes"))
+                : OptionalLong.empty();
     }
 
     private ToolAnswer ask(String command, String... arguments) throws BackupFailure, InterruptedException {
@@ -133,6 +143,14 @@ public final class Barman implements BackupTool {
         return restoreCommand.orElseGet(
                 () -> ShellWords.forServer(host.command(ShellWords.with(program, "get-wal", "--partial", server)))
                         + " %f >\"%p\" || { code=$?; rm -f \"%p\"; exit $code; }");
+    }
+
+    /** Barman exits with 1 for every error, so its message decides. */
+    @Override
+    public boolean meansAbsent(Program.Result failure) {
+        return restoreCommand().matches("(?s).*(get-wal|barman-wal-restore).*")
+                ? failure.errors().matches("(?s).*(not found in server|required file is not available).*")
+                : BackupTool.super.meansAbsent(failure);
     }
 
     /**

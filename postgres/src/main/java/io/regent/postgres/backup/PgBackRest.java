@@ -3,6 +3,7 @@ package io.regent.postgres.backup;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.server.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ public final class PgBackRest implements BackupTool {
     /** The codes of a stanza that is in order, with and without backups. */
     private static final List<Long> IN_ORDER = List.of(0L, 2L);
 
+    private static final Pattern REPOSITORY_WARNING = Pattern.compile("WARN: repo\\d+: ");
     private static final Pattern PERCENT = Pattern.compile("DETAIL: .* file .*, ([0-9]+(?:\\.[0-9]+)?)%\\)");
 
     private final List<String> program;
@@ -66,6 +68,10 @@ public final class PgBackRest implements BackupTool {
         ToolAnswer stanza = stanza();
         var backups = new ArrayList<Backup>();
         for (ToolAnswer backup : ofPresentVersion(stanza, "backup")) {
+            // A backup of a stopped server has no WAL range and no backup_label.
+            if (backup.at("archive").optional("start").isEmpty()) {
+                continue;
+            }
             backups.add(new Backup(
                     backup.text("label"),
                     backup.at("archive").timelineOf("start"),
@@ -131,7 +137,10 @@ public final class PgBackRest implements BackupTool {
         return known;
     }
 
-    /** Whatever its configuration says of links is undone, and the spool that it clears is not that of the live server. */
+    /**
+     * Links of its configuration are undone, and the spool that it clears is not that of the live server. Since 2.55 it refuses a backup that does
+     * not lead to the newest timeline of the archive, also with {@code --type=none}, unless it is given a timeline.
+     */
     @Override
     public void fetch(Optional<Backup> backup, Path directory) throws BackupFailure, InterruptedException {
         Path target = directory.toAbsolutePath();
@@ -143,7 +152,9 @@ public final class PgBackRest implements BackupTool {
                         "--pg1-path=" + target,
                         "--reset-pg1-host",
                         "--spool-path=" + target.resolve("spool"),
-                        "--type=none",
+                        "--type=default",
+                        "--target-timeline=current",
+                        "--reset-recovery-option",
                         "--no-delta",
                         "--no-link-all",
                         "--reset-link-map",
@@ -162,6 +173,17 @@ public final class PgBackRest implements BackupTool {
                 + "; test -r global/pg_control && data=$PWD; "
                 + ShellWords.forServer(command("archive-get", "--no-archive-async", "--reset-pg1-host"))
                 + " --pg1-path=\"$data\" %f \"$to\"");
+    }
+
+    /** With several repositories, one that cannot be read gives a warning and the same exit code. */
+    @Override
+    public boolean meansAbsent(Program.Result failure) {
+        return restoreCommand().contains("archive-get")
+                ? failure.exitCode() == 1
+                        && !REPOSITORY_WARNING
+                                .matcher(failure.output() + failure.errors())
+                                .find()
+                : BackupTool.super.meansAbsent(failure);
     }
 
     @Override

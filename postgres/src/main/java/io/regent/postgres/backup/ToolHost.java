@@ -27,6 +27,7 @@ public record ToolHost(List<String> ssh) {
     /** In a connection string of either form. */
     private static final String PASSWORD = "(?<=password=)(?:'[^']*'|\\S+)|(?<=://)[^/@\\s]+:[^/@\\s]+(?=@)";
 
+    private static final String HINT = "(?m)^\\s*HINT: .*";
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(5);
 
     /**
@@ -124,11 +125,19 @@ public record ToolHost(List<String> ssh) {
         }
     }
 
-    /** Hints would crowd the error out of the last words. Everybody may read them, and Barman prints its connection strings. */
     private static BackupFailure failure(String what, Program.Result ended) {
+        return new BackupFailure("%s failed with %s".formatted(what, reason(ended)));
+    }
+
+    /** Why a tool has failed, without the hints that would crowd the error out. Everybody may read it, and Barman prints its connection strings. */
+    public static String reason(Program.Result ended) {
         var result = new Program.Result(
-                ended.exitCode(), ended.output(), ended.errors().replaceAll("(?m)^\\s*HINT: .*", ""));
-        return new BackupFailure("%s failed with %s"
-                .formatted(what, result.lastWords().replaceAll("\\s+", " ").replaceAll(PASSWORD, "(hidden)")));
+                ended.exitCode(),
+                ended.output().replaceAll(HINT, ""),
+                ended.errors().replaceAll(HINT, ""));
+        return result.lastWords()
+                .replaceAll("\\s+", " ")
+                .replaceAll(PASSWORD, "(hidden)")
+                .replaceFirst(": $", "");
     }
 }

@@ -3,6 +3,7 @@ package io.regent.postgres.backup;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.server.Program;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -12,11 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** WAL-G 2 or newer (its pages "PostgreSQL" and "Storage tools"). */
 public final class WalG implements BackupTool {
 
     private static final String LIST = "wal-g backup-list";
+
+    /** The exit code of {@code wal-fetch} for a file that the archive does not have. */
+    private static final int ABSENT = 74;
 
     /** In the name of a backup that holds only what has changed. */
     private static final String DELTA = "_D_";
@@ -46,34 +51,67 @@ public final class WalG implements BackupTool {
         return "WAL-G";
     }
 
-    /** Without a backup some releases print nothing. */
     @Override
     public Optional<List<Backup>> backups() throws BackupFailure, InterruptedException {
-        String text = ToolHost.LOCAL.ask(LIST, ShellWords.with(program, "backup-list", "--detail", "--json"));
         var backups = new ArrayList<Backup>();
-        for (ToolAnswer backup :
-                ToolAnswer.of(LIST, text.isBlank() ? "[]" : text, json).items()) {
-            String name = backup.text("backup_name");
-            backups.add(new Backup(
-                    name,
-                    backup.timelineOf("wal_file_name"),
-                    backup.lsn("start_lsn"),
-                    Optional.of(backup.lsn("finish_lsn")),
-                    backup.read(
-                            "finish_time", time -> OffsetDateTime.parse(time).toInstant()),
-                    name.contains(DELTA) ? OptionalLong.empty() : OptionalLong.of(backup.number("uncompressed_size")),
-                    hasTablespaces(name)));
+        try {
+            for (ToolAnswer listed : list("--detail", "--json")) {
+                backups.add(backup(listed, listed));
+            }
+        } catch (BackupFailure e) {
+            rethrowUnlessMetadataIsMissing(e);
+            for (ToolAnswer listed : list("--json")) {
+                withMetadata(listed).ifPresent(backups::add);
+            }
         }
         backups.sort(Comparator.comparing(Backup::finished));
         return Optional.of(backups);
     }
 
+    /** Without a backup some releases print nothing. */
+    private List<ToolAnswer> list(String... options) throws BackupFailure, InterruptedException {
+        String text = ToolHost.LOCAL.ask(LIST, ShellWords.with(ShellWords.with(program, "backup-list"), options));
+        return ToolAnswer.of(LIST, text.isBlank() ? "[]" : text, json).items();
+    }
+
+    private Optional<Backup> withMetadata(ToolAnswer listed) throws BackupFailure, InterruptedException {
+        try {
+            return Optional.of(backup(listed, read(listed.text("backup_name") + "/metadata.json")));
+        } catch (BackupFailure e) {
+            rethrowUnlessMetadataIsMissing(e);
+            return Optional.empty();
+        }
+    }
+
+    /** WAL-E's backups have no such file, and one of them makes {@code --detail} fail (wal-g issue 556). */
+    private static void rethrowUnlessMetadataIsMissing(BackupFailure failure) throws BackupFailure {
+        if (!String.valueOf(failure.getMessage()).contains("metadata.json' not found")) {
+            throw failure;
+        }
+    }
+
+    private Backup backup(ToolAnswer listed, ToolAnswer metadata) throws BackupFailure, InterruptedException {
+        String name = listed.text("backup_name");
+        return new Backup(
+                name,
+                listed.timelineOf("wal_file_name"),
+                metadata.lsn("start_lsn"),
+                Optional.of(metadata.lsn("finish_lsn")),
+                metadata.read("finish_time", time -> OffsetDateTime.parse(time).toInstant()),
+                name.contains(DELTA) ? OptionalLong.empty() : OptionalLong.of(metadata.number("uncompressed_size")),
+                hasTablespaces(name));
+    }
+
+    private ToolAnswer read(String file) throws BackupFailure, InterruptedException {
+        String what = "wal-g st cat";
+        return ToolAnswer.of(
+                what, ToolHost.LOCAL.ask(what, ShellWords.with(program, "st", "cat", "basebackups_005/" + file)), json);
+    }
+
     private boolean hasTablespaces(String name) throws BackupFailure, InterruptedException {
         Boolean known = tablespaces.get(name);
         if (known == null) {
-            String what = "wal-g st cat";
-            String sentinel = "basebackups_005/%s_backup_stop_sentinel.json".formatted(name);
-            known = ToolAnswer.of(what, ToolHost.LOCAL.ask(what, ShellWords.with(program, "st", "cat", sentinel)), json)
+            known = read(name + "_backup_stop_sentinel.json")
                     .optional("Spec")
                     .filter(spec -> !spec.items("tablespaces").isEmpty())
                     .isPresent();
@@ -101,14 +139,23 @@ public final class WalG implements BackupTool {
                 + ShellWords.forServer(ShellWords.with(program, "wal-fetch")) + " %f \"%p\"");
     }
 
-    /** The last column of the listing is the name. */
+    @Override
+    public boolean meansAbsent(Program.Result failure) {
+        return restoreCommand
+                        .map(own -> own.matches("(?s).*wal-g.* wal-fetch.*"))
+                        .orElse(true)
+                ? failure.exitCode() == ABSENT
+                : BackupTool.super.meansAbsent(failure);
+    }
+
+    /** On a versioned bucket further columns follow the name. */
     @Override
     public Optional<ArchivedLog> archive() throws BackupFailure, InterruptedException {
         var log = new ArchivedLog();
         ToolHost.LOCAL.ask(
                 "wal-g st ls",
                 ShellWords.with(program, "st", "ls", "wal_005/"),
-                line -> log.add(line.strip().replaceFirst(".*\\s", "")));
+                line -> Stream.of(line.split("\\s+", -1)).forEach(log::add));
         return Optional.of(log);
     }
 

@@ -2,6 +2,7 @@ package io.regent.postgres.divergence;
 
 import io.regent.postgres.Divergence;
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
 import java.util.Optional;
@@ -22,6 +23,18 @@ final class DivergenceRule {
      * @param past how the local log came to its timeline; empty when the server does not know any more
      */
     static Divergence judge(LocalEnd local, Optional<TimelineHistory> past, TimelineHistory leader) {
+        Divergence found = byTimelines(local, past, leader);
+        Timeline common = past.flatMap(history -> history.partsFrom(leader, Lsn.NONE, Lsn.NONE))
+                .orElse(local.position())
+                .timeline();
+        return found instanceof Divergence.Diverged(String reason, var _) && leader.overstates(common)
+                ? new Divergence.Irreconcilable(
+                        reason
+                                + "; pg_rewind cannot undo that, because a point-in-time recovery has left a timeline history that goes backwards")
+                : found;
+    }
+
+    private static Divergence byTimelines(LocalEnd local, Optional<TimelineHistory> past, TimelineHistory leader) {
         WalPosition end = local.position();
         if (leader.current().isBefore(end.timeline())) {
             return diverged(end, "the leader is on the older timeline " + leader.current());

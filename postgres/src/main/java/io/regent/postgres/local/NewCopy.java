@@ -8,6 +8,7 @@ import io.regent.postgres.PostgresState.HalfDone.Work;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.clone.Basebackup;
 import io.regent.postgres.clone.OperatorsCopy;
+import io.regent.postgres.control.BackupLabel;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.directory.Links;
@@ -17,6 +18,8 @@ import io.regent.postgres.restore.DataExchange;
 import io.regent.postgres.server.OrphanedPrograms;
 import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.wal.SystemIdentifier;
+import io.regent.postgres.wal.TimelineHistory;
+import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +90,12 @@ final class NewCopy {
         boolean done = false;
         try {
             Outcome outcome = tryEach(source, usable, links);
+            if (outcome instanceof Outcome.Done
+                    && source.isPresent()
+                    && !usable.equals(withoutBackups(plan))
+                    && isAbandoned(source.get())) {
+                outcome = tryEach(source, withoutBackups(plan), links);
+            }
             done = outcome instanceof Outcome.Done;
             if (done) {
                 Files.deleteIfExists(afterRestore);
@@ -96,6 +105,34 @@ final class NewCopy {
             if (done || usable.stream().noneMatch(ClonePlan.Method::keepsData)) {
                 finish(done, links);
             }
+        }
+    }
+
+    /** Whether the new data come from a base backup of WAL that the cluster has abandoned. A source that is behind the backup cannot say. */
+    private boolean isAbandoned(Upstream source) throws IOException {
+        var data = new DataDirectory(settings.dataDir());
+        Optional<WalPosition> start =
+                data.hasBackupLabel() ? BackupLabel.start(data.file("backup_label")) : Optional.empty();
+        if (start.isEmpty()) {
+            return false;
+        }
+        try {
+            TimelineHistory history = new LeaderProbe(settings).log(source).history();
+            boolean abandoned = start.get().timeline().isBefore(history.current()) && !history.contains(start.get());
+            if (abandoned) {
+                LOG.warn(
+                        "The base backup begins at {}, which is not in the history of timeline {}. Cloning {} with pg_basebackup instead; take a new base backup",
+                        start.get(),
+                        history.current(),
+                        source.name());
+            }
+            return abandoned;
+        } catch (SQLException e) {
+            LOG.warn(
+                    "Cannot compare the base backup with the timeline history of {}: {}",
+                    source.name(),
+                    e.getMessage());
+            return false;
         }
     }
 

@@ -69,6 +69,10 @@ public final class DataExchange {
                     "%s is a mount point, and cannot be given another name; data_dir has to be a directory on the volume"
                             .formatted(place));
         }
+        var data = new DataDirectory(place);
+        if (data.content() == DataDirectory.Content.CLUSTER && data.majorVersion() < Restoration.FIRST_VERSION) {
+            return Optional.of(Restoration.tooOld(data.version()));
+        }
         return FileMoves.entries(place.resolve("pg_tblspc")).isEmpty()
                 ? Optional.empty()
                 : Optional.of("%s has tablespaces. %s".formatted(place, NO_TABLESPACES));

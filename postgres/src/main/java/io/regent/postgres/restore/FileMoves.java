@@ -1,6 +1,7 @@
 package io.regent.postgres.restore;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
@@ -90,6 +91,13 @@ final class FileMoves {
             sync(place);
         }
         syncParent(place);
+    }
+
+    /** Truncates a file, or pads it with zeros. */
+    static void resize(Path file, long bytes) throws IOException {
+        try (var open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.setLength(bytes);
+        }
     }
 
     /** Deletes a directory, if it is there. Its links are not followed: they may lead to what a live server uses. */

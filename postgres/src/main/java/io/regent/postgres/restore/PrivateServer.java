@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The server on the copy of a restore. It listens on a socket in a folder that only its own user may enter, archives nothing, cleans no archive, and
@@ -144,7 +146,7 @@ final class PrivateServer {
         TAKEN_OVER.forEach(name -> Optional.ofNullable(live.parameters().get(name))
                 .ifPresent(value -> inFile.put(name, GucText.of(name, value))));
         // it may hold a secret, and everybody can read a command line
-        inFile.put("restore_command", RestorableLog.withSpool(restoreCommand));
+        inFile.put("restore_command", new WalSpool(folder).restoreCommand(restoreCommand, plan.timeline()));
         AtomicFile.write(file("postgresql.conf"), PostgresqlConf.text(Optional.empty(), inFile), false);
         AtomicFile.write(file("pg_hba.conf"), "local all all trust\n", false);
         AtomicFile.write(file("pg_ident.conf"), "", false);
@@ -161,14 +163,13 @@ final class PrivateServer {
         var line = new LinkedHashMap<String, String>();
         OF_THE_DATA.forEach((field, name) ->
                 Optional.ofNullable(control.fields().get(field)).ifPresent(value -> line.put(name, value)));
-        control.data()
-                .map(ControlData::settings)
-                .orElse(Map.of())
-                .forEach((name, value) -> line.put(
-                        name, Integer.toString(Math.max(value, plan.limits().getOrDefault(name, 0)))));
+        var limits = new TreeMap<>(LiveLimits.of(live, data.majorVersion()));
+        Stream.of(control.data().map(ControlData::settings).orElse(Map.of()), plan.limits())
+                .forEach(needed -> needed.forEach((name, value) -> limits.merge(name, value, Math::max)));
+        limits.forEach((name, value) -> line.put(name, value.toString()));
         line.putAll(isolation());
         line.putAll(plan.stop().parameters());
-        line.put("recovery_target_timeline", plan.timeline().toString());
+        line.put("recovery_target_timeline", plan.recoveryTimeline().toString());
         line.put("recovery_min_apply_delay", "0");
         line.put("hot_standby", purpose == Purpose.PAUSE ? "on" : "off");
         line.put("recovery_target_action", purpose == Purpose.PAUSE ? "pause" : "promote");

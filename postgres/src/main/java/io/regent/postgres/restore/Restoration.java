@@ -28,10 +28,10 @@ import java.util.Optional;
  */
 public final class Restoration {
 
-    private static final int FIRST_VERSION = 12;
+    static final int FIRST_VERSION = 12;
 
     /** A replay keeps about {@code max_wal_size} of log, which is that much in its server. */
-    private static final long LOG_IN_REPLAY = 1L << 30;
+    static final long LOG_IN_REPLAY = 1L << 30;
 
     /**
      * A copy that can be looked at.
@@ -90,7 +90,7 @@ public final class Restoration {
             }
             return new Ready(plan, copy.socket(), arrival == Arrival.PAUSED);
         } catch (IOException | RestoreFailure | BackupFailure e) {
-            removeCopy();
+            makeRoom();
             throw e;
         }
     }
@@ -161,9 +161,15 @@ public final class Restoration {
     }
 
     /** Removes the copy, and keeps what it takes to make it again. It goes first: on a full disk no state can be written. */
-    public void removeCopy() throws IOException, InterruptedException, RestoreFailure {
+    private void removeCopy() throws IOException, InterruptedException, RestoreFailure {
         RestoreCopy.remove(live, folder);
         save(state().at(Stage.EMPTY));
+    }
+
+    /** Frees all the space that can be freed: the WAL that is cached from the archive, and the copy. */
+    public void makeRoom() throws IOException, InterruptedException, RestoreFailure {
+        FileMoves.delete(folder.cache());
+        removeCopy();
     }
 
     /** The end of the log moves between the check and the last write, so it is looked for again. */
@@ -179,8 +185,8 @@ public final class Restoration {
 
     private RestorePlan plan(RestoreWish wish) throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         List<BaseBackup> backups = backups(wish);
-        var log = new RestorableLog(tool.restoreCommand(), new DataDirectory(live.dataDir()), folder);
-        return new RestorePlanner(live, log, folder, wish, run).plan(backups);
+        return new RestorePlanner(live, new WalArchive(tool, folder), LiveServers.ask(live, wish), wish, run)
+                .plan(backups);
     }
 
     /**
@@ -230,7 +236,10 @@ public final class Restoration {
             save(state().fetched(name).aimingAt(plan));
         }
         save(state().aimingAt(plan));
-        RestorableLog.reserve(folder, plan.timeline(), wish.newest().orElse(plan.timeline()));
+        new WalSpool(folder)
+                .reserve(
+                        plan.recoveryTimeline(),
+                        wish.newest().filter(plan.timeline()::isBefore).orElse(plan.timeline()));
     }
 
     private Optional<Backup> listed(String name) throws InterruptedException, RestoreFailure, BackupFailure {
@@ -277,9 +286,12 @@ public final class Restoration {
     private void refuseOldVersion() throws InterruptedException, RestoreFailure {
         String version = ServerVersion.installed(live).orElse("0, or not installed");
         if (Integer.parseInt(version.replaceFirst("\\D.*", "")) < FIRST_VERSION) {
-            throw new RestoreFailure(
-                    "A restore needs PostgreSQL %d or newer, and this is %s".formatted(FIRST_VERSION, version));
+            throw new RestoreFailure(tooOld(version));
         }
+    }
+
+    static String tooOld(String version) {
+        return "A restore needs PostgreSQL %d or newer, and this is %s".formatted(FIRST_VERSION, version);
     }
 
     /** A copy that has lost its control file, or its signal to recover behind this restore's back, is none. */

@@ -35,6 +35,11 @@ record RestoreFolder(Path path) {
         return path.resolve("spool");
     }
 
+    /** WAL segments that were fetched from the archive already. */
+    Path cache() {
+        return path.resolve("cache");
+    }
+
     /** Segments while they are read. */
     Path scratch() {
         return path.resolve("scratch");

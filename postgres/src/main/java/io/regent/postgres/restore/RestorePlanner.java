@@ -2,8 +2,9 @@ package io.regent.postgres.restore;
 
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.ControlFields;
+import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.progress.ProgressMeter;
-import io.regent.postgres.restore.RestorableLog.Source;
+import io.regent.postgres.restore.plan.DatabaseDrops;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.restore.plan.RestoreTarget.EndOfBackup;
@@ -18,9 +19,11 @@ import io.regent.postgres.server.Tools;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
+import io.regent.postgres.wal.WalPosition;
 import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -28,7 +31,7 @@ import java.util.stream.Stream;
 
 /** Finds the newest backup from which the log leads to a target without a gap, by reading that log. */
 record RestorePlanner(
-        PostgresSettings settings, RestorableLog log, RestoreFolder folder, RestoreWish wish, ProgressMeter.Run run) {
+        PostgresSettings settings, WalArchive archive, LiveServers servers, RestoreWish wish, ProgressMeter.Run run) {
 
     /** What PostgreSQL allows, the usual one first. */
     private static final List<Integer> SEGMENT_MEGABYTES = List.of(16, 64, 32, 128, 256, 512, 1024, 8, 4, 2, 1);
@@ -37,31 +40,91 @@ record RestorePlanner(
     RestorePlan plan(List<BaseBackup> backups) throws IOException, InterruptedException, RestoreFailure {
         TimelineHistory history = history(backups, newest(backups));
         List<BaseBackup> usable = usable(backups, history);
-        var subject = new LogReading.Subject(
-                settings.programs().command("pg_waldump"),
-                history,
-                segmentBytes(usable.getLast()),
-                wish.system(),
-                landmarks(backups, history));
+        timelines().refuseForeign(history, usable.getLast().start().timeline());
+        WalScan scan = scan(usable.getLast(), extent(backups, history, segmentBytes(usable.getLast())));
+        Found found = find(wish.target(), usable, scan);
+        boolean isLiteral = !(wish.target() instanceof Time || wish.target() instanceof Transaction);
+        return plan(isLiteral ? found : outsideDrops(found, usable, scan), history);
+    }
+
+    /** A search that has its stop. */
+    private record Found(BaseBackup backup, TargetSearch search, int unarchived) {}
+
+    private Found find(RestoreTarget target, List<BaseBackup> usable, WalScan scan)
+            throws IOException, InterruptedException, RestoreFailure {
         Optional<Lsn> searched = Optional.empty();
         Optional<String> miss = Optional.empty();
         for (BaseBackup backup : usable.reversed()) {
-            run.phase("reading the log after backup " + backup.name());
-            var search = new TargetSearch(wish.target(), backup.start().lsn(), backup.end());
-            LogReading.End end = new LogReading(log, folder, subject, run)
-                    .read(backup.start().lsn(), searched, search);
+            run.phase("reading the WAL after backup " + backup.name());
+            var search = new TargetSearch(target, backup.start().lsn(), backup.end());
+            WalScan.End end = scan.read(backup.start().lsn(), searched, search);
             if (search.stopsTooEarly()) {
                 miss = Optional.of(tooEarly(backup));
             } else if (search.stop().isPresent()) {
-                return plan(backup, history, search, end);
-            } else if (mayBeAnywhere(wish.target())) {
-                miss = miss.or(() -> Optional.of(notReached(search, end, history)));
-                searched = Optional.of(backup.start().lsn());
+                return new Found(backup, search, end.unarchived());
             } else {
-                throw new RestoreFailure(notReached(search, end, history));
+                String reason = end.fault()
+                        .map(fault -> fault + reachable(backup, search))
+                        .orElseGet(() -> notReached(search, scan.extent().history()));
+                // An older restore point of the same name is not the one that lies behind a gap.
+                if (!mayBeAnywhere(target)
+                        || (target instanceof RestorePoint && end.fault().isPresent())) {
+                    throw new RestoreFailure(reason);
+                }
+                miss = end.fault().isPresent() || miss.isEmpty() ? Optional.of(reason) : miss;
+                searched = Optional.of(backup.start().lsn());
             }
         }
         throw new RestoreFailure(miss.orElseThrow());
+    }
+
+    /** Other transactions may commit while a database is being dropped. No state has both them and that database. */
+    private Found outsideDrops(Found found, List<BaseBackup> usable, WalScan scan)
+            throws IOException, InterruptedException, RestoreFailure {
+        if (found.search().unfinishedDrop().isEmpty()) {
+            return found;
+        }
+        DatabaseDrops.Drop drop = found.search().unfinishedDrop().get();
+        if (!wish.target().equals(new Transaction(drop.xid(), false))) {
+            throw new RestoreFailure(
+                    "At the target %s, transaction %d has begun to drop a database, which cannot be rolled back. Restore with that database: --to before:%2$d. Without it: --to xid:%2$d"
+                            .formatted(wish.target().text(), drop.xid()));
+        }
+        return outsideDrops(find(new Position(new Lsn(drop.start().position() - 1)), usable, scan), usable, scan);
+    }
+
+    /** The cache may take a quarter of the space that the restore leaves free, and none when the size of the backup is unknown. */
+    private WalScan scan(BaseBackup backup, WalExtent extent) throws IOException {
+        RestoreFolder folder = archive.folder();
+        long room = folder.room();
+        long spare = room - backup.told().bytes().orElse(room) - Restoration.LOG_IN_REPLAY;
+        return new WalScan(
+                new SegmentSearch.Sources(
+                        archive, new DataDirectory(settings.dataDir()), servers, folder, room - spare / 4),
+                extent,
+                new WalDump(settings.programs().command("pg_waldump"), folder.scratch(), extent.segmentBytes()),
+                run);
+    }
+
+    /** The published LSN is one of the cluster's own timeline. */
+    private WalExtent extent(List<BaseBackup> backups, TimelineHistory history, int segmentBytes) {
+        Timeline timeline = history.current();
+        boolean isPublished = wish.newest()
+                .or(() -> Optional.of(timeline).filter(_ -> wish.timeline().isEmpty()))
+                .equals(Optional.of(timeline));
+        Lsn written = Stream.concat(
+                        Stream.of(history.beginning(), servers.end(history), isPublished ? wish.end() : Lsn.NONE),
+                        backups.stream()
+                                .map(BaseBackup::last)
+                                .filter(history::contains)
+                                .map(WalPosition::lsn))
+                .reduce(Lsn.NONE, Lsn::max);
+        return new WalExtent(
+                history,
+                segmentBytes,
+                wish.system(),
+                written,
+                servers.timelineOfLeader().equals(Optional.of(timeline)));
     }
 
     static BaseBackup newest(List<BaseBackup> backups) throws RestoreFailure {
@@ -75,18 +138,22 @@ record RestorePlanner(
         return target instanceof Transaction || target instanceof RestorePoint;
     }
 
-    private RestorePlan plan(BaseBackup backup, TimelineHistory history, TargetSearch search, LogReading.End end)
-            throws RestoreFailure {
+    private RestorePlan plan(Found found, TimelineHistory history) throws IOException, RestoreFailure {
+        BaseBackup backup = found.backup();
+        TargetSearch search = found.search();
         if (backup.hasTablespaces()) {
             throw new RestoreFailure(
                     "Backup %s has tablespaces. %s".formatted(backup.name(), DataExchange.NO_TABLESPACES));
         }
         Stop stop = search.stop().orElseThrow();
+        Timeline recovered = stop.timelineIn(history);
+        new WalSpool(archive.folder()).keep(history.upTo(recovered).orElseThrow());
         return new RestorePlan(
                 wish.target(),
                 history.current(),
+                recovered,
                 backup.told(),
-                new RestorePlan.Log(backup.start().lsn().bytesBehind(stop.lsn()), end.unarchived()),
+                new RestorePlan.Log(backup.start().lsn().bytesBehind(stop.lsn()), found.unarchived()),
                 stop,
                 search.commits(),
                 search.limits());
@@ -97,10 +164,14 @@ record RestorePlanner(
             throws IOException, InterruptedException, RestoreFailure {
         Optional<Timeline> known = wish.timeline()
                 .or(() -> named(backups).map(backup -> backup.start().timeline()))
+                .or(servers::timelineOfLeader)
                 .or(wish::newest);
-        Timeline timeline =
-                known.isPresent() ? known.get() : log.newestAfter(newest.start().timeline());
-        return log.history(timeline)
+
+        Timeline timeline = known.isPresent()
+                ? known.get()
+                : timelines().newestAfter(newest.start().timeline());
+        return timelines()
+                .history(timeline)
                 .orElseThrow(() -> new RestoreFailure("The archive knows no timeline %s: it has no %08X.history%s"
                         .formatted(
                                 timeline,
@@ -108,6 +179,10 @@ record RestorePlanner(
                                 wish.newest()
                                         .map(". The cluster is on timeline %s"::formatted)
                                         .orElse(""))));
+    }
+
+    private TimelineFiles timelines() {
+        return new TimelineFiles(archive, new DataDirectory(settings.dataDir()), servers);
     }
 
     private Optional<BaseBackup> named(List<BaseBackup> backups) {
@@ -158,21 +233,24 @@ record RestorePlanner(
                         oldest.told().finished().map(" of %s"::formatted).orElse(""));
     }
 
-    private String notReached(TargetSearch search, LogReading.End end, TimelineHistory history) {
+    /** The target that restores all that could be read before a gap. */
+    private static String reachable(BaseBackup backup, TargetSearch search) {
+        if (!search.isConsistent()) {
+            return ". Backup %s cannot be restored without that WAL".formatted(backup.name());
+        }
+        return search.commits()
+                .last()
+                .filter(commit -> !backup.last().lsn().isAfter(commit.lsn()))
+                .map(commit -> ". The last commit that can be reached is transaction %1$d at %2$s: --to xid:%1$d"
+                        .formatted(commit.xid(), commit.time()))
+                .orElse(". No commit after the backup can be reached: --to backup:" + backup.name());
+    }
+
+    private String notReached(TargetSearch search, TimelineHistory history) {
         String last = search.commits()
                 .last()
                 .map(commit -> "transaction %d at %s".formatted(commit.xid(), commit.time()))
                 .orElse("one in the backup");
-        if (end.fault().isPresent()) {
-            return "%s. The last commit that can be reached is %s%s"
-                    .formatted(
-                            end.fault().get(),
-                            last,
-                            search.commits()
-                                    .last()
-                                    .map(commit -> ": --to xid:" + commit.xid())
-                                    .orElse(""));
-        }
         String where = " of timeline %s, whose last commit is %s. All of it is restored by --to latest"
                 .formatted(history.current(), last);
         return switch (wish.target()) {
@@ -183,19 +261,8 @@ record RestorePlanner(
             case Transaction(long xid, boolean _) -> "Transaction %d has no commit in the log".formatted(xid) + where;
             case RestorePoint(String name) -> "There is no restore point '%s' in the log".formatted(name) + where;
             case EndOfBackup _, Latest _ ->
-                "The archive does not deliver the log that the backup needs; see whether it can be reached from this member. Its command said: "
-                        + log.lastWords();
+                "The archive does not deliver the WAL that the backup needs. Check that restore_command works on this member";
         };
-    }
-
-    private List<Lsn> landmarks(List<BaseBackup> backups, TimelineHistory history) {
-        return Stream.concat(
-                        backups.stream()
-                                .map(BaseBackup::last)
-                                .filter(history::contains)
-                                .map(end -> end.lsn()),
-                        Stream.of(wish.end()))
-                .toList();
     }
 
     /** A member without data has to try: the names of segments depend on their size. */
@@ -207,12 +274,16 @@ record RestorePlanner(
         for (int megabytes : SEGMENT_MEGABYTES) {
             int bytes = megabytes << 20;
             String name = WalSegment.at(backup.start(), bytes).fileName(bytes);
-            if (log.fetch(name, "first") != Source.NOWHERE
-                    && Files.size(folder.scratch().resolve("first")) == bytes) {
+            Path file = archive.folder().scratch().resolve("first");
+            WalArchive.Answer answer = archive.fetch(name, file);
+            if (answer instanceof WalArchive.Failed failed) {
+                throw new RestoreFailure(failed.reason());
+            }
+            if (answer instanceof WalArchive.Found && Files.size(file) == bytes) {
                 return bytes;
             }
         }
-        throw new RestoreFailure("The archive does not have the segment in which backup %s begins (%s)"
-                .formatted(backup.name(), log.lastWords()));
+        throw new RestoreFailure(
+                "The archive does not have the WAL segment in which backup %s begins".formatted(backup.name()));
     }
 }

@@ -1,10 +1,12 @@
 package io.regent.postgres.restore;
 
+import io.regent.postgres.Upstream;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,17 +14,21 @@ import java.util.Optional;
  *
  * @param timeline whose history to follow; empty for the cluster's
  * @param newest the timeline that the cluster is on
- * @param end how far its log goes
+ * @param end the LSN that its leader has published last
+ * @param servers those of its members that run
+ * @param leader the name of the leader's server
  */
 public record RestoreWish(
         RestoreTarget target,
         Optional<Timeline> timeline,
         Optional<SystemIdentifier> system,
         Optional<Timeline> newest,
-        Lsn end) {
+        Lsn end,
+        List<Upstream> servers,
+        Optional<String> leader) {
 
     RestoreWish to(RestoreTarget other) {
-        return new RestoreWish(other, timeline, system, newest, end);
+        return new RestoreWish(other, timeline, system, newest, end, servers, leader);
     }
 
     boolean isMetBy(RestorePlan plan) {

@@ -10,7 +10,10 @@ import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
@@ -138,9 +141,20 @@ public record LeaderProbe(PostgresSettings settings) {
      * @throws SQLException when it does not answer, or refuses
      */
     public Optional<byte[]> read(Upstream leader, WalPosition from, int bytes) throws SQLException {
+        var wal = new ByteArrayOutputStream();
+        try {
+            return copyWal(leader, from, bytes, wal) ? Optional.of(wal.toByteArray()) : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Like {@link #read}, into a stream; false when the server does not have that WAL any more. */
+    public boolean copyWal(Upstream leader, WalPosition from, int bytes, OutputStream to)
+            throws SQLException, IOException {
         try (var sqlSession =
                 Sessions.replication(leader, settings.authentication().replication(), LIMIT)) {
-            return new ReplicationProbe(sqlSession).log(from, bytes);
+            return new ReplicationProbe(sqlSession).copyWal(from, bytes, to);
         }
     }
 

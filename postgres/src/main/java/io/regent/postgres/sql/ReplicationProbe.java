@@ -5,10 +5,10 @@ import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
-import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.postgresql.PGConnection;
@@ -59,30 +59,32 @@ public record ReplicationProbe(SqlSession session) {
      * {@code START_REPLICATION}: the bytes of a timeline's log from a position on, which must have been written. The session is good for
      * nothing else afterwards.
      *
-     * @return empty when the server does not have them any more
+     * @return false when the server does not have them any more
      * @throws SQLException when the server refuses for another reason, or ends the stream early
      */
-    public Optional<byte[]> log(WalPosition from, int bytes) throws SQLException {
-        CopyDual stream = start(from, Optional.empty());
-        var log = new ByteArrayOutputStream();
+    public boolean copyWal(WalPosition from, int bytes, OutputStream to) throws SQLException, IOException {
         try {
-            while (log.size() < bytes) {
+            CopyDual stream = start(from, Optional.empty());
+            int copied = 0;
+            while (copied < bytes) {
                 byte[] message = stream.readFromCopy();
                 if (message == null) {
                     throw new SQLException("the stream of timeline %s ended %d bytes behind %s"
-                            .formatted(from.timeline(), log.size(), from.lsn()));
+                            .formatted(from.timeline(), copied, from.lsn()));
                 }
                 if (message[0] == LOG_DATA) {
-                    log.write(message, LOG_DATA_HEADER, message.length - LOG_DATA_HEADER);
+                    int length = Math.min(bytes - copied, message.length - LOG_DATA_HEADER);
+                    to.write(message, LOG_DATA_HEADER, length);
+                    copied += length;
                 }
             }
+            return true;
         } catch (SQLException e) {
             if (isMissingLog(e)) {
-                return Optional.empty();
+                return false;
             }
             throw e;
         }
-        return Optional.of(Arrays.copyOf(log.toByteArray(), bytes));
     }
 
     /**

@@ -3,13 +3,14 @@ package io.regent.postgres.wal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Which timelines led to a timeline and where each was left: the content of a {@code .history} file plus the timeline it
  * belongs to (manual, "Timelines").
  *
  * @param current the timeline that this history ends in
- * @param forks the ancestors, oldest first; empty on timeline 1
+ * @param forks the lines of the file, oldest first; empty on timeline 1
  */
 public record TimelineHistory(Timeline current, List<Fork> forks) {
 
@@ -49,9 +50,49 @@ public record TimelineHistory(Timeline current, List<Fork> forks) {
         return new TimelineHistory(current, forks);
     }
 
+    /** The text of the history file. */
+    public String text() {
+        return forks.stream()
+                .map(fork -> "%s\t%s\t%s\n".formatted(fork.timeline(), fork.at(), fork.reason()))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * The timelines whose WAL is part of this history, and where each really ends. A point-in-time recovery that stops before its target timeline
+     * begins appends a line with a lower LSN than those before it, and PostgreSQL lets the later line win.
+     */
+    public List<Fork> ancestors() {
+        var ancestors = new ArrayList<Fork>();
+        for (Fork fork : forks) {
+            Timeline ended = fork.timeline();
+            while (!ancestors.isEmpty() && ancestors.getLast().at().isAfter(fork.at())) {
+                ended = ancestors.removeLast().timeline();
+            }
+            ancestors.add(new Fork(ended, fork.at(), fork.reason()));
+        }
+        return ancestors;
+    }
+
+    /** Whether the file lets an ancestor end later than it does. {@code pg_rewind} goes by that line, and would leave abandoned changes in place. */
+    public boolean overstates(Timeline ancestor) {
+        return forks.stream()
+                .anyMatch(fork -> fork.timeline().equals(ancestor)
+                        && leftAt(ancestor).filter(fork.at()::isAfter).isPresent());
+    }
+
+    /** The history of a timeline that this one names. */
+    public Optional<TimelineHistory> upTo(Timeline timeline) {
+        List<Fork> before = forks.stream()
+                .takeWhile(fork -> !fork.timeline().equals(timeline))
+                .toList();
+        return timeline.equals(current) || before.size() < forks.size()
+                ? Optional.of(new TimelineHistory(timeline, before))
+                : Optional.empty();
+    }
+
     /** Where the given timeline was left, or empty when it is no ancestor of {@link #current()}. */
     public Optional<Lsn> leftAt(Timeline timeline) {
-        return forks.stream()
+        return ancestors().stream()
                 .filter(fork -> fork.timeline().equals(timeline))
                 .map(Fork::at)
                 .findFirst();
@@ -59,14 +100,14 @@ public record TimelineHistory(Timeline current, List<Fork> forks) {
 
     /** Whether every ancestor was left at the same point in the other history, too. */
     public boolean sharesForksWith(TimelineHistory other) {
-        return forks.stream()
+        return ancestors().stream()
                 .allMatch(fork ->
                         other.leftAt(fork.timeline()).filter(fork.at()::equals).isPresent());
     }
 
     /** The timeline that a position of this history is on; where one was left, the older of the two. */
     public Timeline at(Lsn position) {
-        return forks.stream()
+        return ancestors().stream()
                 .filter(fork -> !position.isAfter(fork.at()))
                 .map(Fork::timeline)
                 .findFirst()
@@ -85,12 +126,13 @@ public record TimelineHistory(Timeline current, List<Fork> forks) {
      * @param otherEnd where the log of the other one ends
      */
     public Optional<WalPosition> partsFrom(TimelineHistory other, Lsn end, Lsn otherEnd) {
-        for (int older = forks.size(); older >= 0; older--) {
-            boolean newest = older == forks.size();
-            Timeline timeline = newest ? current : forks.get(older).timeline();
-            Lsn mine = newest ? end : forks.get(older).at();
+        List<Fork> ancestors = ancestors();
+        for (int older = ancestors.size(); older >= 0; older--) {
+            boolean newest = older == ancestors.size();
+            Timeline timeline = newest ? current : ancestors.get(older).timeline();
+            Lsn mine = newest ? end : ancestors.get(older).at();
             Optional<Lsn> theirs = other.current.equals(timeline) ? Optional.of(otherEnd) : other.leftAt(timeline);
-            boolean sameWay = new TimelineHistory(timeline, forks.subList(0, older)).sharesForksWith(other);
+            boolean sameWay = new TimelineHistory(timeline, ancestors.subList(0, older)).sharesForksWith(other);
             if (theirs.isPresent() && sameWay) {
                 Lsn common = mine.isAfter(theirs.get()) ? theirs.get() : mine;
                 return Optional.of(new WalPosition(timeline, common));

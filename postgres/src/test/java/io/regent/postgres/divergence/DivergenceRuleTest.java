@@ -32,6 +32,21 @@ class DivergenceRuleTest {
         assertThat(judge(1, "0/3000148")).isEqualTo(new Divergence.Follows());
     }
 
+    /** A recovery along timeline 2 has stopped on timeline 1. */
+    @Test
+    void the_last_line_of_a_history_that_goes_backwards_wins() {
+        var leader = TimelineHistory.parse(new Timeline(3), "1\t0/100000A0\tpromoted\n\n2\t0/30026A0\trestored\n");
+
+        assertThat(leader.at(Lsn.parse("0/30026A0"))).isEqualTo(Timeline.FIRST);
+        assertThat(leader.at(Lsn.parse("0/5000000"))).isEqualTo(new Timeline(3));
+        assertThat(DivergenceRule.judge(exact(1, "0/30026A0"), leader.upTo(Timeline.FIRST), leader))
+                .isEqualTo(new Divergence.Follows());
+        assertThat(DivergenceRule.judge(exact(1, "0/5000000"), leader.upTo(Timeline.FIRST), leader))
+                .isInstanceOf(Divergence.Irreconcilable.class);
+        assertThat(DivergenceRule.judge(exact(2, "0/11000000"), leader.upTo(new Timeline(2)), leader))
+                .isInstanceOf(Divergence.Irreconcilable.class);
+    }
+
     @Test
     void one_record_more_has_diverged() {
         assertThat(judge(2, "0/5000028")).isInstanceOf(Divergence.Diverged.class);

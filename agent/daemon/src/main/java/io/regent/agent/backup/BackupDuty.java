@@ -9,6 +9,7 @@ import io.regent.postgres.backup.BackupTool;
 import io.regent.settings.BackupSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +25,17 @@ final class BackupDuty {
     private final ArchiveWatch archive;
     private final CatalogueWatch catalogue;
     private final BackupRuns runs;
+    private final Supplier<Optional<String>> restoreObstacle;
     private Optional<Deadline> inTimeUntil = Optional.empty();
 
-    BackupDuty(MemberName me, LocalLog log, MonotonicClock clock, Errands errands) {
+    /** @param restoreObstacle returns at once */
+    BackupDuty(
+            MemberName me,
+            LocalLog log,
+            Supplier<Optional<String>> restoreObstacle,
+            MonotonicClock clock,
+            Errands errands) {
+        this.restoreObstacle = restoreObstacle;
         this.claim = new RoleClaim(me);
         this.archive = new ArchiveWatch(log, errands);
         this.catalogue = new CatalogueWatch(log, errands);
@@ -109,7 +118,8 @@ final class BackupDuty {
                 runs.failure(),
                 runs.taken(),
                 archiving,
-                catalogue.told(situation, settings));
+                catalogue.told(situation, settings),
+                restoreObstacle.get());
     }
 
     /** When a backup has to end unless the store is heard of. */

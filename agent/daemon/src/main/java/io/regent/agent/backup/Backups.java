@@ -76,7 +76,12 @@ public final class Backups implements AutoCloseable {
             var log = new DataDirectoryLog(
                     () -> ServerConfiguration.of(settings), () -> archive.get().isOn());
             var errands = new Errands(Thread.ofVirtual().factory(), alarm::ring);
-            return new BackupDuty(settings.file().name(), log, clocks.monotonic(), errands);
+            return new BackupDuty(
+                    settings.file().name(),
+                    log,
+                    new ObstacleWatch(settings, errands)::poll,
+                    clocks.monotonic(),
+                    errands);
         }
 
         private void work() {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * What a tool had at a moment, held against the present timeline.
  *
  * @param backups all that it has; empty when it cannot tell
- * @param listsArchive whether it has told what the archive has
+ * @param archivedTimeline the newest one in the archive; empty when the tool has not listed that
  * @param error why it has not, though it could
  */
 record Stock(
@@ -32,7 +32,7 @@ record Stock(
         Instant at,
         ExpectedLog log,
         Optional<List<Backup>> backups,
-        boolean listsArchive,
+        Optional<Long> archivedTimeline,
         Optional<String> error,
         Coverage coverage) {
 
@@ -57,7 +57,7 @@ record Stock(
                 now,
                 log,
                 backups,
-                archive.isPresent(),
+                archive.map(ArchivedLog::newestTimeline),
                 error,
                 Coverage.of(backups.orElse(List.of()), archive, log));
     }
@@ -109,9 +109,10 @@ record Stock(
                 finished,
                 newest.map(Backup::name),
                 false,
-                complete.stream().map(Backup::finished).findFirst().filter(_ -> listsArchive),
+                complete.stream().map(Backup::finished).findFirst().filter(_ -> archivedTimeline.isPresent()),
                 lacks ? Optional.of(lack()) : Optional.empty(),
-                coverage.gap().map(Gap::words).filter(_ -> !lacks));
+                coverage.gap().map(Gap::words).filter(_ -> !lacks),
+                archivedTimeline.filter(number -> number > timeline().number()));
     }
 
     private String lack() {

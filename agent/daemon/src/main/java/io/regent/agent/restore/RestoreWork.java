@@ -1,15 +1,19 @@
 package io.regent.agent.restore;
 
 import io.regent.agent.backup.ConfiguredTool;
+import io.regent.agent.backup.RestoreObstacle;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Initialization;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.StopMode;
+import io.regent.postgres.Upstream;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
@@ -44,18 +48,12 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
     Map<String, Object> survey() throws IOException {
         var data = new DataExchange(live());
         var survey = new LinkedHashMap<String, Object>();
-        obstacle().ifPresent(obstacle -> survey.put("obstacle", obstacle));
+        RestoreObstacle.of(components.settings()).ifPresent(obstacle -> survey.put("obstacle", obstacle));
         ConfiguredTool.of(components.settings()).ifPresent(tool -> survey.put("tool", tool.name()));
         survey.put("room", data.room());
         survey.put("size", data.size());
         survey.put("kept", data.kept().stream().map(Path::toString).toList());
         return survey;
-    }
-
-    private Optional<String> obstacle() throws IOException {
-        return components.settings().file().citus().isPresent()
-                ? Optional.of("It is of a Citus cluster, whose groups would not fit together any more")
-                : new DataExchange(live()).obstacle();
     }
 
     Map<String, Object> carryOut(RestoreOrder order, RestoreRecord record, Cluster cluster)
@@ -97,7 +95,7 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
 
     private Map<String, Object> onTheCopy(RestoreOrder order, RestoreRecord record, Cluster cluster)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
-        Optional<String> obstacle = obstacle();
+        Optional<String> obstacle = RestoreObstacle.of(components.settings());
         if (obstacle.isPresent()) {
             throw new RestoreFailure(obstacle.get());
         }
@@ -113,7 +111,7 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
                         default -> Map.of("timeline", restoration.seal(wish).number());
                     },
                     () -> {
-                        restoration.removeCopy();
+                        restoration.makeRoom();
                         return Map.of();
                     });
         }
@@ -177,7 +175,17 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
                                 cluster.history().current().stream(),
                                 cluster.members().stream().flatMap(member -> member.timeline().stream()))
                         .max(Comparator.naturalOrder()),
-                cluster.status().optime());
+                cluster.status().optime(),
+                cluster.members().stream()
+                        .filter(Member::isRunning)
+                        .flatMap(member -> server(member).stream())
+                        .toList(),
+                cluster.leader().map(MemberName::value));
+    }
+
+    private static Optional<Upstream> server(Member member) {
+        return member.address()
+                .map(address -> new Upstream(member.name().value(), address.host(), address.port(), Optional.empty()));
     }
 
     /** In a pause the loop begins nothing anew, but lets a copy or a start go on. */

@@ -11,6 +11,7 @@ import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupOrder;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.server.Program;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalSegment;
@@ -239,6 +240,79 @@ class ConfiguredToolTest {
         assertThat(target.resolve("backup_label")).hasSameTextualContentAs(whole.resolve("backup_label"));
         assertThat(folder.resolve("log")).isEmptyDirectory();
         assertThat(tool.restoreCommand()).isEqualTo("cp '/a b/'%f \"%p\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            pgbackrest, stanza: a                             | 1   | ""                                     | true
+            pgbackrest, stanza: a                             | 1   | WARN: repo2: [HostConnectError] failed | false
+            pgbackrest, stanza: a                             | 103 | unable to find a valid repository      | false
+            wal-g                                             | 74  | Archive does not exist                 | true
+            wal-g                                             | 1   | AccessDenied                           | false
+            barman, server: a                                 | 1   | WAL file 'x' not found in server 'a'   | true
+            barman, server: a                                 | 1   | Unknown server 'a'                     | false
+            barman, server: a                                 | 255 | Connection refused                     | false
+            directory, directory: /, archive_directory: /     | 1   | No such file or directory              | true
+            directory, directory: /, archive_directory: /     | 1   | Permission denied                      | false
+            directory, directory: /, archive_directory: /gone | 1   | No such file or directory              | false
+            wal-g, restore_command: 'mine %f %p'              | 23  | ""                                     | true
+            wal-g, restore_command: 'mine %f %p'              | 127 | mine: not found                        | false
+            """)
+    void an_error_of_the_archive_is_not_an_absent_segment(String tool, int code, String errors, boolean absent) {
+        assertThat(configured("backup: {watch_only: true, tool: %s}".formatted(tool))
+                        .orElseThrow()
+                        .meansAbsent(new Program.Result(code, "", errors)))
+                .isEqualTo(absent);
+    }
+
+    @Test
+    void wal_g_is_understood_on_a_versioned_bucket_that_wal_e_has_used() throws Exception {
+        Path standIn = script("""
+                case "$*" in
+                *--detail* | *_00000040/metadata.json) echo "ERROR: object 'base_2_00000040/metadata.json' not found in storage" >&2; exit 1 ;;
+                backup-list*) echo '[{"backup_name":"base_2_00000040"},{"backup_name":"base_9","wal_file_name":"000000010000000000000009"}]' ;;
+                *metadata.json) echo '{"start_lsn":150994984,"finish_lsn":150995200,"finish_time":"2027-01-03T02:00:00Z","uncompressed_size":9}' ;;
+                *sentinel.json) echo '{}' ;;
+                'st ls'*) echo 'obj 9 2027-01-02 02:00:00 +0000 UTC 000000010000000000000009.br 3HL4kqtJlcpXroDT LATEST' ;;
+                esac
+                """);
+        BackupTool tool = configured("backup: {tool: wal-g, program: %s, watch_only: true}".formatted(standIn))
+                .orElseThrow();
+
+        assertThat(tool.backups().orElseThrow()).map(Backup::name).containsExactly("base_9");
+        assertThat(tool.archive().orElseThrow().has(new WalSegment(Timeline.FIRST, 9), SEGMENT))
+                .isTrue();
+    }
+
+    @Test
+    void an_offline_backup_of_pgbackrest_does_not_hide_the_others() throws Exception {
+        Path standIn = script("""
+                echo '[{"name":"a","status":{"code":0},"backup":[
+                  {"label":"offline","database":{},"archive":{"start":null,"stop":null}},
+                  {"label":"online","database":{},"archive":{"start":"000000010000000000000002"},
+                   "lsn":{"start":"0/2000028","stop":"0/2000100"},"timestamp":{"stop":1},"info":{"size":7}}]}]'
+                """);
+        BackupTool tool = configured(
+                        "backup: {tool: pgbackrest, stanza: a, program: %s, watch_only: true}".formatted(standIn))
+                .orElseThrow();
+
+        assertThat(tool.backups().orElseThrow()).map(Backup::name).containsExactly("online");
+    }
+
+    @Test
+    void a_deduplicated_backup_of_barman_needs_the_space_of_the_whole_cluster() throws Exception {
+        Path standIn = script("""
+                case $3 in
+                list-backup) echo '{"a":[{"backup_id":"b","status":"DONE"}]}' ;;
+                show-backup) echo '{"a":{"cluster_size_bytes":9000,"base_backup_information":{"backup_size_bytes":7,
+                  "begin_wal":"000000010000000000000002","begin_lsn":"0/2000028","end_lsn":"0/2000100","end_time_timestamp":"1"}}}' ;;
+                esac
+                """);
+        BackupTool tool = configured(
+                        "backup: {tool: barman, server: a, program: %s, watch_only: true}".formatted(standIn))
+                .orElseThrow();
+
+        assertThat(tool.backups().orElseThrow().getFirst().bytes()).hasValue(9000);
     }
 
     private Path plainBackup(String name) throws IOException {

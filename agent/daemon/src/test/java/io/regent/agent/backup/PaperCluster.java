@@ -62,7 +62,8 @@ final class PaperCluster implements LocalLog {
     PaperCluster() {
         for (String name : List.of("pg-1", "pg-2", "pg-3")) {
             var member = new MemberName(name);
-            duties.put(member, new BackupDuty(member, this, clock, new Errands(this::thread, () -> {})));
+            duties.put(
+                    member, new BackupDuty(member, this, Optional::empty, clock, new Errands(this::thread, () -> {})));
         }
     }
 

@@ -51,6 +51,8 @@ public enum Check {
     REWIND_IMPOSSIBLE(WARNING, "A former primary cannot be rewound"),
     DISK_SPACE_LOW(WARNING, "A data, WAL or tablespace volume is nearly full"),
     SLOT_HOLDS_LOG(WARNING, "A replication slot keeps more of the log than it should"),
+    RESTORE_UNSUPPORTED(WARNING, "regentctl restore would refuse this cluster"),
+    ARCHIVE_FOREIGN_TIMELINE(WARNING, "The WAL archive has a timeline that this cluster never had"),
     BACKUP_OLD(WARNING, "The newest backup is too old"),
     BACKUP_FAILED(WARNING, "The last backup has failed"),
     BACKUPS_UNKNOWN(WARNING, "Nobody can tell which backups there are"),

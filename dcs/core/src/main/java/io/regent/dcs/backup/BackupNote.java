@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param taken the last backup that any member has taken; each passes it on, because not every tool can tell
  * @param archive what the primary knows of its archiving
  * @param catalogue what the tool had when this member asked it, until another one has asked
+ * @param restoreObstacle why {@code regentctl restore} refuses a cluster with this member
  */
 public record BackupNote(
         boolean offers,
@@ -26,7 +27,8 @@ public record BackupNote(
         Optional<Failure> failure,
         Optional<Taken> taken,
         Optional<Archiving> archive,
-        Optional<Catalogue> catalogue) {
+        Optional<Catalogue> catalogue,
+        Optional<String> restoreObstacle) {
 
     /** Its name in the member's record. */
     public static final String FIELD = "backup";
@@ -65,7 +67,8 @@ public record BackupNote(
                         note.below("failure").flatMap(BackupNote::failure),
                         note.below("taken").flatMap(BackupNote::taken),
                         note.below("archive").flatMap(BackupNote::archiving),
-                        note.below("catalogue").flatMap(Catalogue::of)));
+                        note.below("catalogue").flatMap(Catalogue::of),
+                        note.text("restore_obstacle")));
     }
 
     private static Optional<Failure> failure(Fields fields) {
@@ -119,6 +122,7 @@ public record BackupNote(
                                 .with("words", own.words())
                                 .values()))
                 .with("catalogue", catalogue.map(Catalogue::fields))
+                .with("restore_obstacle", restoreObstacle)
                 .values();
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param backTo the earliest moment from which the archive leads to the present; empty when none does, or nobody can tell
  * @param lack why a restore to the present would not find what it needs
  * @param olderGap what is missing in the archive before the newest backup
+ * @param foreignTimeline the newest timeline in the archive, when that is newer than the cluster's
  */
 public record Catalogue(
         String tool,
@@ -25,7 +26,8 @@ public record Catalogue(
         boolean tooOld,
         Optional<Instant> backTo,
         Optional<String> lack,
-        Optional<String> olderGap) {
+        Optional<String> olderGap,
+        Optional<Long> foreignTimeline) {
 
     static Optional<Catalogue> of(Fields fields) {
         return fields.time("asked_at")
@@ -38,7 +40,8 @@ public record Catalogue(
                         fields.flag("too_old"),
                         fields.time("back_to"),
                         fields.text("lack"),
-                        fields.text("older_gap")));
+                        fields.text("older_gap"),
+                        fields.number("foreign_timeline")));
     }
 
     /** Of a tool that has told nothing. */
@@ -52,12 +55,14 @@ public record Catalogue(
                 false,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
     /** The same after a question that was not answered. */
     public Catalogue unanswered(Instant at, String why) {
-        return new Catalogue(tool, at, Optional.of(why), newest, newestName, tooOld, backTo, lack, olderGap);
+        return new Catalogue(
+                tool, at, Optional.of(why), newest, newestName, tooOld, backTo, lack, olderGap, foreignTimeline);
     }
 
     /** The same when no backup may be from before this moment. */
@@ -65,7 +70,8 @@ public record Catalogue(
         boolean isTooOld = oldestAllowed
                 .flatMap(limit -> newest.map(finished -> finished.isBefore(limit)))
                 .orElse(false);
-        return new Catalogue(tool, askedAt, error, newest, newestName, isTooOld, backTo, lack, olderGap);
+        return new Catalogue(
+                tool, askedAt, error, newest, newestName, isTooOld, backTo, lack, olderGap, foreignTimeline);
     }
 
     Map<String, Object> fields() {
@@ -79,6 +85,7 @@ public record Catalogue(
                 .with("back_to", backTo)
                 .with("lack", lack)
                 .with("older_gap", olderGap)
+                .with("foreign_timeline", foreignTimeline)
                 .values();
     }
 }

@@ -92,4 +92,16 @@ public record ClusterBackups(NavigableMap<MemberName, BackupNote> notes, Optiona
         notes.forEach((member, note) -> note.failure().ifPresent(failure -> failures.put(member, failure)));
         return failures;
     }
+
+    /** Why {@code regentctl restore} would refuse the cluster, each with its member. A member without the field {@code regent} runs Patroni. */
+    public static List<String> restoreObstacles(Cluster cluster) {
+        return cluster.members().stream()
+                .flatMap(member -> BackupNote.of(member)
+                        .map(BackupNote::restoreObstacle)
+                        .orElseGet(() ->
+                                member.data().containsKey("regent") ? Optional.empty() : Optional.of("It runs Patroni"))
+                        .map(obstacle -> member.name() + ": " + obstacle)
+                        .stream())
+                .toList();
+    }
 }

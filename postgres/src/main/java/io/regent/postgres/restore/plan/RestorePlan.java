@@ -17,11 +17,14 @@ import java.util.stream.Stream;
  * How a target is reached; there is one only when all of the log on the way has been read.
  *
  * @param timeline whose history is followed
+ * @param recoveryTimeline the one of that history on which the stop lies. PostgreSQL names it as the parent of the new timeline, and a later one
+ *     would give a history that goes backwards
  * @param limits the sizes of shared memory that the replay needs, beside those of the backup
  */
 public record RestorePlan(
         RestoreTarget target,
         Timeline timeline,
+        Timeline recoveryTimeline,
         Base backup,
         Log log,
         Stop stop,
@@ -42,7 +45,7 @@ public record RestorePlan(
     /**
      * The log from the beginning of the backup to the stop.
      *
-     * @param unarchived how many of its segments the archive does not have, and the member itself does
+     * @param unarchived how many of its segments the archive does not have, and a member does
      */
     public record Log(long bytes, int unarchived) {}
 
@@ -55,6 +58,7 @@ public record RestorePlan(
         var fields = new LinkedHashMap<String, String>();
         fields.put("target", target.text());
         fields.put("timeline", timeline.toString());
+        fields.put("recovery_timeline", recoveryTimeline.toString());
         fields.put("tool", backup.tool());
         fields.put("backup", backup.name());
         backup.finished().ifPresent(time -> fields.put("backup_finished", time.toString()));
@@ -87,6 +91,7 @@ public record RestorePlan(
                 RestoreTarget.parse(field(fields, "target"))
                         .orElseThrow(() -> new IllegalArgumentException("the plan has a target that is none")),
                 new Timeline(Integer.parseInt(field(fields, "timeline"))),
+                new Timeline(Integer.parseInt(fields.getOrDefault("recovery_timeline", field(fields, "timeline")))),
                 new Base(
                         field(fields, "tool"),
                         field(fields, "backup"),

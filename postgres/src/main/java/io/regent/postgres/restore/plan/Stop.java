@@ -1,6 +1,8 @@
 package io.regent.postgres.restore.plan;
 
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.TimelineHistory;
 import java.util.Map;
 
 /** The place in the log at which a replay ends. Every target becomes one, so that PostgreSQL stops just where the operator was told that it would. */
@@ -35,5 +37,10 @@ public record Stop(Kind kind, Lsn lsn) {
         return equals(other)
                 || (kind != Kind.CONSISTENT
                         && (lsn.isAfter(other.lsn) || (lsn.equals(other.lsn) && kind == Kind.AFTER)));
+    }
+
+    /** The timeline of the last record that PostgreSQL has to read. */
+    public Timeline timelineIn(TimelineHistory history) {
+        return history.at(kind == Kind.CONSISTENT ? lsn : new Lsn(lsn.position() + 1));
     }
 }

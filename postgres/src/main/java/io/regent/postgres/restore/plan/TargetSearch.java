@@ -12,6 +12,7 @@ import io.regent.postgres.restore.plan.RestoreTarget.Time;
 import io.regent.postgres.restore.plan.RestoreTarget.Transaction;
 import io.regent.postgres.restore.plan.Stop.Kind;
 import io.regent.postgres.wal.Lsn;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,10 +31,20 @@ public final class TargetSearch {
     private final List<Commit> removalsOut = new ArrayList<>();
     private final Map<String, Integer> limits = new HashMap<>();
 
+    private final DatabaseDrops drops = new DatabaseDrops();
     private Optional<Lsn> backupEnd;
     private Optional<Stop> stop = Optional.empty();
     private Optional<Commit> last = Optional.empty();
-    private Lsn seen = Lsn.NONE;
+    private Lsn position = Lsn.NONE;
+    private Lsn reach = Lsn.NONE;
+
+    /** A server that restarts from a shutdown checkpoint begins after it, so that one cannot be the last record of a recovery. */
+    private Lsn lastPossibleStop = Lsn.NONE;
+
+    /** The last record that a client was told is durable. */
+    private Lsn lastAcknowledged = Lsn.NONE;
+
+    private Optional<Lsn> firstAfterBackup = Optional.empty();
 
     /** @param backupEnd where the backup is consistent; empty when its tool does not tell */
     public TargetSearch(RestoreTarget target, Lsn backupStart, Optional<Lsn> backupEnd) {
@@ -42,44 +53,95 @@ public final class TargetSearch {
         this.backupEnd = backupEnd;
     }
 
-    /** Takes the next mark. */
-    public void see(LogMark mark) {
-        seen = mark.lsn();
+    /** Takes the next record. */
+    public void see(LogMark record) {
+        LogMark mark = drops.see(record);
+        position = mark.lsn();
         if (mark instanceof BackupEnd(Lsn lsn, Lsn start) && start.equals(backupStart)) {
-            backupEnd = Optional.of(new Lsn(lsn.position() + 1));
+            backupEnd = Optional.of(after(lsn));
+            firstAfterBackup = Optional.empty();
+        }
+        if (firstAfterBackup.isEmpty()) {
+            firstAfterBackup = backupEnd.filter(end -> !end.isAfter(position)).map(_ -> position);
         }
         if (stop.isEmpty()) {
             stop = stopAt(mark);
         }
-        if (stop.filter(found -> !found.includes(mark.lsn())).isPresent()) {
+        if (stop.isPresent() && !stop.get().includes(position)) {
             left(mark);
         } else {
             restored(mark);
         }
     }
 
-    /** The log goes as far as that, and no further. */
-    public void endsAt(Lsn end) {
-        if (target instanceof Latest && !seen.equals(Lsn.NONE)) {
-            stop = Optional.of(new Stop(Kind.AFTER, seen));
+    /** Where the last record begins; {@link Lsn#NONE} before the first. */
+    public Lsn position() {
+        return position;
+    }
+
+    /** No more can be read than up to there. */
+    public void reached(Lsn end) {
+        reach = end;
+        if (stop.isPresent() || !isConsistent()) {
+            return;
         }
-        if (target instanceof EndOfBackup && stop.isEmpty() && end.isAfter(backupEnd.orElse(backupStart))) {
-            stop = Optional.of(new Stop(Kind.CONSISTENT, backupEnd.orElse(backupStart)));
+        // A backup of an idle standby ends with the last record, and recovery_target=immediate would need one more.
+        if (backupEnd.isPresent() && firstAfterBackup.isEmpty()) {
+            backupEnd = Optional.of(after(position));
         }
+        if (target instanceof EndOfBackup) {
+            stop = Optional.of(
+                    backupEnd.isPresent()
+                            ? new Stop(Kind.AFTER, position)
+                            : new Stop(Kind.CONSISTENT, after(backupStart)));
+        }
+    }
+
+    /** Whether all the WAL that the backup needs was {@link #reached}. */
+    public boolean isConsistent() {
+        return !position.equals(Lsn.NONE)
+                && !backupEnd.orElse(after(backupStart)).isAfter(reach);
+    }
+
+    /** What was reached is all the WAL that there is. */
+    public void endOfWal() {
+        if (target instanceof Latest && isConsistent() && !lastPossibleStop.equals(Lsn.NONE)) {
+            stop = Optional.of(new Stop(Kind.AFTER, lastPossibleStop));
+        }
+    }
+
+    private static Lsn after(Lsn record) {
+        return new Lsn(record.position() + 1);
+    }
+
+    /**
+     * Leaves a commit out, and all the uncommitted work before it: that takes locks, and some of it cannot be rolled back. The stop is never
+     * inside the backup unless the commit is.
+     */
+    private Stop leavingOut(Lsn commit) {
+        return firstAfterBackup
+                .map(first -> first.isAfter(lastAcknowledged)
+                        ? new Stop(Kind.BEFORE, first)
+                        : new Stop(Kind.AFTER, lastAcknowledged))
+                .orElse(new Stop(Kind.BEFORE, commit));
     }
 
     private Optional<Stop> stopAt(LogMark mark) {
         Lsn lsn = mark.lsn();
         return switch (target) {
             case Time(var time) ->
-                when(mark instanceof Commit commit && commit.time().isAfter(time), Kind.BEFORE, lsn);
+                mark instanceof Commit commit && commit.time().isAfter(time)
+                        ? Optional.of(leavingOut(lsn))
+                        : Optional.empty();
             case Transaction(long xid, boolean included) ->
-                when(mark instanceof Commit commit && commit.xid() == xid, included ? Kind.AFTER : Kind.BEFORE, lsn);
+                mark instanceof Commit commit && commit.xid() == xid
+                        ? Optional.of(included ? new Stop(Kind.AFTER, lsn) : leavingOut(lsn))
+                        : Optional.empty();
             case RestorePoint(String name) ->
                 when(mark instanceof Named named && named.name().equals(name), Kind.AFTER, lsn);
             case Position(Lsn wanted) ->
-                when(lsn.equals(wanted), Kind.AFTER, lsn)
-                        .or(() -> when(lsn.isAfter(wanted), Kind.BEFORE, new Lsn(wanted.position() + 1)));
+                when(lsn.equals(wanted) && !(mark instanceof LogMark.Restart), Kind.AFTER, lsn)
+                        .or(() -> when(lsn.isAfter(wanted), Kind.BEFORE, lsn));
             case EndOfBackup _ -> backupEnd.flatMap(end -> when(!end.isAfter(lsn), Kind.CONSISTENT, end));
             case Latest _ -> Optional.empty();
         };
@@ -90,12 +152,19 @@ public final class TargetSearch {
     }
 
     private void restored(LogMark mark) {
+        drops.restored(mark);
+        if (!(mark instanceof LogMark.Restart)) {
+            lastPossibleStop = mark.lsn();
+        }
+        if (mark instanceof Commit || (mark instanceof LogMark.TwoPhase step && !isAfterTarget(step.time()))) {
+            lastAcknowledged = mark.lsn();
+        }
         if (mark instanceof Limits(Lsn _, Map<String, Integer> values)) {
             values.forEach((name, value) -> limits.merge(name, value, Math::max));
         }
         if (mark instanceof Commit commit) {
             last = Optional.of(commit);
-            if (commit.removedFiles() > 0) {
+            if (commit.removesData()) {
                 removalsIn.add(commit);
             }
             if (removalsIn.size() > FEW) {
@@ -104,12 +173,16 @@ public final class TargetSearch {
         }
     }
 
+    private boolean isAfterTarget(Instant time) {
+        return target instanceof Time(var wanted) && time.isAfter(wanted);
+    }
+
     private void left(LogMark mark) {
         if (mark instanceof Commit commit) {
             if (next.size() < FEW) {
                 next.add(commit);
             }
-            if (commit.removedFiles() > 0 && removalsOut.size() < FEW) {
+            if (commit.removesData() && removalsOut.size() < FEW) {
                 removalsOut.add(commit);
             }
         }
@@ -127,6 +200,11 @@ public final class TargetSearch {
                 && backupEnd
                         .filter(end -> !stop.get().includes(new Lsn(end.position() - 1)))
                         .isPresent();
+    }
+
+    /** A {@code DROP DATABASE} that the stop would leave half done.  */
+    public Optional<DatabaseDrops.Drop> unfinishedDrop() {
+        return stop.flatMap(drops::unfinishedAt);
     }
 
     /** The commits on both sides of the stop; without one, the last ones of the log. */

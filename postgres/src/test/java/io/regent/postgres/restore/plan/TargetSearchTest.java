@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.postgres.restore.plan.LogMark.Commit;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.TimelineHistory;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,34 +20,125 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TargetSearchTest {
 
     private static final String LOG = """
-            tx:        700, lsn: 0/02000060, prev 0/02000028, desc: COMMIT 2027-01-03 13:00:00.000001 UTC
-            tx:          0, lsn: 0/02000100, prev 0/020000D8, desc: BACKUP_END 0/2000028
-            tx:          0, lsn: 0/03000028, prev 0/02000100, desc: PARAMETER_CHANGE max_connections=300 max_worker_processes=8 max_wal_senders=10 max_prepared_xacts=5 max_locks_per_xact=64 wal_level=replica
-            tx:        701, lsn: 0/03000100, prev 0/03000028, desc: COMMIT 2027-01-03 13:04:00.500000 UTC; inval msgs: catcache 7
-            tx:          0, lsn: 0/03000200, prev 0/03000100, desc: RESTORE_POINT before: the 'big' one
-            tx:        703, lsn: 0/03000280, prev 0/03000200, desc: ABORT 2027-01-03 13:04:30.000000 UTC; rels: base/5/16400
-            tx:          0, lsn: 0/03000300, prev 0/03000280, desc: COMMIT_PREPARED 702: 2027-01-03 13:05:00.000000 UTC
-            tx:        704, lsn: 0/03000400, prev 0/03000300, desc: COMMIT 2027-01-03 13:06:12.402113 UTC; rels: base/5/16384 base/5/16387; dropped stats: 2/5/16384
-            tx:          0, lsn: 0/03000500, prev 0/03000400, desc: FPI_FOR_HINT , blkref #0: rel 1663/5/1259 blk 0 FPW
-            tx:          0, lsn: 0/03000600, prev 0/03000500, desc: SWITCH
-            tx:          0, lsn: 0/04000028, prev 0/03000600, desc: CHECKPOINT_SHUTDOWN redo 0/4000028; tli 1; prev tli 1
+            0/02000060 700 Transaction COMMIT 2027-01-03 13:00:00.000001 UTC
+            0/02000100   0 XLOG        BACKUP_END 0/2000028
+            0/03000028   0 XLOG        PARAMETER_CHANGE max_connections=300 max_worker_processes=8 max_wal_senders=10 max_prepared_xacts=5 max_locks_per_xact=64 wal_level=replica
+            0/03000100 701 Transaction COMMIT 2027-01-03 13:04:00.500000 UTC; inval msgs: catcache 7
+            0/03000200   0 XLOG        RESTORE_POINT before: the 'big' one
+            0/03000280 703 Transaction ABORT 2027-01-03 13:04:30.000000 UTC; rels: base/5/16400
+            0/03000300   0 Transaction COMMIT_PREPARED 702: 2027-01-03 13:05:00.000000 UTC
+            0/03000400 704 Transaction COMMIT 2027-01-03 13:06:12.402113 UTC; rels: base/5/16384 base/5/16387; dropped stats: 2/5/16384
+            0/03000500   0 XLOG        FPI_FOR_HINT , blkref #0: rel 1663/5/1259 blk 0 FPW
+            0/03000600   0 XLOG        SWITCH
+            0/04000028   0 XLOG        CHECKPOINT_SHUTDOWN redo 0/4000028; tli 1; prev tli 1
+            """;
+
+    /** Transaction 711 commits while 710 drops a database. */
+    private static final String DROP = """
+            0/02000100   0 XLOG        BACKUP_END 0/2000028
+            0/03000100 709 Transaction COMMIT 2027-01-03 13:00:00.000000 UTC
+            0/03000200   0 Heap        INPLACE off: 5, blkref #0: rel 1664/0/1262 blk 0 FPW
+            0/03000280   0 Heap        INPLACE off: 2, blkref #0: rel 1664/0/1262 blk 0
+            0/03000300 710 Heap        DELETE xmax: 710, off: 5, infobits: [KEYS_UPDATED], flags: 0x00, blkref #0: rel 1664/0/1262 blk 0
+            0/03000400 711 Transaction COMMIT 2027-01-03 13:00:06.000000 UTC
+            0/03000500 710 Database    DROP dir 1663/16384
+            0/03000600 710 Transaction COMMIT 2027-01-03 13:00:08.000000 UTC; inval msgs: catcache 21; sync
+            0/03000700 712 Transaction PREPARE gid early: 2027-01-03 13:00:09.000000 UTC
+            0/03000800 713 Transaction PREPARE gid late: 2027-01-03 13:00:11.000000 UTC
+            0/03000900 714 Transaction COMMIT 2027-01-03 13:00:12.000000 UTC
             """;
 
     private static TargetSearch search(String target) {
+        return search(target, LOG);
+    }
+
+    /** @param records one in each line: LSN, transaction, resource manager, description */
+    private static TargetSearch search(String target, String records) {
         var search =
                 new TargetSearch(RestoreTarget.parse(target).orElseThrow(), Lsn.parse("0/2000028"), Optional.empty());
-        LOG.lines()
-                .flatMap(line -> LogMark.parse("rmgr: XLOG len (rec/tot): 34/ 34, " + line).stream())
-                .forEach(search::see);
-        search.endsAt(Lsn.parse("0/5000000"));
+        records.lines().map(record -> record.split(" +", 4)).forEach(words -> {
+            String line = "rmgr: %-11s len (rec/tot):     34/    34, tx: %10s, lsn: %s, prev %s, desc: %s"
+                    .formatted(words[2], words[1], words[0], search.position(), words[3]);
+            search.see(LogMark.parse(line, search.position()).orElseThrow());
+        });
+        search.reached(Lsn.parse("0/5000000"));
+        search.endOfWal();
         return search;
     }
 
     @ParameterizedTest
+    @CsvSource({"2027-01-03T13:00:01Z, 0/3000100", "xid:710, 0/3000600", "2027-01-03T13:00:10Z, 0/3000700"})
+    void a_stop_before_or_after_a_drop_database_has_all_that_was_acknowledged(String target, String last) {
+        TargetSearch search = search(target, DROP);
+
+        assertThat(search.stop()).contains(new Stop(Stop.Kind.AFTER, Lsn.parse(last)));
+        assertThat(search.unfinishedDrop()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"before:710", "xid:711", "2027-01-03T13:00:07Z"})
+    void a_stop_inside_a_drop_database_is_noticed(String target) {
+        assertThat(search(target, DROP).unfinishedDrop()).contains(new DatabaseDrops.Drop(710, Lsn.parse("0/3000200")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"710 Transaction ABORT", "0 XLOG END_OF_RECOVERY"})
+    void an_interrupted_drop_database_does_not_rule_out_later_targets(String end) {
+        assertThat(search("xid:714", DROP.replace("710 Transaction COMMIT", end))
+                        .unfinishedDrop())
+                .isEmpty();
+    }
+
+    @Test
+    void an_old_vacuum_is_not_the_start_of_a_drop_database() {
+        String records = """
+        0/03000100   0 Heap        INPLACE off 5, blkref #0: rel 1664/0/1262 blk 0
+        0/03000200 708 Transaction COMMIT 2027-01-03 12:00:00.000000 UTC
+        0/03000280 709 Transaction COMMIT 2027-01-03 13:00:00.000000 UTC
+        0/03000300 710 Heap        DELETE off 5 flags 0x00 KEYS_UPDATED , blkref #0: rel 1664/0/1262 blk 0
+        """;
+
+        assertThat(search("xid:709", records).unfinishedDrop()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"latest", "backup:any"})
+    void a_backup_that_ends_with_the_wal_is_recovered_to_its_last_record(String target) {
+        Lsn last = Lsn.parse("0/2000110");
+        Lsn end = Lsn.parse("0/2000148");
+        var search = new TargetSearch(RestoreTarget.parse(target).orElseThrow(), last, Optional.of(end));
+        search.see(new LogMark.Other(last));
+        search.reached(end);
+        search.endOfWal();
+
+        assertThat(search.stop()).contains(new Stop(Stop.Kind.AFTER, last));
+        assertThat(search.stopsTooEarly()).isFalse();
+    }
+
+    @Test
+    void the_commit_of_a_drop_database_is_named() {
+        assertThat(search("latest", DROP).commits().removalsIn())
+                .singleElement()
+                .satisfies(commit -> {
+                    assertThat(commit.xid()).isEqualTo(710);
+                    assertThat(Commit.read(commit.text()).dropsDatabase()).isTrue();
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AFTER, 0/3000100, 1", "AFTER, 0/3000200, 2", "BEFORE, 0/3000200, 2", "CONSISTENT, 0/3000200, 1"})
+    void a_recovery_follows_the_timeline_of_the_last_record_that_it_reads(Stop.Kind kind, String lsn, int timeline) {
+        var history = TimelineHistory.parse(new Timeline(3), "1 0/3000200\n2 0/9000000");
+
+        assertThat(new Stop(kind, Lsn.parse(lsn)).timelineIn(history)).isEqualTo(new Timeline(timeline));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            2027-01-03T13:05:00Z             | BEFORE     | 0/3000400 | 702 | 704
-            2027-01-03T13:04:59.999999Z      | BEFORE     | 0/3000300 | 701 | 702
-            before:704                       | BEFORE     | 0/3000400 | 702 | 704
+            2027-01-03T13:05:00Z             | AFTER      | 0/3000300 | 702 | 704
+            2027-01-03T13:04:59.999999Z      | AFTER      | 0/3000100 | 701 | 702
+            before:704                       | AFTER      | 0/3000300 | 702 | 704
+            before:701                       | BEFORE     | 0/3000028 | 700 | 701
             " XID: 702 "                     | AFTER      | 0/3000300 | 702 | 704
             xid:4294967997                   | AFTER      | 0/3000100 | 701 | 702
             "name:before: the 'big' one"     | AFTER      | 0/3000200 | 701 | 702
@@ -65,7 +158,7 @@ class TargetSearchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2027-01-03T13:06:12.402113Z", "xid:703", "name:before", "0/3000601"})
+    @ValueSource(strings = {"2027-01-03T13:06:12.402113Z", "xid:703", "name:before", "0/4000029"})
     void what_the_log_does_not_go_beyond_has_no_stop(String target) {
         assertThat(search(target).stop()).isEmpty();
     }
@@ -84,7 +177,7 @@ class TargetSearchTest {
 
     @Test
     void commits_that_remove_files_are_told_on_both_sides_and_aborts_are_not() {
-        var drop = new Commit(Lsn.parse("0/3000400"), 704, Instant.parse("2027-01-03T13:06:12.402113Z"), 2);
+        var drop = new Commit(Lsn.parse("0/3000400"), 704, Instant.parse("2027-01-03T13:06:12.402113Z"), 2, false);
 
         assertThat(search("latest").commits().removalsIn()).containsExactly(drop);
         assertThat(search("xid:701").commits().removalsOut()).containsExactly(drop);
@@ -117,6 +210,7 @@ class TargetSearchTest {
         var plan = new RestorePlan(
                 new RestoreTarget.RestorePoint("before: the 'big' one"),
                 new Timeline(3),
+                new Timeline(2),
                 new RestorePlan.Base("Barman", "20270103T020000", Optional.of(Instant.EPOCH), OptionalLong.of(5)),
                 new RestorePlan.Log(17, 1),
                 search.stop().orElseThrow(),
@@ -124,5 +218,11 @@ class TargetSearchTest {
                 Map.of("max_connections", 300));
 
         assertThat(RestorePlan.of(plan.fields())).isEqualTo(plan);
+
+        var released = new HashMap<>(plan.fields());
+        released.remove("recovery_timeline");
+        assertThat(RestorePlan.of(released).recoveryTimeline())
+                .as("of a plan that release 85f8cc51 has stored")
+                .isEqualTo(plan.timeline());
     }
 }

@@ -1,0 +1,20 @@
+package io.regent.agent.backup;
+
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.postgres.restore.DataExchange;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Why {@code regentctl restore} refuses a cluster with this member. The restore and the member's report use the same answer. */
+public final class RestoreObstacle {
+
+    private RestoreObstacle() {}
+
+    /** Empty when there is none. Reads the data directory. */
+    public static Optional<String> of(LiveSettings settings) throws IOException {
+        return settings.file().citus().isPresent()
+                ? Optional.of("It is of a Citus cluster, whose groups would not fit together any more")
+                : new DataExchange(ServerConfiguration.of(settings)).obstacle();
+    }
+}

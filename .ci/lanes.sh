@@ -22,7 +22,7 @@ run_lanes() {
     lane build      normal    -         -               maven -T 1C -P '!format' -DskipTests "$phase"
     lane linters    low       -         -               .ci/lint
     lane format     low       linters   -               bare_maven spotless:check
-    lane postgres   normal    -         watchdog        "${tests[@]}" -Dskip.postgres=false -pl postgres
+    lane postgres   low       -         watchdog        "${tests[@]}" -Dskip.postgres=false -pl postgres
     lane dcs        normal    -         agent-settings  "${tests[@]}" -Dskip.dcs=false -T 3 -pl dcs,restapi,watchdog -am
     lane agent      normal    postgres  distribution    "${tests[@]}" -Dskip.agent=false -T 2 -pl agent/distribution -am
     lane "$last"    normal    build     -               "${tests[@]}"

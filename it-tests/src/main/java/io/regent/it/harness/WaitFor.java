@@ -65,7 +65,7 @@ public final class WaitFor {
             long now = System.nanoTime();
             long usual = Math.clamp((long) (SHARE * (now - start)), SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos());
             pause(Pace.of(
-                    usual, Math.clamp(PAUSE_PER_POLL * (now - polled), usual, LONGEST_PAUSE_AFTER_POLL.toNanos())));
+                    usual, Math.clamp(PAUSE_PER_POLL * (now - polled), 2 * usual, LONGEST_PAUSE_AFTER_POLL.toNanos())));
         }
         // the summary of a run shows the message alone
         String cause = last == null ? "" : "; last error: " + last;

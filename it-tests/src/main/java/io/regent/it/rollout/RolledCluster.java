@@ -157,7 +157,7 @@ public final class RolledCluster {
     }
 
     /** The standbys first, and one of them leads in the end. */
-    void moreConnections() throws SQLException {
+    public void moreConnections() throws SQLException {
         Node leader = members.awaitLeader();
 
         assertThat(rollout(members, "run", "-p", "max_connections=70").orFail())
@@ -198,7 +198,7 @@ public final class RolledCluster {
                 .orFail();
         WaitFor.until("the console to show that it is done", PATIENCE.multipliedBy(2), () -> {
             var shown = Rest.get(console + "/now").json().path("rollout");
-            return shown.path("what").asText().contains("60->50")
+            return shown.path("what").asText().contains("->50")
                     && shown.findValuesAsText("state").equals(List.of("done", "done", "done", "done"));
         });
 

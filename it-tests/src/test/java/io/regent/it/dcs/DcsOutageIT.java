@@ -29,6 +29,7 @@ class DcsOutageIT {
 
     @Test
     @Spec("HA-070")
+    @FullRun.Only
     void a_primary_that_cannot_renew_its_lease_stops_writing_before_the_lease_ends() {
         var processCluster = clusters.prepared(2);
         agents_that_start_without_the_dcs_wait_for_it(processCluster);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.AgentsStore;
@@ -31,7 +32,7 @@ class EmbeddedStoreIT {
     final Clusters clusters = new Clusters();
 
     /**
-     * One cluster lives through all of it, because each beginning costs a bootstrap: the move from etcd as docs/migration.md tells it, a
+     * One cluster lives through all of it, because each beginning costs a bootstrap: a
      * switchover, a witness in the place of a member, the loss of the member that leads both the cluster and the store, and the loss of the
      * store's majority.
      */
@@ -39,10 +40,11 @@ class EmbeddedStoreIT {
     @Spec({"HA-054", "CFG-079"})
     void three_agents_carry_their_own_store_and_two_need_a_witness() throws Exception {
         var store = new AgentsStore(clusters.workspace(), 3);
-        var processCluster = ProcessCluster.start(
-                clusters.workspace(), SettingsOfCluster.QUICK, Collections.nCopies(3, Product.REGENT));
+        var processCluster = ProcessCluster.prepare(
+                clusters.workspace(), store::section, SettingsOfCluster.QUICK, Collections.nCopies(3, Product.REGENT));
+        processCluster.startAgents();
         processCluster.acknowledgeOnTwoNodes();
-        moveFromEtcd(processCluster, store);
+
         try (var writer = Writer.start(processCluster.nodes())) {
             var leaderOfBoth = node(processCluster, store, leaderOfStore(processCluster));
             if (processCluster.awaitLeader() != leaderOfBoth) {
@@ -81,8 +83,13 @@ class EmbeddedStoreIT {
         }
     }
 
-    /** PostgreSQL notices nothing, and the dynamic configuration comes along. */
-    private static void moveFromEtcd(ProcessCluster processCluster, AgentsStore store) throws IOException {
+    /** Follows docs/migration.md. */
+    @Test
+    @FullRun.Only
+    void a_cluster_moves_from_etcd_with_its_dynamic_configuration_and_without_a_restart() throws IOException {
+        var store = new AgentsStore(clusters.workspace(), 3);
+        var processCluster = clusters.of(3);
+        processCluster.acknowledgeOnTwoNodes();
         var leader = processCluster.awaitLeader();
         var servers = processCluster.nodes().stream().map(Node::postmaster).toList();
         var config = InProcessRegentctl.run(processCluster, "show-config").orFail();

@@ -74,6 +74,7 @@ class MixedClusterIT {
     }
 
     @Test
+    @FullRun.Only
     void patroni_and_regent_consent_to_a_leader_of_the_other_without_the_dcs() throws Exception {
         var processCluster = clusters.shared(MEMBERS);
         processCluster.configure("{\"failsafe_mode\":true}");

@@ -5,6 +5,7 @@ import static io.regent.it.harness.Product.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
@@ -30,6 +31,7 @@ class ShortLeaseIT {
 
     @Test
     @Spec("CFG-004")
+    @FullRun.Only
     void the_lease_is_short_once_patroni_has_left_and_ordinary_while_an_agent_is_replaced() throws IOException {
         assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
         var cluster = clusters.of(List.of(REGENT, PATRONI));

@@ -4,6 +4,7 @@ import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
@@ -129,6 +130,7 @@ class SynchronousIT {
     /** PostgreSQL there tells how far it has replayed, which is less than the other standby has. */
     @Test
     @Spec("HA-148")
+    @FullRun.Only
     void a_commit_that_only_a_restarted_standby_has_outlives_the_leader() throws Exception {
         var processCluster = clusters.shared(3);
         processCluster.configure("{\"synchronous_mode\": \"quorum\"}");

@@ -16,12 +16,14 @@ class RolloutIT {
 
     @Test
     @FullRun.Only
-    void agents_are_replaced_while_a_client_writes() throws Exception {
+    void agents_are_replaced_and_the_console_lowers_a_limit_while_a_client_writes() throws Exception {
         var cluster = RolledCluster.withOlderAgents(clusters.workspace());
         cluster.synchronous("on");
 
         try (var writer = Writer.start(cluster.members().nodes())) {
             cluster.agentsAreReplaced();
+            cluster.moreConnections();
+            cluster.fewerConnectionsByTheConsole();
 
             writer.awaitProgress();
             assertThat(writer.missingOn(cluster.members().awaitLeader())).isEmpty();
@@ -35,7 +37,6 @@ class RolloutIT {
         try (var writer = Writer.start(cluster.members().nodes())) {
             cluster.aStandbyDoesNotComeBack();
             cluster.anotherBuildIsInstalled();
-            cluster.fewerConnectionsByTheConsole();
 
             writer.awaitProgress();
             assertThat(writer.missingOn(cluster.members().awaitLeader())).isEmpty();

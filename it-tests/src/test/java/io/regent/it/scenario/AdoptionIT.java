@@ -37,21 +37,18 @@ class AdoptionIT {
 
     @Test
     @Spec({"CFG-166", "IF-002", "LES-062"})
+    @FullRun.Only
     void agents_that_are_killed_and_start_anew_change_nothing_of_their_servers_whatever_the_mode() throws Exception {
         var processCluster = clusters.of(2);
         var leader = processCluster.awaitLeader();
         String standby = processCluster.replicas().getFirst().name();
         processCluster.configure("{\"postgresql\": {\"parameters\": {\"max_connections\": 60}}}");
-        if (FullRun.isOn()) {
-            startAgentsAnew(processCluster);
-        }
+        startAgentsAnew(processCluster);
         processCluster.configure("{\"synchronous_mode\": true}");
         processCluster.awaitStandbyNames("\"%s\"".formatted(standby));
         startAgentsAnew(processCluster);
         processCluster.pause();
-        if (FullRun.isOn()) {
-            startAgentsAnew(processCluster);
-        }
+        startAgentsAnew(processCluster);
         processCluster.configure("{\"synchronous_mode\": \"quorum\"}");
         processCluster.awaitStandbyNames("ANY 1 (\"%s\")".formatted(standby));
         startAgentsAnew(processCluster);

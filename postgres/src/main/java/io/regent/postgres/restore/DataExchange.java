@@ -115,7 +115,10 @@ public final class DataExchange {
             links.layInto(place);
             marker.clear();
         }
-        if (!isEmpty(place)) {
+        // What an earlier attempt has left is not data, although lost+found on the WAL volume keeps it from counting as
+        // empty.
+        boolean isSetAside = last(id).isPresent() && isVacant();
+        if (!isEmpty(place) && !isSetAside) {
             FileMoves.rename(place, vacant(id));
         }
         FileMoves.make(place);

@@ -151,6 +151,22 @@ class DataExchangeTest {
     }
 
     @Test
+    void a_repeated_step_does_not_take_lost_and_found_on_the_wal_volume_for_data() throws Exception {
+        lay(Layout.LOG_ON_A_VOLUME);
+        Path lostAndFound = Files.createDirectory(volume.resolve("lost+found"));
+
+        exchange().setAside(ID);
+        exchange().setAside(ID);
+        exchange().putBack(ID);
+
+        assertThat(data.resolve("table")).hasContent("old");
+        assertThat(exchange().kept()).isEmpty();
+        Files.delete(lostAndFound);
+        assertHolds(data, "old");
+        assertLayout(Layout.LOG_ON_A_VOLUME);
+    }
+
+    @Test
     void a_log_that_was_half_moved_when_the_power_went_is_whole_in_the_end() throws Exception {
         lay(Layout.LOG_ON_A_VOLUME);
         Path kept = Files.move(data, folder.resolve("pg.before-restore-" + ID));

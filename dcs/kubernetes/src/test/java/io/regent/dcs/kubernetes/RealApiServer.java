@@ -22,6 +22,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
@@ -29,7 +33,9 @@ import javax.net.ssl.TrustManager;
 final class RealApiServer implements KubernetesUnderTest {
 
     private static final Duration TO_ANSWER = Duration.ofMinutes(2);
+    private static final Pattern NAMESPACE = Pattern.compile("/namespaces/([^/]+)/");
 
+    private final Set<String> namespaces = ConcurrentHashMap.newKeySet();
     private final int port = FreePorts.next();
     private final EtcdServer etcd = EtcdServer.start();
     private final StoreProcess process = new StoreProcess("kube-apiserver");
@@ -82,6 +88,11 @@ final class RealApiServer implements KubernetesUnderTest {
 
     @Override
     public void create(String collection, Map<String, Object> object) {
+        Matcher namespace = NAMESPACE.matcher(collection);
+        // since Kubernetes 1.23 the PodSecurity admission refuses a pod whose namespace does not exist
+        if (namespace.find() && namespaces.add(namespace.group(1))) {
+            create("/api/v1/namespaces", Map.of("metadata", Map.of("name", namespace.group(1))));
+        }
         ask(HttpCall.post(collection, Json.compact(object)));
     }
 

@@ -129,7 +129,6 @@ class RestoreAccidentsIT {
     }
 
     @Test
-    @FullRun.Only
     void all_machines_are_lost_at_every_step() throws Exception {
         String target = startAndMakeAMistake();
         restored.killAt("Checking on", "--to", target);

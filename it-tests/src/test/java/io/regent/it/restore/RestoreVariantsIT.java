@@ -33,8 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Other tools, versions and sizes; in {@code ./test restores}. */
-@FullRun.Only
+/** Other tools, versions and sizes; all of them in {@code ./test restores}. */
 class RestoreVariantsIT {
 
     private static final String A_PARAMETER = "    unix_socket_directories:";
@@ -49,6 +48,7 @@ class RestoreVariantsIT {
     @ParameterizedTest
     @CsvSource({"13, directory", "17, command", "18, directory", "19, create_replica_methods"})
     void plain_base_backups_are_restored(int version, String way) throws Exception {
+        FullRun.onlyUnless(version == 18);
         assumeTrue(PostgresVersions.present().containsKey(version), "PostgreSQL " + version + " cannot be had here");
         Path programs = PostgresVersions.server(version);
         var cluster = ProcessCluster.prepare(
@@ -90,6 +90,7 @@ class RestoreVariantsIT {
 
     /** There is no archive here: all of the log is one that the member still has. */
     @Test
+    @FullRun.Only
     void poolers_lead_to_the_restored_primary() throws Exception {
         var pooled = PooledCluster.start(clusters.workspace(), SettingsOfCluster.QUICK);
         ProcessCluster cluster = pooled.members();
@@ -157,6 +158,7 @@ class RestoreVariantsIT {
     /** What it prints is where the figures of the manual come from. */
     @ParameterizedTest
     @ValueSource(strings = {"pgbackrest", "barman"})
+    @FullRun.Only
     void a_gigabyte_is_restored(String tool) throws Exception {
         var cluster = ProcessCluster.prepare(
                 clusters.workspace(), SettingsOfCluster.DEFAULTS, List.of(Product.REGENT, Product.REGENT));

@@ -3,7 +3,7 @@ package io.regent.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
-import io.regent.ctl.restore.WriteHold;
+import io.regent.dcs.WriteHold;
 import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.util.List;

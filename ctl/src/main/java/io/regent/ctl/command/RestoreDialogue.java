@@ -2,7 +2,6 @@ package io.regent.ctl.command;
 
 import io.regent.ctl.restore.MemberSurvey;
 import io.regent.ctl.restore.RestoreText;
-import io.regent.ctl.restore.WriteHold;
 import io.regent.ctl.rollout.RolloutRun;
 import io.regent.ctl.session.Aborted;
 import io.regent.ctl.session.CommandContext;
@@ -14,6 +13,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.WriteHold;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.dcs.wire.RestoreRecord.Step;
 import io.regent.postgres.restore.plan.RestoreOrder;

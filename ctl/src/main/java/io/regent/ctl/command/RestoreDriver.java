@@ -1,7 +1,6 @@
 package io.regent.ctl.command;
 
 import io.regent.ctl.restore.RestoreText;
-import io.regent.ctl.restore.WriteHold;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.session.Terminal;
 import io.regent.dcs.Cluster;
@@ -10,6 +9,7 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
+import io.regent.dcs.WriteHold;
 import io.regent.dcs.wire.RestoreRecord;
 import io.regent.dcs.wire.RestoreRecord.Step;
 import io.regent.postgres.restore.plan.RestoreOrder;

@@ -1,9 +1,5 @@
-package io.regent.ctl.restore;
+package io.regent.dcs;
 
-import io.regent.dcs.Cluster;
-import io.regent.dcs.Member;
-import io.regent.dcs.MemberRole;
-import io.regent.dcs.MemberState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

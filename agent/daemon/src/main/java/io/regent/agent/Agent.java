@@ -218,15 +218,15 @@ public class Agent implements AutoCloseable {
             Journal journal,
             Entrance entrance,
             Runnable reload) {
-        var changes = new ChangeSignal();
+        var changes = new ChangeSignal(clock);
         var callbacks = new Callbacks(settings, surroundings.programs(), clock);
         var server = new ServerReload(settings, postgres, callbacks::reloaded);
         var peers = new PeerPoll(clock, components.keeper(), surroundings.members()::get);
         Citus citus = surroundings.citus().get();
         var reloader = new Reloader(components, server, citus);
-        var restore = new RestoreOrders(components);
+        var restore = new RestoreOrders(components, surroundings.restoreFiles());
         var operations = new NodeOperations(components, leadership, board, changes, peers, citus, restore, reload);
-        var backups = new Backups(settings, board, postgres::archive, surroundings.clocks());
+        var backups = new Backups(settings, board, surroundings.backups(), surroundings.clocks());
         var status = new PresentStatus(
                 clock,
                 board,

@@ -5,6 +5,7 @@ import io.regent.agent.address.HeldAddresses;
 import io.regent.agent.address.LinuxAddresses;
 import io.regent.agent.address.ReaderAddress;
 import io.regent.agent.address.SharedAddress;
+import io.regent.agent.backup.LocalBackupAccess;
 import io.regent.agent.citus.Citus;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.Backends;
@@ -21,7 +22,9 @@ import io.regent.agent.loop.Reloader;
 import io.regent.agent.member.MemberClients;
 import io.regent.agent.observation.LocalDataDisk;
 import io.regent.agent.pooler.Poolers;
+import io.regent.agent.pooler.PsqlConnector;
 import io.regent.agent.program.LocalPrograms;
+import io.regent.agent.restore.LocalRestoreFiles;
 import io.regent.agent.service.Hangup;
 import io.regent.agent.service.ServiceReport;
 import io.regent.agent.service.Signals;
@@ -223,8 +226,16 @@ final class Daemon {
                         file.postgresql().dataDir(),
                         file.regent().runtimeDirectory()),
                 () -> Citus.of(settings, path -> Backends.open(file, path), members::current, clocks.monotonic()),
-                (store, wakeAt) ->
-                        Poolers.of(settings, store, members::current, new LocalPrograms(), clocks.monotonic(), wakeAt));
+                new LocalBackupAccess(settings, postgres),
+                new LocalRestoreFiles(settings, clocks.monotonic()),
+                (store, wakeAt) -> Poolers.of(
+                        settings,
+                        store,
+                        members::current,
+                        new PsqlConnector(settings),
+                        new LocalPrograms(),
+                        clocks.monotonic(),
+                        wakeAt));
     }
 
     /** An agent that has none goes on without it, and says so. */

@@ -1,6 +1,7 @@
 package io.regent.agent;
 
 import io.regent.agent.address.HostAddresses;
+import io.regent.agent.backup.BackupAccess;
 import io.regent.agent.citus.Citus;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.DynamicConfigFile;
@@ -9,6 +10,7 @@ import io.regent.agent.fence.Supervision;
 import io.regent.agent.observation.DataDisk;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.program.OperatorPrograms;
+import io.regent.agent.restore.RestoreFiles;
 import io.regent.dcs.ClusterStore;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.Deadline;
@@ -44,4 +46,6 @@ public record Surroundings(
         HostAddresses addresses,
         CleanShutdown cleanShutdown,
         Supplier<Citus> citus,
+        BackupAccess backups,
+        RestoreFiles restoreFiles,
         BiFunction<ClusterStore, Consumer<Deadline>, Poolers> poolers) {}

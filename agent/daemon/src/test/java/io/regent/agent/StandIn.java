@@ -1,5 +1,6 @@
 package io.regent.agent;
 
+import io.regent.agent.backup.LocalBackupAccess;
 import io.regent.agent.citus.Citus;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.Backends;
@@ -15,6 +16,7 @@ import io.regent.agent.journal.DecisionLog;
 import io.regent.agent.observation.LocalDataDisk;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.program.LocalPrograms;
+import io.regent.agent.restore.LocalRestoreFiles;
 import io.regent.agent.view.Memory;
 import io.regent.agent.waiting.TurnSchedule;
 import io.regent.dcs.ClusterKey;
@@ -142,6 +144,8 @@ public final class StandIn {
                     public void leave() {}
                 },
                 () -> Citus.NONE,
+                new LocalBackupAccess(settings, postgres),
+                new LocalRestoreFiles(settings, Clocks.system().monotonic()),
                 (_, _) -> Poolers.NONE);
     }
 

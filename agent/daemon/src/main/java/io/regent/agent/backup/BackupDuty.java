@@ -1,8 +1,8 @@
 package io.regent.agent.backup;
 
+import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.MonotonicClock;
 import io.regent.dcs.backup.BackupNote;
 import io.regent.dcs.backup.Catalogue;
 import io.regent.postgres.backup.BackupTool;
@@ -33,7 +33,7 @@ final class BackupDuty {
             MemberName me,
             LocalLog log,
             Supplier<Optional<String>> restoreObstacle,
-            MonotonicClock clock,
+            MachineClock clock,
             Errands errands) {
         this.restoreObstacle = restoreObstacle;
         this.claim = new RoleClaim(me);

@@ -1,7 +1,7 @@
 package io.regent.agent.backup;
 
 import io.regent.agent.backup.Errand.End;
-import io.regent.dcs.MonotonicClock;
+import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.backup.BackupNote.Failure;
 import io.regent.dcs.backup.BackupNote.Taken;
 import io.regent.postgres.BackupKind;
@@ -28,13 +28,15 @@ final class BackupRuns {
 
     private record Running(Errand<WalPosition> errand, ProgressMeter.Run run) {}
 
+    private final MachineClock clock;
     private final ProgressMeter meter;
     private final Errands errands;
     private Optional<Running> running = Optional.empty();
     private Optional<Failure> failure = Optional.empty();
     private Optional<Taken> taken = Optional.empty();
 
-    BackupRuns(MonotonicClock clock, Errands errands) {
+    BackupRuns(MachineClock clock, Errands errands) {
+        this.clock = clock;
         this.meter = new ProgressMeter(clock::nanos);
         this.errands = errands;
     }
@@ -114,7 +116,7 @@ final class BackupRuns {
     /** Returns when no process of it is left, or the time is up. */
     void await(Duration atMost) throws InterruptedException {
         if (running.isPresent()) {
-            running.get().errand().await(atMost);
+            running.get().errand().await(clock, atMost);
         }
     }
 }

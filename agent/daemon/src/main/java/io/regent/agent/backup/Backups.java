@@ -3,10 +3,8 @@ package io.regent.agent.backup;
 import io.regent.agent.clock.Alarm;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.LiveSettings;
-import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.backup.BackupNote;
-import io.regent.postgres.LogArchive;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.restapi.StatusSource;
 import io.regent.settings.AgentSettings;
@@ -14,7 +12,6 @@ import io.regent.settings.BackupSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,15 +26,15 @@ public final class Backups implements AutoCloseable {
 
     private final LiveSettings settings;
     private final StatusSource status;
-    private final Supplier<LogArchive> archive;
+    private final BackupAccess access;
     private final Clocks clocks;
     private Optional<Shift> shift = Optional.empty();
 
     /** Nothing runs yet. */
-    public Backups(LiveSettings settings, StatusSource status, Supplier<LogArchive> archive, Clocks clocks) {
+    public Backups(LiveSettings settings, StatusSource status, BackupAccess access, Clocks clocks) {
         this.settings = settings;
         this.status = status;
-        this.archive = archive;
+        this.access = access;
         this.clocks = clocks;
     }
 
@@ -73,13 +70,11 @@ public final class Backups implements AutoCloseable {
         private Optional<BackupTool> tool = Optional.empty();
 
         private BackupDuty newDuty() {
-            var log = new DataDirectoryLog(
-                    () -> ServerConfiguration.of(settings), () -> archive.get().isOn());
             var errands = new Errands(Thread.ofVirtual().factory(), alarm::ring);
             return new BackupDuty(
                     settings.file().name(),
-                    log,
-                    new ObstacleWatch(settings, errands)::poll,
+                    access.log(),
+                    new ObstacleWatch(access, errands)::poll,
                     clocks.monotonic(),
                     errands);
         }
@@ -133,7 +128,7 @@ public final class Backups implements AutoCloseable {
         private void adopt(AgentSettings inForce) {
             if (file.filter(known -> known == inForce).isEmpty()) {
                 file = Optional.of(inForce);
-                tool = inForce.backup().flatMap(_ -> ConfiguredTool.of(settings));
+                tool = inForce.backup().flatMap(_ -> access.tool());
                 duty.reconfigured();
             }
         }
@@ -142,7 +137,7 @@ public final class Backups implements AutoCloseable {
             closed = true;
             alarm.ring();
             try {
-                thread.join(TO_END);
+                clocks.monotonic().join(thread, TO_END);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

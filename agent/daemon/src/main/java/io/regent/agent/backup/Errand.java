@@ -1,5 +1,6 @@
 package io.regent.agent.backup;
 
+import io.regent.agent.clock.MachineClock;
 import io.regent.postgres.backup.BackupFailure;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,7 +69,7 @@ final class Errand<T> {
         thread.interrupt();
     }
 
-    void await(Duration atMost) throws InterruptedException {
-        thread.join(atMost);
+    void await(MachineClock clock, Duration atMost) throws InterruptedException {
+        clock.join(thread, atMost);
     }
 }

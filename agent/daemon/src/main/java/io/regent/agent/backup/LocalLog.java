@@ -9,7 +9,7 @@ import io.regent.postgres.wal.Timeline;
 import java.time.Instant;
 
 /** What the files of the local server tell of its log. Both may block, and may be called at the same time. */
-interface LocalLog {
+public interface LocalLog {
 
     /** The log that leads to a timeline, up to a position. */
     ExpectedLog expected(Timeline timeline, Lsn before) throws BackupFailure, InterruptedException;

@@ -1,6 +1,5 @@
 package io.regent.agent.backup;
 
-import io.regent.agent.configuration.LiveSettings;
 import io.regent.postgres.backup.BackupFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,13 +8,13 @@ import java.util.Optional;
 /** Keeps the latest {@link RestoreObstacle}. The check runs on another thread, because a disk may hang. */
 final class ObstacleWatch {
 
-    private final LiveSettings settings;
+    private final BackupAccess access;
     private final Errands errands;
     private Optional<Errand<Optional<String>>> check = Optional.empty();
     private Optional<String> known = Optional.empty();
 
-    ObstacleWatch(LiveSettings settings, Errands errands) {
-        this.settings = settings;
+    ObstacleWatch(BackupAccess access, Errands errands) {
+        this.access = access;
         this.errands = errands.unannounced();
     }
 
@@ -33,7 +32,7 @@ final class ObstacleWatch {
 
     private Optional<String> find() throws BackupFailure {
         try {
-            return RestoreObstacle.of(settings);
+            return access.restoreObstacle();
         } catch (IOException | UncheckedIOException e) {
             throw new BackupFailure("The data directory cannot be read", e);
         }

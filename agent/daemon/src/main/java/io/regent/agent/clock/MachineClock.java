@@ -2,7 +2,9 @@ package io.regent.agent.clock;
 
 import io.regent.dcs.MonotonicClock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,21 @@ public interface MachineClock extends MonotonicClock {
     default <T extends @Nullable Object> CompletableFuture<T> limited(
             CompletableFuture<T> answer, Duration limit, T otherwise) {
         return answer.completeOnTimeout(otherwise, Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS);
+    }
+
+    /** Waits for a result that never fails; empty when it does not come in time. The future stays as it is. */
+    default <T> Optional<T> await(CompletableFuture<T> result, Duration limit) throws InterruptedException {
+        try {
+            return limited(result.thenApply(Optional::of), limit, Optional.<T>empty())
+                    .get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("an awaited result has failed", e);
+        }
+    }
+
+    /** Waits for the end of a thread. */
+    default void join(Thread thread, Duration atMost) throws InterruptedException {
+        thread.join(atMost);
     }
 
     /** An alarm for one thread. */

@@ -1,27 +1,29 @@
 package io.regent.agent.operation;
 
+import io.regent.agent.clock.MachineClock;
+import io.regent.dcs.Deadline;
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Rings when the leader changed in the store, the request for another one, or what a member says of itself. */
 public final class ChangeSignal {
 
-    private static final long TO_SETTLE_NANOS = Duration.ofMillis(200).toNanos();
+    private static final Duration TO_SETTLE = Duration.ofMillis(200);
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition rung = lock.newCondition();
-    private long rings;
+    private final MachineClock clock;
+    private final AtomicReference<CompletableFuture<Boolean>> next = new AtomicReference<>(new CompletableFuture<>());
+
+    public ChangeSignal(MachineClock clock) {
+        this.clock = clock;
+    }
 
     /** Something changed. */
     public void ring() {
-        lock.lock();
-        try {
-            rings++;
-            rung.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        next.getAndSet(new CompletableFuture<>()).complete(true);
     }
 
     /**
@@ -29,21 +31,13 @@ public final class ChangeSignal {
      * look each time would be in its way.
      */
     void await(Duration atMost) {
-        lock.lock();
+        Deadline end = Deadline.after(clock.nanos(), atMost);
         try {
-            long heard = rings;
-            long left = atMost.toNanos();
-            while (rings == heard && left > 0) {
-                left = rung.awaitNanos(left);
-            }
-            left = Math.min(left, TO_SETTLE_NANOS);
-            while (left > 0) {
-                left = rung.awaitNanos(left);
+            if (clock.await(Objects.requireNonNull(next.get()), atMost).isPresent()) {
+                clock.sleep(Collections.min(List.of(end.leftAt(clock.nanos()), TO_SETTLE)));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -18,9 +18,6 @@ import io.regent.restapi.StatusSource;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -125,17 +122,13 @@ final class ServerRequests {
                 || !agentComponents.requests().withdraw(left));
     }
 
-    private static Outcome end(RequestInbox.Entry entry, Duration limit) {
+    private Outcome end(RequestInbox.Entry entry, Duration limit) {
         return within(entry.end(), limit).orElseGet(Outcome.StillUnderWay::new);
     }
 
-    private static <T> Optional<T> within(CompletableFuture<T> future, Duration limit) {
+    private <T> Optional<T> within(CompletableFuture<T> future, Duration limit) {
         try {
-            return Optional.of(future.get(limit.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (TimeoutException e) {
-            return Optional.empty();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a request never ends with an exception", e);
+            return agentComponents.clocks().monotonic().await(future, limit);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

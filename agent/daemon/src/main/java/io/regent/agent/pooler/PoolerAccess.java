@@ -2,12 +2,11 @@ package io.regent.agent.pooler;
 
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.LiveSettings;
-import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.program.OperatorPrograms;
 import io.regent.dcs.ClusterStore;
 import io.regent.dcs.HostPort;
 import io.regent.postgres.server.Program;
-import io.regent.restapi.client.MemberClient;
+import io.regent.restapi.client.MemberApi;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.PgbouncerSettings;
 import java.time.Duration;
@@ -24,14 +23,14 @@ import java.util.function.Supplier;
 record PoolerAccess(
         LiveSettings settings,
         ClusterStore store,
-        Supplier<MemberClient> members,
+        Supplier<? extends MemberApi> members,
+        PoolerConnector connector,
         OperatorPrograms programs,
         MachineClock clock) {
 
     /** Begins to connect. */
     PoolerProcesses open(PgbouncerSettings own, HostPort console) {
-        String psql = ServerConfiguration.of(settings).programs().command("psql");
-        return new PoolerProcesses(() -> PoolerConsole.open(psql, own, console, clock), clock);
+        return new PoolerProcesses(() -> new PoolerConsole(clock, connector.connect(own, console)), clock);
     }
 
     /** Until then another member leads if this one has died, and lets the clients go on by itself. */

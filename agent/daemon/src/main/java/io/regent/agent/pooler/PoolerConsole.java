@@ -1,34 +1,19 @@
 package io.regent.agent.pooler;
 
+import static io.regent.agent.pooler.PoolerConnector.BETWEEN_FIELDS;
+
 import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.Deadline;
-import io.regent.dcs.HostPort;
-import io.regent.postgres.files.Conninfo;
-import io.regent.postgres.server.ServerEnvironment;
-import io.regent.settings.PgbouncerSettings;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The admin console of one PgBouncer, in a dialogue with {@code psql}. The driver of Java cannot get in: it sends {@code extra_float_digits}, which a
- * PgBouncer refuses unless its operator has told it not to.
- *
- * <p>For one thread at a time.
- */
+/** The dialogue with the admin console of one PgBouncer. For one thread at a time. */
 final class PoolerConsole implements AutoCloseable {
 
     /** What came of a command. */
@@ -93,17 +78,11 @@ final class PoolerConsole implements AutoCloseable {
     /** How long an answer may take, the login included. */
     static final Duration ANSWER_LIMIT = Duration.ofSeconds(4);
 
-    /** Stands in no name. */
-    static final String BETWEEN_FIELDS = "\u001f";
-
     private static final Pattern VERSION =
             Pattern.compile("PgBouncer (\\d{1,4})\\.(\\d{1,4})[^" + BETWEEN_FIELDS + "]*");
-    private static final Duration TO_CONNECT = Duration.ofSeconds(3);
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private final MachineClock clock;
-    private final @Nullable Process process;
-    private final BlockingQueue<Optional<String>> lines = new LinkedBlockingQueue<>();
+    private final PoolerConnector.Session session;
 
     private int major;
     private int minor;
@@ -111,64 +90,14 @@ final class PoolerConsole implements AutoCloseable {
     /** An answer that comes late would be taken for that of the next command. */
     private Optional<Answer> timedOut = Optional.empty();
 
-    private PoolerConsole(MachineClock clock, @Nullable Process process) {
+    PoolerConsole(MachineClock clock, PoolerConnector.Session session) {
         this.clock = clock;
-        this.process = process;
-    }
-
-    /**
-     * Begins to connect, and does not wait for it. Whatever keeps it from connecting is the answer to the first command.
-     *
-     * @param psql the program
-     */
-    static PoolerConsole open(String psql, PgbouncerSettings settings, HostPort where, MachineClock clock) {
-        var builder = new ProcessBuilder(
-                        psql,
-                        "--no-psqlrc",
-                        "--no-password",
-                        "--no-align",
-                        "--field-separator=" + BETWEEN_FIELDS,
-                        "--pset=footer=off",
-                        Conninfo.empty()
-                                .with("host", where.host())
-                                .with("port", Integer.toString(where.port()))
-                                .with("user", settings.username())
-                                .with("dbname", "pgbouncer")
-                                .with("connect_timeout", Long.toString(TO_CONNECT.toSeconds()))
-                                .toString())
-                .redirectErrorStream(true);
-        ServerEnvironment.scrub(builder.environment());
-        // a PgBouncer refuses who sends options
-        builder.environment().remove("PGOPTIONS");
-        builder.environment().put("LC_ALL", "C");
-        settings.password().ifPresent(password -> builder.environment().put("PGPASSWORD", password));
-        try {
-            var console = new PoolerConsole(clock, builder.start());
-            Thread.ofVirtual().name("console of " + where).start(console::listen);
-            return console;
-        } catch (IOException e) {
-            var console = new PoolerConsole(clock, null);
-            console.lines.add(Optional.of(String.valueOf(e.getMessage())));
-            console.lines.add(Optional.empty());
-            return console;
-        }
-    }
-
-    private void listen() {
-        if (process == null) {
-            return;
-        }
-        try (var output = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            output.lines().forEach(line -> lines.add(Optional.of(line)));
-        } catch (IOException | RuntimeException e) {
-            lines.add(Optional.of(e.toString()));
-        }
-        lines.add(Optional.empty());
+        this.session = session;
     }
 
     /** Whether it can still be talked to, as far as this side knows. */
     boolean isOpen() {
-        return process != null && process.isAlive() && timedOut.isEmpty();
+        return session.isOpen() && timedOut.isEmpty();
     }
 
     /** Whether this is PgBouncer 1.{@code release} or newer; known after the first answer. */
@@ -183,7 +112,7 @@ final class PoolerConsole implements AutoCloseable {
 
     /** Gives a command. Its version, which is asked for after it, tells where the answer ends. */
     void send(String command) {
-        say(command + ";\nSHOW VERSION;\n");
+        session.send(command + ";\nSHOW VERSION;\n");
     }
 
     /**
@@ -197,14 +126,14 @@ final class PoolerConsole implements AutoCloseable {
         }
         var said = new ArrayList<String>();
         while (true) {
-            Optional<String> line =
-                    lines.poll(Math.max(0, end.leftAt(clock.nanos()).toNanos()), TimeUnit.NANOSECONDS);
-            if (line == null) {
+            Optional<String> line;
+            try {
+                line = session.nextLine(end.leftAt(clock.nanos()));
+            } catch (TimeoutException e) {
                 timedOut = Optional.of(new Answer.Silent("no answer within %d s".formatted(limit.toSeconds())));
                 return timedOut.get();
             }
             if (line.isEmpty()) {
-                lines.add(line);
                 return new Answer.Silent(said.isEmpty() ? "the connection is closed" : String.join(" ", said));
             }
             Matcher version = VERSION.matcher(line.get());
@@ -217,40 +146,8 @@ final class PoolerConsole implements AutoCloseable {
         }
     }
 
-    /** Who has ended takes no words any more, and has said why. */
-    private void say(String words) {
-        if (process == null) {
-            return;
-        }
-        try {
-            OutputStream input = process.getOutputStream();
-            input.write(words.getBytes(StandardCharsets.UTF_8));
-            input.flush();
-        } catch (IOException e) {
-            lines.add(Optional.empty());
-        }
-    }
-
-    /**
-     * Returns at once. A command that the pooler still works on goes on there: a pause that waits for transactions stays a pause, because only an
-     * interrupt, which this program is not sent, takes it back.
-     */
     @Override
     public void close() {
-        if (process == null) {
-            return;
-        }
-        Process child = process;
-        Thread.ofVirtual().name("farewell").start(() -> {
-            try (var input = child.getOutputStream()) {
-                input.flush();
-            } catch (IOException e) {
-                // it has ended before
-            }
-            child.onExit()
-                    .completeOnTimeout(child, FAREWELL.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-            child.destroyForcibly();
-        });
+        session.close();
     }
 }

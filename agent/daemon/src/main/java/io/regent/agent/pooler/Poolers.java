@@ -8,7 +8,7 @@ import io.regent.dcs.ClusterStore;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Outcome;
-import io.regent.restapi.client.MemberClient;
+import io.regent.restapi.client.MemberApi;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -76,11 +76,12 @@ public interface Poolers extends AutoCloseable {
     static Poolers of(
             LiveSettings settings,
             ClusterStore store,
-            Supplier<MemberClient> members,
+            Supplier<? extends MemberApi> members,
+            PoolerConnector connector,
             OperatorPrograms programs,
             MachineClock clock,
             Consumer<Deadline> wakeAt) {
-        return new PgBouncers(new PoolerAccess(settings, store, members, programs, clock), wakeAt);
+        return new PgBouncers(new PoolerAccess(settings, store, members, connector, programs, clock), wakeAt);
     }
 
     /** The agent ends. Blocks for some seconds at most, when clients would be left waiting for nobody. */

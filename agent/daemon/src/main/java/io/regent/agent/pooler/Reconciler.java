@@ -246,7 +246,7 @@ final class Reconciler {
     private synchronized boolean write(Cycle cycle, HostPort primary) throws IOException {
         return cycle.own().databasesFile().isPresent()
                 && !isOutdated(cycle)
-                && new DatabasesFile(cycle.own().databasesFile().get(), cycle.own()).pointTo(primary);
+                && access.connector().pointFileTo(cycle.own(), primary);
     }
 
     private synchronized boolean isOutdated(Cycle cycle) {
@@ -267,7 +267,7 @@ final class Reconciler {
         announcement = Optional.of(new Announcement(
                 primary, seen.revision(), Deadline.after(access.clock().nanos(), access.patience())));
         try {
-            new DatabasesFile(own.databasesFile().orElseThrow(), own).pointTo(primary);
+            access.connector().pointFileTo(own, primary);
             return Optional.empty();
         } catch (IOException e) {
             LOG.error(unwritable(own, e));

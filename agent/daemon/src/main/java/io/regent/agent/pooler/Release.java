@@ -246,7 +246,7 @@ final class Release {
     private boolean isTold(String apiUrl) {
         var request =
                 MemberRequest.to(MemberRequest.Method.POST, apiUrl, "pgbouncer").with(Map.of("leader", me.value()));
-        return switch (access.members().get().send(request, REPLY)) {
+        return switch (access.members().get().send(request, REPLY, REPLY)) {
             case RestAnswer.Replied(int status, String body, var _) -> {
                 if (status != OK) {
                     LOG.warn(

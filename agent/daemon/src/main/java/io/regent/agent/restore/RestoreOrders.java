@@ -40,10 +40,10 @@ public final class RestoreOrders {
     private final RestoreWork work;
     private Optional<Present> present = Optional.empty();
 
-    public RestoreOrders(AgentComponents components) {
+    public RestoreOrders(AgentComponents components, RestoreFiles files) {
         this.components = components;
         this.meter = new ProgressMeter(components.clocks().monotonic()::nanos);
-        this.work = new RestoreWork(components, meter);
+        this.work = new RestoreWork(components, files, meter);
     }
 
     /** Begins the order, or tells how far it is. */

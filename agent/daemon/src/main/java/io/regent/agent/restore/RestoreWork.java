@@ -1,8 +1,5 @@
 package io.regent.agent.restore;
 
-import io.regent.agent.backup.ConfiguredTool;
-import io.regent.agent.backup.RestoreObstacle;
-import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.dcs.Cluster;
@@ -16,15 +13,12 @@ import io.regent.postgres.StopMode;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.backup.BackupFailure;
-import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.progress.ProgressMeter;
-import io.regent.postgres.restore.DataExchange;
 import io.regent.postgres.restore.Restoration;
 import io.regent.postgres.restore.RestoreFailure;
 import io.regent.postgres.restore.RestoreWish;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestoreTarget;
-import io.regent.postgres.wal.ByteCount;
 import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,31 +28,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Carries out the orders of a restore with this member's settings, and words their results. */
-record RestoreWork(AgentComponents components, ProgressMeter meter) {
+record RestoreWork(AgentComponents components, RestoreFiles files, ProgressMeter meter) {
 
     private static final Duration NO_LIMIT = Duration.ofDays(365);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
-    private static final String NO_TOOL =
-            "No backup tool is known: there is no section backup, and none follows from bootstrap or create_replica_methods";
 
     Map<String, Object> survey() throws IOException {
-        var data = new DataExchange(live());
+        RestoreFiles.Survey found = files.survey();
         var survey = new LinkedHashMap<String, Object>();
-        RestoreObstacle.of(components.settings()).ifPresent(obstacle -> survey.put("obstacle", obstacle));
-        ConfiguredTool.of(components.settings()).ifPresent(tool -> survey.put("tool", tool.name()));
-        survey.put("room", data.room());
-        survey.put("size", data.size());
-        survey.put("kept", data.kept().stream().map(Path::toString).toList());
+        found.obstacle().ifPresent(obstacle -> survey.put("obstacle", obstacle));
+        found.tool().ifPresent(tool -> survey.put("tool", tool));
+        survey.put("room", found.room());
+        survey.put("size", found.size());
+        survey.put("kept", found.kept().stream().map(Path::toString).toList());
         return survey;
     }
 
     Map<String, Object> carryOut(RestoreOrder order, RestoreRecord record, Cluster cluster)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
-        var data = new DataExchange(live());
         switch (order) {
             case SURVEY -> {
                 return survey();
@@ -68,18 +57,18 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
             }
             case SET_ASIDE -> {
                 stopServer();
-                data.setAside(id(record.id()));
+                files.setAside(id(record.id()));
             }
-            case SWAP -> data.swap(id(record.id()));
+            case SWAP -> files.swap(id(record.id()));
             case FINISH -> {
                 components.poolers().afterPromotion();
-                Restoration.discard(live());
+                files.discard();
             }
             case PUT_BACK -> {
-                return Map.of("too_late", !putBack(data, id(record.id())));
+                return Map.of("too_late", !putBack(id(record.id())));
             }
-            case DISCARD -> Restoration.discard(live());
-            case REMOVE -> data.remove(id(record.field("remove")));
+            case DISCARD -> files.discard();
+            case REMOVE -> files.remove(id(record.field("remove")));
         }
         components.turnTimer().wake();
         return Map.of();
@@ -95,25 +84,16 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
 
     private Map<String, Object> onTheCopy(RestoreOrder order, RestoreRecord record, Cluster cluster)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
-        Optional<String> obstacle = RestoreObstacle.of(components.settings());
-        if (obstacle.isPresent()) {
-            throw new RestoreFailure(obstacle.get());
-        }
         RestoreTarget target = RestoreTarget.parse(record.target())
                 .orElseThrow(() -> new RestoreFailure("'%s' is no target".formatted(record.target())));
         RestoreWish wish = wish(target, record.timeline(), cluster);
         try (var run = meter.begin(WorkProgress.Work.RESTORE, Optional.empty())) {
-            Restoration restoration = Restoration.of(id(record.id()), live(), tool(), run);
-            return withRoom(
-                    () -> switch (order) {
-                        case CHECK -> Map.of("plan", restoration.check(wish).fields());
-                        case RESTORE -> told(restoration.restore(wish));
-                        default -> Map.of("timeline", restoration.seal(wish).number());
-                    },
-                    () -> {
-                        restoration.makeRoom();
-                        return Map.of();
-                    });
+            String id = id(record.id());
+            return switch (order) {
+                case CHECK -> Map.of("plan", files.check(id, wish, run).fields());
+                case RESTORE -> told(files.restore(id, wish, run));
+                default -> Map.of("timeline", files.seal(id, wish, run).number());
+            };
         }
     }
 
@@ -132,7 +112,7 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         try (var run = meter.begin(WorkProgress.Work.RESTORE, Optional.empty())) {
             RestoreWish wish = wish(new RestoreTarget.Latest(), Optional.empty(), cluster);
-            return withRoom(() -> told(Restoration.rehearse(live(), tool(), wish, run)), Map::of);
+            return told(files.rehearse(wish, run));
         }
     }
 
@@ -144,24 +124,6 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
                 trial.databases().stream()
                         .map(found -> Map.of("name", found.database(), "tables", found.tables(), "rows", found.rows()))
                         .toList());
-    }
-
-    /** @param makeRoom is done when the work was ended for want of room */
-    private Map<String, Object> withRoom(RestoreJob.Work work, RestoreJob.Work makeRoom)
-            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
-        var data = new DataExchange(live());
-        var watch = new RoomWatch(data, components.clocks().monotonic());
-        try (watch) {
-            return work.run();
-        } catch (IOException | InterruptedException | RestoreFailure | BackupFailure e) {
-            if (!watch.hasTripped()) {
-                throw e;
-            }
-            Thread.interrupted();
-            makeRoom.run();
-            throw new RestoreFailure("The volume of %s was about to be full, so the copy is removed; %s are free now"
-                    .formatted(live().dataDir(), ByteCount.words(data.room())));
-        }
     }
 
     private static RestoreWish wish(RestoreTarget target, Optional<Timeline> timeline, Cluster cluster) {
@@ -202,8 +164,8 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
     }
 
     /** A start that was asked for before has to come to its end first. A server that still runs on the old data has nothing to get back. */
-    private boolean putBack(DataExchange data, String id) throws IOException, InterruptedException, RestoreFailure {
-        if (data.isSwapped(id)) {
+    private boolean putBack(String id) throws IOException, InterruptedException, RestoreFailure {
+        if (files.isSwapped(id)) {
             while (components.requests().waiting().isPresent()
                     || components.slot().running().isPresent()) {
                 components.clocks().monotonic().sleep(BETWEEN_LOOKS);
@@ -212,56 +174,10 @@ record RestoreWork(AgentComponents components, ProgressMeter meter) {
                 return false;
             }
         }
-        return data.putBack(id);
-    }
-
-    private BackupTool tool() throws RestoreFailure {
-        return ConfiguredTool.of(components.settings()).orElseThrow(() -> new RestoreFailure(NO_TOOL));
+        return files.putBack(id);
     }
 
     private PostgresSettings live() {
         return ServerConfiguration.of(components.settings());
-    }
-
-    /** Interrupts the thread that fills the live server's volume before that is full: a primary that cannot write its log ends. */
-    private static final class RoomWatch implements AutoCloseable {
-
-        private static final Logger LOG = LoggerFactory.getLogger(RestoreWork.class);
-        private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
-
-        private final Thread worker = Thread.currentThread();
-        private boolean closed;
-        private boolean tripped;
-
-        /** Watches on behalf of the calling thread. */
-        RoomWatch(DataExchange data, MachineClock clock) {
-            Thread.ofVirtual().name("room for a restore").start(() -> {
-                try {
-                    while (goesOn(data.isNearlyFull())) {
-                        clock.park(BETWEEN_LOOKS);
-                    }
-                } catch (IOException e) {
-                    LOG.warn("Restore: how much room is left cannot be told: {}", e.toString());
-                }
-            });
-        }
-
-        private synchronized boolean goesOn(boolean full) {
-            if (full && !closed) {
-                tripped = true;
-                worker.interrupt();
-            }
-            return !full && !closed;
-        }
-
-        /** Whether it has interrupted. */
-        synchronized boolean hasTripped() {
-            return tripped;
-        }
-
-        @Override
-        public synchronized void close() {
-            closed = true;
-        }
     }
 }

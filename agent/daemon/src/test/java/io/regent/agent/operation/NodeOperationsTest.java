@@ -8,6 +8,7 @@ import io.regent.agent.citus.Citus;
 import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.Samples;
+import io.regent.agent.restore.LocalRestoreFiles;
 import io.regent.agent.restore.RestoreOrders;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.DynamicConfig;
@@ -44,7 +45,7 @@ class NodeOperationsTest {
     @TempDir
     Path data;
 
-    private final ChangeSignal changes = new ChangeSignal();
+    private final ChangeSignal changes = new ChangeSignal(System::nanoTime);
     private final AtomicInteger reloads = new AtomicInteger();
 
     @AutoClose
@@ -63,7 +64,7 @@ class NodeOperationsTest {
                 changes,
                 new PeerPoll(node.clock, node.agentComponents.keeper(), () -> nobody),
                 Citus.NONE,
-                new RestoreOrders(node.agentComponents),
+                new RestoreOrders(node.agentComponents, new LocalRestoreFiles(node.settings, node.clock)),
                 reloads::incrementAndGet);
     }
 

@@ -107,7 +107,14 @@ class PgBouncersTest {
                 "{\"conn_url\": \"postgres://10.0.0.12:5432/postgres\", \"role\": \"primary\", \"pgbouncer\": \"10.0.0.12:6432\"}");
         var nobody = new MemberClient(new ClientAccess(Optional.empty(), ClientTls.DEFAULT));
         poolers = new PgBouncers(
-                new PoolerAccess(node.settings, node.store, () -> nobody, new LocalPrograms(), clock()), _ -> {});
+                new PoolerAccess(
+                        node.settings,
+                        node.store,
+                        () -> nobody,
+                        new PsqlConnector(node.settings),
+                        new LocalPrograms(),
+                        clock()),
+                _ -> {});
     }
 
     /** Runs like the real one, from where the clock of the views stands. */

@@ -37,7 +37,7 @@ class RestoreOrdersTest {
     void build() throws IOException {
         table = Files.createFile(Files.createDirectory(folder.resolve("data")).resolve("table"));
         node = new FakeNode(folder.resolve("data"));
-        orders = new RestoreOrders(node.agentComponents);
+        orders = new RestoreOrders(node.agentComponents, new LocalRestoreFiles(node.settings, node.clock));
     }
 
     private RestoreRecord begun() {

@@ -32,7 +32,7 @@ record Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring, S
         this(members, length, kinds, wiring, Oracle::always);
     }
 
-    /** The same histories under O1 to O11. The oracles of outages still complain about one random history in a hundred. */
+    /** The same histories without the oracles of outages, which still complain about one random history in a hundred. */
     Histories judgedForSafety() {
         return new Histories(members, length, kinds, wiring, Oracle::safety);
     }

@@ -31,7 +31,8 @@ final class Simulation {
             stage.plan(simulatedPlan);
             if (stage.runFor(simulatedPlan.length())) {
                 stage.heal();
-                if (recovers()) {
+                // a cluster that takes base backups every few minutes is never idle
+                if (recovers() && !stage.world().wiring().backups()) {
                     beIdle();
                 }
             }

@@ -7,6 +7,7 @@ import io.regent.agent.simulation.fault.Mischief;
 import io.regent.agent.simulation.fault.SimulatedFault;
 import io.regent.agent.simulation.fault.SimulatedPlan;
 import io.regent.agent.simulation.oracle.Oracle;
+import io.regent.agent.simulation.world.Archiver;
 import io.regent.agent.simulation.world.Replication;
 import io.regent.agent.simulation.world.SimulatedClient;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -46,6 +47,7 @@ final class Stage implements AutoCloseable {
                                 SimulatedHost.ALWAYS_RUNNING,
                                 simulatedNode::startAgent));
         Replication.begin(world);
+        Archiver.begin(world);
         clients.forEach(SimulatedClient::begin);
     }
 

@@ -1,5 +1,6 @@
 package io.regent.agent.simulation.oracle;
 
+import io.regent.agent.simulation.server.Wal;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
 import io.regent.postgres.Role;
@@ -42,7 +43,27 @@ public final class Healthy implements Oracle {
                 .filter(simulatedNode -> simulatedNode != primary && !streamsFrom(simulatedNode, primary))
                 .findFirst()
                 .map(simulatedNode -> "O4: " + simulatedNode.name() + " does not stream from " + primary.name())
-                .or(() -> address(world, primary));
+                .or(() -> address(world, primary))
+                .or(() -> poolers(world, primary))
+                .or(() -> backup(world, primary));
+    }
+
+    private static Optional<String> poolers(World world, SimulatedNode primary) {
+        if (!world.wiring().poolers()) {
+            return Optional.empty();
+        }
+        return world.nodes().stream()
+                .filter(node -> !node.pooler().leadsTo(primary.name()))
+                .findFirst()
+                .map(node -> "O4: the PgBouncer of " + node.name() + " does not lead to " + primary.name());
+    }
+
+    private static Optional<String> backup(World world, SimulatedNode primary) {
+        Wal wal = primary.server().data().orElseThrow().wal();
+        boolean lacks = world.wiring().backups()
+                && world.repository().backups().stream()
+                        .noneMatch(backup -> backup.data().wal().isPrefixOf(wal));
+        return lacks ? Optional.of("O4: no base backup is on the history of the primary") : Optional.empty();
     }
 
     /** The operator's scripts and the agents have moved the clients' addresses to the primary, and nobody else has them. */

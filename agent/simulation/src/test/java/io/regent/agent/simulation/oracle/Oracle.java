@@ -31,6 +31,8 @@ public interface Oracle {
                 new BoundedLoad(),
                 new HonestRouting(),
                 new NeverBackwards(),
-                new OneAddress());
+                new OneAddress(),
+                new NoPoolerStaysPaused(),
+                new OneBackup());
     }
 }

@@ -5,6 +5,7 @@ import io.regent.agent.simulation.engine.Order;
 import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.engine.SimulatedProcess;
 import io.regent.agent.view.DataSource;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.restapi.client.ConsentAnswer;
 import io.regent.restapi.client.MemberApi;
@@ -17,13 +18,15 @@ import io.regent.restapi.status.NodeDocument;
 import io.regent.transport.json.Json;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
  * The way from one agent to the API of the others, whose own code answers. Requests and answers take time, are lost, come late, and some
- * requests come twice.
+ * questions come twice. A request that changes something arrives once at the most.
  */
 final class MemberLink implements MemberApi {
 
@@ -65,9 +68,31 @@ final class MemberLink implements MemberApi {
 
     @Override
     public RestAnswer send(MemberRequest request, Duration connecting, Duration timeout) {
-        return request.url().endsWith("/health")
-                ? health(world.node(new MemberName(URI.create(request.url()).getHost())), timeout)
-                : new RestAnswer.Unreachable("nobody passes on the requests of simulated operators");
+        SimulatedNode peer = world.node(new MemberName(URI.create(request.url()).getHost()));
+        if (request.url().endsWith("/health")) {
+            return health(peer, timeout);
+        }
+        if (!world.closesConnections(new DataSource.Peer(peer.name()), node.name())) {
+            process.sleep(connecting);
+            return new RestAnswer.Unreachable("timed out");
+        }
+        Optional<SimulatedAgent.Api> api = peer.agent().flatMap(SimulatedAgent::api);
+        if (api.isEmpty()) {
+            process.sleep(latency(peer));
+            return new RestAnswer.Unreachable("connection refused");
+        }
+        var call = new Call();
+        Thread caller = Thread.currentThread();
+        deliver(peer, call, caller, latency(peer), there -> new Reply(there.answer(request), Map.of()));
+        Deadline end = Deadline.after(world.now(), timeout);
+        while (call.reply.isEmpty() && !end.passedAt(world.now()) && !caller.isInterrupted()) {
+            if (api.get().process().isOver()
+                    && world.closesConnections(new DataSource.Peer(peer.name()), node.name())) {
+                return new RestAnswer.Unanswered("connection reset");
+            }
+            process.park(Collections.min(List.of(end.leftAt(world.now()), Duration.ofSeconds(1))));
+        }
+        return call.reply.map(Reply::answer).orElseGet(() -> new RestAnswer.Unanswered("no answer in time"));
     }
 
     /** Answered from the published status, so it needs no thread of the other agent. The kernel refuses the connection for a dead one. */

@@ -40,6 +40,14 @@ record ProcessClock(NodeClock clock, SimulatedProcess process) implements Machin
     }
 
     @Override
+    public void join(Thread thread, Duration atMost) throws InterruptedException {
+        Deadline end = Deadline.after(nanos(), atMost);
+        while (thread.isAlive() && !end.passedAt(nanos())) {
+            sleep(Duration.ofMillis(10));
+        }
+    }
+
+    @Override
     public Alarm alarm() {
         return new ProcessAlarm();
     }

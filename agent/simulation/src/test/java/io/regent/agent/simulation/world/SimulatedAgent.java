@@ -27,18 +27,32 @@ import io.regent.dcs.Deadline;
 import io.regent.restapi.Operations;
 import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.StatusSnapshot;
+import io.regent.restapi.client.MemberApi;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.health.Health;
 import io.regent.restapi.health.HealthCheck;
 import io.regent.restapi.health.Query;
+import io.regent.restapi.server.ApiWithoutHttp;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** One run of the agent's process: the production agent, as the daemon runs it, over surroundings that are simulated. */
 public final class SimulatedAgent {
 
     /** What other members and load balancers reach of a running agent. */
-    record Api(SimulatedProcess process, MachineClock clock, PresentStatusSource status, Operations operations) {
+    record Api(
+            SimulatedProcess process,
+            MachineClock clock,
+            PresentStatusSource status,
+            Operations operations,
+            Supplier<ApiWithoutHttp> routes) {
+
+        RestAnswer answer(MemberRequest request) {
+            return routes.get().answer(request);
+        }
 
         /** Answers on a thread of the agent. */
         void serve(Runnable request) {
@@ -52,7 +66,9 @@ public final class SimulatedAgent {
     private final MachineClock clock;
     private final StoreLink store;
     private final Recorder recorder;
+    private final SimulatedBackupTool backupTool;
     private final Thread loop;
+    private Optional<ApiWithoutHttp> routes = Optional.empty();
     private Optional<Agent> agent = Optional.empty();
     private Optional<Api> api = Optional.empty();
     private boolean toldToStop;
@@ -64,6 +80,7 @@ public final class SimulatedAgent {
         this.clock = new ProcessClock(node.clock(), process);
         this.store = new StoreLink(world, node, process);
         this.recorder = new Recorder(world, node);
+        this.backupTool = new SimulatedBackupTool(world, node, process);
         this.loop = process.thread("loop", this::run);
     }
 
@@ -125,15 +142,19 @@ public final class SimulatedAgent {
     private Surroundings surroundings(LiveSettings settings, DynamicConfigFile dynamicFile) {
         var disk = new HostDisk(node, process);
         var postgres = new SimulatedPostgres(world, node, process);
+        var programs = new HostPrograms(node, process, world.chance(process.name() + " programs"));
+        var link = new MemberLink(world, node, process);
+        Supplier<MemberApi> members = () ->
+                world.wiring().members(world.wiring().memberLinksVary() ? link : new MemberLink(world, node, process));
         return new Surroundings(
                 new Clocks(clock, () -> node.clock().wall().toInstant()),
                 world.wiring().store(store, clock),
                 postgres,
                 disk,
                 dynamicFile,
-                () -> world.wiring().members(new MemberLink(world, node, process)),
+                members,
                 _ -> false,
-                new HostPrograms(node, process, world.chance(process.name() + " programs")),
+                programs,
                 () -> supervisor(postgres, settings),
                 world.wiring().watchdog(node.watchdog()),
                 world.wiring().addresses(node.addresses()),
@@ -149,7 +170,10 @@ public final class SimulatedAgent {
                     }
                 },
                 () -> Citus.NONE,
-                (_, _) -> Poolers.NONE);
+                new SimulatedBackupAccess(node, backupTool),
+                new SimulatedRestoreFiles(world, node, process),
+                (dcs, wakeAt) -> Poolers.of(
+                        settings, dcs, members, new PoolerLink(world, node, process), programs, clock, wakeAt));
     }
 
     private Supervision supervisor(SimulatedPostgres postgres, LiveSettings settings) {
@@ -186,8 +210,19 @@ public final class SimulatedAgent {
     }
 
     private Agent.Entrance.Open open(PresentStatusSource status, Operations operations, Reloader reloader) {
-        api = Optional.of(new Api(process, clock, status, operations));
+        api = Optional.of(new Api(process, clock, status, operations, () -> routes(status, operations)));
         return () -> api = Optional.empty();
+    }
+
+    /** Made for the first request: most simulated agents get none. */
+    private ApiWithoutHttp routes(PresentStatusSource status, Operations operations) {
+        routes = routes.or(() -> Optional.of(new ApiWithoutHttp(
+                status, operations, clock, () -> node.clock().wall().toInstant())));
+        return routes.orElseThrow();
+    }
+
+    public boolean isTakingBackup() {
+        return backupTool.isTakingBackup();
     }
 
     /** Its API; empty while nobody is let in. */

@@ -1,5 +1,6 @@
 package io.regent.agent.simulation.world;
 
+import io.regent.agent.simulation.server.RestoredCopy;
 import io.regent.agent.simulation.server.Wal;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
@@ -41,6 +42,7 @@ public final class SimulatedLedger {
 
     private final List<Promotion> promotions = new ArrayList<>();
     private final List<Acknowledged> guarded = new ArrayList<>();
+    private final List<RestoredCopy> copies = new ArrayList<>();
     private long commits;
     private final List<Removal> removals = new ArrayList<>();
 
@@ -58,6 +60,15 @@ public final class SimulatedLedger {
             guarded.removeLast();
         }
         guarded.add(new Acknowledged(log.writer(), log.end()));
+    }
+
+    void restored(RestoredCopy copy) {
+        copies.add(copy);
+    }
+
+    /** The restored copies that have left recovery, oldest first. */
+    public List<RestoredCopy> copies() {
+        return copies;
     }
 
     void removed(Removal removal) {

@@ -37,6 +37,8 @@ public final class SimulatedNode {
     private final MachineWatchdog watchdog;
     private final MachineSupervisor supervisor;
     private final MachineAddresses addresses;
+    private final SimulatedPooler pooler;
+    private final RestoreDirectories restoreDirectories = new RestoreDirectories();
     private long machineFrozenUntil;
     private long agentStoppedUntil;
     private final Removals removals;
@@ -63,6 +65,7 @@ public final class SimulatedNode {
         this.simulatedSupervision = new SimulatedSupervision(this, world);
         this.supervisor = new MachineSupervisor(world, this);
         this.addresses = new MachineAddresses(world);
+        this.pooler = new SimulatedPooler(world, name);
         this.simulatedDisk = new SimulatedDisk(world.scheduler());
         this.clock = new NodeClock(world.scheduler());
         this.sightings = new Sightings(world);
@@ -118,6 +121,14 @@ public final class SimulatedNode {
 
     public Server server() {
         return server;
+    }
+
+    public SimulatedPooler pooler() {
+        return pooler;
+    }
+
+    public RestoreDirectories restoreDirectories() {
+        return restoreDirectories;
     }
 
     public Replay replay() {
@@ -186,7 +197,7 @@ public final class SimulatedNode {
     }
 
     /** Until when the agent's process stands, or last stood, still; in virtual nanoseconds. */
-    long processStoodStillUntil() {
+    public long processStoodStillUntil() {
         return Math.max(machineFrozenUntil, agentStoppedUntil);
     }
 
@@ -320,6 +331,7 @@ public final class SimulatedNode {
         killAgent(false);
         supervisor.losePower();
         server.losePower();
+        pooler.losePower();
     }
 
     public void restorePower() {

@@ -53,6 +53,21 @@ public interface Wiring {
         return true;
     }
 
+    /** Whether the members have a section {@code backup}, and the primary archives its WAL. */
+    default boolean backups() {
+        return false;
+    }
+
+    /** Whether a PgBouncer runs beside each member. */
+    default boolean poolers() {
+        return false;
+    }
+
+    /** Whether each request between members draws its own latency and loss. If not, an agent repeats its first draws, as the older known seeds need. */
+    default boolean memberLinksVary() {
+        return backups() || poolers();
+    }
+
     /** Whether running standbys say on which timeline they are: {@code pg_hba} may let nobody replicate from their own host. */
     default boolean timelinesAreTold() {
         return true;

@@ -6,6 +6,7 @@ import io.regent.agent.simulation.engine.Order;
 import io.regent.agent.simulation.engine.Scheduler;
 import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.server.Archive;
+import io.regent.agent.simulation.server.BackupRepository;
 import io.regent.agent.simulation.server.Server;
 import io.regent.agent.view.DataSource;
 import io.regent.dcs.Cluster;
@@ -44,6 +45,7 @@ public final class World {
     private final long seed;
     private final Wiring wiring;
     private final Archive archive;
+    private final BackupRepository repository;
     private final DcsStore audit;
     private final Scheduler scheduler = new Scheduler();
     private final SimulatedNetwork simulatedNetwork = new SimulatedNetwork();
@@ -73,6 +75,7 @@ public final class World {
         this.seed = seed;
         this.wiring = wiring;
         this.archive = new Archive(wiring.archive());
+        this.repository = new BackupRepository(archive);
         AgentLog.keep();
         audit = connect();
         audit.onChange(key -> {
@@ -141,6 +144,10 @@ public final class World {
 
     Archive archive() {
         return archive;
+    }
+
+    public BackupRepository repository() {
+        return repository;
     }
 
     long nextIdentity() {

@@ -1,0 +1,28 @@
+package io.regent.agent.backup;
+
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.postgres.Postgres;
+import io.regent.postgres.backup.BackupTool;
+import java.io.IOException;
+import java.util.Optional;
+
+/** The backup tool and the data directory of this host. */
+public record LocalBackupAccess(LiveSettings settings, Postgres postgres) implements BackupAccess {
+
+    @Override
+    public Optional<BackupTool> tool() {
+        return ConfiguredTool.of(settings);
+    }
+
+    @Override
+    public LocalLog log() {
+        return new DataDirectoryLog(
+                () -> ServerConfiguration.of(settings), () -> postgres.archive().isOn());
+    }
+
+    @Override
+    public Optional<String> restoreObstacle() throws IOException {
+        return RestoreObstacle.of(settings);
+    }
+}

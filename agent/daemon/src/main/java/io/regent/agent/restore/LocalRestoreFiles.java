@@ -1,0 +1,182 @@
+package io.regent.agent.restore;
+
+import io.regent.agent.backup.ConfiguredTool;
+import io.regent.agent.backup.RestoreObstacle;
+import io.regent.agent.clock.MachineClock;
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.backup.BackupFailure;
+import io.regent.postgres.backup.BackupTool;
+import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.restore.DataExchange;
+import io.regent.postgres.restore.Restoration;
+import io.regent.postgres.restore.RestoreFailure;
+import io.regent.postgres.restore.RestoreWish;
+import io.regent.postgres.restore.plan.RestorePlan;
+import io.regent.postgres.wal.ByteCount;
+import io.regent.postgres.wal.Timeline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file work of a restore on this host, with the settings that are in force at each call. */
+public record LocalRestoreFiles(LiveSettings settings, MachineClock clock) implements RestoreFiles {
+
+    private static final String NO_TOOL =
+            "No backup tool is known: there is no section backup, and none follows from bootstrap or create_replica_methods";
+
+    private interface Work<T> {
+        T run() throws IOException, InterruptedException, RestoreFailure, BackupFailure;
+    }
+
+    private interface Cleanup {
+        void run() throws IOException, InterruptedException, RestoreFailure;
+    }
+
+    @Override
+    public RestoreFiles.Survey survey() throws IOException {
+        var data = new DataExchange(live());
+        return new RestoreFiles.Survey(
+                RestoreObstacle.of(settings),
+                ConfiguredTool.of(settings).map(BackupTool::name),
+                data.room(),
+                data.size(),
+                data.kept());
+    }
+
+    @Override
+    public RestorePlan check(String id, RestoreWish wish, ProgressMeter.Run run)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        Restoration restoration = restoration(id, run);
+        return withRoom(() -> restoration.check(wish), restoration::makeRoom);
+    }
+
+    @Override
+    public Restoration.Ready restore(String id, RestoreWish wish, ProgressMeter.Run run)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        Restoration restoration = restoration(id, run);
+        return withRoom(() -> restoration.restore(wish), restoration::makeRoom);
+    }
+
+    @Override
+    public Timeline seal(String id, RestoreWish wish, ProgressMeter.Run run)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        Restoration restoration = restoration(id, run);
+        return withRoom(() -> restoration.seal(wish), restoration::makeRoom);
+    }
+
+    @Override
+    public Restoration.Trial rehearse(RestoreWish wish, ProgressMeter.Run run)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        return withRoom(() -> Restoration.rehearse(live(), tool(), wish, run), () -> {});
+    }
+
+    @Override
+    public void discard() throws IOException, InterruptedException, RestoreFailure {
+        Restoration.discard(live());
+    }
+
+    @Override
+    public void setAside(String id) throws IOException, RestoreFailure {
+        new DataExchange(live()).setAside(id);
+    }
+
+    @Override
+    public void swap(String id) throws IOException, RestoreFailure {
+        new DataExchange(live()).swap(id);
+    }
+
+    @Override
+    public boolean isSwapped(String id) throws IOException, RestoreFailure {
+        return new DataExchange(live()).isSwapped(id);
+    }
+
+    @Override
+    public boolean putBack(String id) throws IOException, RestoreFailure {
+        return new DataExchange(live()).putBack(id);
+    }
+
+    @Override
+    public void remove(String id) throws IOException {
+        new DataExchange(live()).remove(id);
+    }
+
+    private Restoration restoration(String id, ProgressMeter.Run run) throws IOException, RestoreFailure {
+        Optional<String> obstacle = RestoreObstacle.of(settings);
+        if (obstacle.isPresent()) {
+            throw new RestoreFailure(obstacle.get());
+        }
+        return Restoration.of(id, live(), tool(), run);
+    }
+
+    /** @param makeRoom is done when the work was ended for want of room */
+    private <T> T withRoom(Work<T> work, Cleanup makeRoom)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        var data = new DataExchange(live());
+        var watch = new RoomWatch(data, clock);
+        try (watch) {
+            return work.run();
+        } catch (IOException | InterruptedException | RestoreFailure | BackupFailure e) {
+            if (!watch.hasTripped()) {
+                throw e;
+            }
+            Thread.interrupted();
+            makeRoom.run();
+            throw new RestoreFailure("The volume of %s was about to be full, so the copy is removed; %s are free now"
+                    .formatted(live().dataDir(), ByteCount.words(data.room())));
+        }
+    }
+
+    private BackupTool tool() throws RestoreFailure {
+        return ConfiguredTool.of(settings).orElseThrow(() -> new RestoreFailure(NO_TOOL));
+    }
+
+    private PostgresSettings live() {
+        return ServerConfiguration.of(settings);
+    }
+
+    /** Interrupts the thread that fills the live server's volume before that is full: a primary that cannot write its log ends. */
+    private static final class RoomWatch implements AutoCloseable {
+
+        private static final Logger LOG = LoggerFactory.getLogger(LocalRestoreFiles.class);
+        private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+
+        private final Thread worker = Thread.currentThread();
+        private boolean closed;
+        private boolean tripped;
+
+        /** Watches on behalf of the calling thread. */
+        RoomWatch(DataExchange data, MachineClock clock) {
+            Thread.ofVirtual().name("room for a restore").start(() -> {
+                try {
+                    while (goesOn(data.isNearlyFull())) {
+                        clock.park(BETWEEN_LOOKS);
+                    }
+                } catch (IOException e) {
+                    LOG.warn("Restore: how much room is left cannot be told: {}", e.toString());
+                }
+            });
+        }
+
+        private synchronized boolean goesOn(boolean full) {
+            if (full && !closed) {
+                tripped = true;
+                worker.interrupt();
+            }
+            return !full && !closed;
+        }
+
+        /** Whether it has interrupted. */
+        synchronized boolean hasTripped() {
+            return tripped;
+        }
+
+        @Override
+        public synchronized void close() {
+            closed = true;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.regent.agent.simulation.world;
+
+import io.regent.agent.backup.BackupAccess;
+import io.regent.agent.backup.LocalLog;
+import io.regent.agent.simulation.server.BackupRepository;
+import io.regent.agent.simulation.server.Data;
+import io.regent.dcs.backup.BackupNote;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.backup.BackupFailure;
+import io.regent.postgres.backup.BackupTool;
+import io.regent.postgres.backup.Coverage;
+import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
+import java.time.Instant;
+import java.util.Optional;
+
+/** What the backup duty finds on a simulated host. */
+record SimulatedBackupAccess(SimulatedNode node, BackupTool installed) implements BackupAccess, LocalLog {
+
+    @Override
+    public Optional<BackupTool> tool() {
+        return node.file().backup().map(_ -> installed);
+    }
+
+    @Override
+    public LocalLog log() {
+        return this;
+    }
+
+    @Override
+    public Optional<String> restoreObstacle() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Coverage.ExpectedLog expected(Timeline timeline, Lsn before) throws BackupFailure {
+        return node.server()
+                .data()
+                .map(Data::wal)
+                .filter(wal -> wal.timeline().equals(timeline))
+                .map(wal -> new Coverage.ExpectedLog(wal.history(), before, BackupRepository.SEGMENT_BYTES))
+                .orElseThrow(() -> new BackupFailure("the data directory is not on timeline " + timeline));
+    }
+
+    @Override
+    public BackupNote.Archiving archiving(ServerFacts primary, Instant now) {
+        long flushed = primary.flushed().position();
+        return new BackupNote.Archiving(
+                new Lsn(flushed - flushed % BackupRepository.SEGMENT_BYTES), Optional.empty(), Optional.empty());
+    }
+}

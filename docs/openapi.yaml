@@ -699,7 +699,7 @@ components:
           description: Why clients of the cluster cannot commit, as far as this member knows
           required: [cause, detail]
           properties:
-            cause: {enum: [no_leader, dcs_unreachable, primary_unreachable, primary_stopped, not_promoted, disk_full, disk_hung, postmaster_hung, sync_standby, read_only]}
+            cause: {enum: [no_leader, dcs_unreachable, primary_unreachable, primary_stopped, not_promoted, disk_full, disk_hung, postmaster_hung, sync_standby, read_only, write_hold]}
             detail: {type: string}
         stuck: {type: string, description: Why a standby does not get on}
         problem: {type: string, description: What went wrong with the server or its settings}

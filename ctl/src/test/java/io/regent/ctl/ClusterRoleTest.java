@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.FreePorts;
 import io.regent.Spec;
 import io.regent.ctl.Cli.Outcome;
+import io.regent.dcs.WriteHold;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +76,21 @@ class ClusterRoleTest {
                         .errors())
                 .isEqualTo("Error: Cluster is already in the required state\ndemo replicates another one\n");
         assertThat(members.requests()).isEmpty();
+    }
+
+    @Test
+    void a_write_hold_is_not_a_standby_cluster_and_neither_command_lifts_it() {
+        Cli cli = members.cluster().put("config", Json.compact(WriteHold.on(Map.of())));
+        cli.put("members/pg-1", cli.get("members/pg-1").replace("primary", "standby_leader"));
+
+        assertThat(cli.run("promote-cluster", "demo", "--force").errors()).contains("demo is in a write hold");
+        assertThat(cli.run("demote-cluster", "demo", "--host", "127.0.0.1", "--force")
+                        .errors())
+                .contains("demo is in a write hold");
+        assertThat(members.requests()).isEmpty();
+        assertThat(cli.onScreen(120).run("list", "demo").output())
+                .contains("Writes are blocked (write_hold)")
+                .doesNotContain("Standby Leader");
     }
 
     @Spec("CTL-082")

@@ -7,13 +7,21 @@ import java.time.Duration;
  * The cluster-wide settings in force on this node.
  *
  * @param standbyCluster whether the leader of this cluster follows another cluster
+ * @param writeHold whether nobody may write, as during a restore
  * @param failsafeMode whether {@code failsafe_mode} is configured
  * @param maximumLagOnFailover in bytes
  */
 public record SettingsInForce(
         boolean paused,
         boolean standbyCluster,
+        boolean writeHold,
         SynchronousMode synchronous,
         boolean failsafeMode,
         Duration loopWait,
-        long maximumLagOnFailover) {}
+        long maximumLagOnFailover) {
+
+    /** Whether the leader is to be a primary; otherwise it stays in recovery. */
+    public boolean wantsPrimary() {
+        return !standbyCluster && !writeHold;
+    }
+}

@@ -55,7 +55,7 @@ public record StatusSnapshot(
         boolean crashed = server.state().equals(Optional.of(MemberState.CRASHED));
         if (writesBlocked.isPresent()
                 || heartbeat.leaderUntil().isEmpty()
-                || settings.standbyCluster()
+                || !settings.wantsPrimary()
                 || !(crashed || server.hangs())) {
             return this;
         }

@@ -226,6 +226,18 @@ public final class TestNode {
         return this;
     }
 
+    public TestNode inWriteHold() {
+        settings = new SettingsInForce(
+                settings.paused(),
+                false,
+                true,
+                settings.synchronous(),
+                false,
+                settings.loopWait(),
+                settings.maximumLagOnFailover());
+        return this;
+    }
+
     public TestNode inStandbyCluster() {
         settings = settings(settings.paused(), true, settings.synchronous());
         return this;
@@ -340,7 +352,7 @@ public final class TestNode {
     }
 
     private static SettingsInForce settings(boolean paused, boolean standbyCluster, SynchronousMode mode) {
-        return new SettingsInForce(paused, standbyCluster, mode, false, Duration.ofSeconds(10), 1_048_576);
+        return new SettingsInForce(paused, standbyCluster, false, mode, false, Duration.ofSeconds(10), 1_048_576);
     }
 
     /** A cluster led by the member, with the members of the {@code sync} key. */

@@ -3,6 +3,7 @@ package io.regent.settings;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.WriteHold;
 import io.regent.postgres.SlotPattern;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param raceBackoff how long a standby puts the race off while the log of a silent leader still grows; zero for not at all
  * @param failsafe whether a primary may go on without the store while every member agrees
  * @param standbyCluster what this cluster replicates; absent when it is a cluster of its own
+ * @param writeHold whether nobody may write, although the cluster replicates no other
  * @param memberSlotsTtl how long the slot of an absent member is kept
  * @param permanentSlots replication slots that are there beside those of the members
  * @param foreignSlots replication slots that nobody here may drop or move
@@ -42,6 +44,7 @@ public record ClusterSettings(
         SynchronousSettings synchronous,
         boolean failsafe,
         Optional<StandbyClusterSettings> standbyCluster,
+        boolean writeHold,
         Duration memberSlotsTtl,
         List<PermanentSlot> permanentSlots,
         List<SlotPattern> foreignSlots,
@@ -140,6 +143,7 @@ public record ClusterSettings(
                 SynchronousSettings.from(document),
                 document.flag("failsafe_mode", false),
                 StandbyClusterSettings.from(document),
+                WriteHold.isOn(document.values()),
                 document.seconds("member_slots_ttl", DEFAULT_MEMBER_SLOTS_TTL, 0),
                 PermanentSlot.from(document),
                 ForeignSlots.from(document),

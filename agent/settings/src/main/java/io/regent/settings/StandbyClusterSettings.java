@@ -2,6 +2,7 @@ package io.regent.settings;
 
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.HostPort;
+import io.regent.dcs.WriteHold;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +36,7 @@ public record StandbyClusterSettings(
         return problems.faults().isEmpty() ? found : Optional.empty();
     }
 
-    /** Empty unless at least one of host, port and restore_command is given. */
+    /** Empty unless at least one of host, port and restore_command is given, and when the section encodes a write hold. */
     static Optional<StandbyClusterSettings> from(Section document) {
         Section section = document.section("standby_cluster");
         var settings = new StandbyClusterSettings(
@@ -51,6 +52,7 @@ public record StandbyClusterSettings(
                 section.text("archive_cleanup_command"),
                 section.text("recovery_min_apply_delay"));
         section.reportUnknown();
-        return settings.hosts.isEmpty() && settings.restoreCommand.isEmpty() ? Optional.empty() : Optional.of(settings);
+        boolean noUpstream = settings.hosts.isEmpty() && settings.restoreCommand.isEmpty();
+        return noUpstream || WriteHold.isOn(document.values()) ? Optional.empty() : Optional.of(settings);
     }
 }

@@ -6,6 +6,7 @@ import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.session.Terminal;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
@@ -64,6 +65,11 @@ final class ClusterRole {
     static ClusterRole of(Change change, RecordedCluster recorded, CommandContext commandContext) {
         var role = new ClusterRole(change, recorded, commandContext);
         RestoreDialogue.refuseBeside(recorded.name(), role.cluster, RestoreRecord::keepsWritersOut);
+        if (ClusterModes.of(role.cluster).writeHold()) {
+            throw new Refusal(
+                    "%1$s is in a write hold, and is not a standby cluster. To see what releases the hold: regentctl list %1$s"
+                            .formatted(recorded.name()));
+        }
         boolean replicates = new Roles(role.cluster).isStandbyCluster();
         if (replicates == (change == Change.DEMOTE)) {
             throw new Refusal(

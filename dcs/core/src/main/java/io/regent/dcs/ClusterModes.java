@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param synchronous whom commits wait for; nobody in a standby cluster, which has no commits of its own
  */
-public record ClusterModes(boolean paused, boolean standbyCluster, SynchronousMode synchronous) {
+public record ClusterModes(boolean paused, boolean standbyCluster, boolean writeHold, SynchronousMode synchronous) {
 
     /** The modes in the dynamic configuration of the reading; everything is off when there is none. */
     public static ClusterModes of(Cluster cluster) {
@@ -17,6 +17,7 @@ public record ClusterModes(boolean paused, boolean standbyCluster, SynchronousMo
         return new ClusterModes(
                 config.isPaused(),
                 standbyCluster,
+                config.holdsWrites(),
                 standbyCluster
                         ? SynchronousMode.OFF
                         : Optional.ofNullable(config.document().get("synchronous_mode"))

@@ -35,10 +35,16 @@ public record DynamicConfig(Map<String, Object> document, Optional<String> exces
         return BooleanText.isOn(document.get("pause"));
     }
 
+    /** Whether a {@link WriteHold} is on. */
+    public boolean holdsWrites() {
+        return WriteHold.isOn(document);
+    }
+
     /** Whether the cluster replicates another one: the section must say where the WAL comes from. */
     public boolean isStandbyCluster() {
-        return Stream.of("host", "port", "restore_command")
-                .anyMatch(key -> standbyCluster(key).isPresent());
+        return !holdsWrites()
+                && Stream.of("host", "port", "restore_command")
+                        .anyMatch(key -> standbyCluster(key).isPresent());
     }
 
     /** Where a standby cluster streams from; empty when its WAL comes from the archive only. Invalid ports are left out. */

@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a restore keeps writers out: the cluster becomes a standby cluster of nothing. No client can get round that, as it can round
- * {@code default_transaction_read_only}; readers are served, and a failover changes nothing about it.
+ * The state in which nobody may write: every server stays in recovery, the leader's too. Unlike {@code default_transaction_read_only},
+ * no client can override it. Reads are served, and it outlasts a failover.
+ *
+ * <p>Patroni and earlier releases know no such state. So that they obey it, the dynamic configuration encodes it as a
+ * {@code standby_cluster} without an upstream, and the leader's member key has the role {@code standby_leader}.
  */
 public final class WriteHold {
 
@@ -16,7 +19,7 @@ public final class WriteHold {
     private static final Map<String, Object> OF_NOTHING =
             Map.of("restore_command", "exit 1 # held by regentctl restore");
 
-    /** A standby cluster has no logical slots, and would drop them. */
+    /** A member that reads the hold as a standby cluster would drop the logical slots. */
     private static final String IGNORED = "ignore_slots";
 
     private static final Map<String, Object> LOGICAL = Map.of("type", "logical");

@@ -32,7 +32,8 @@ public record WritesBlocked(Cause cause, String detail) {
         DISK_HUNG,
         POSTMASTER_HUNG,
         SYNC_STANDBY,
-        READ_ONLY;
+        READ_ONLY,
+        WRITE_HOLD;
 
         /** As JSON and the metrics' label have it. */
         public String word() {
@@ -44,6 +45,9 @@ public record WritesBlocked(Cause cause, String detail) {
     public static Optional<WritesBlocked> in(Cluster cluster) {
         if (cluster.config().filter(config -> config.value().isStandbyCluster()).isPresent()) {
             return Optional.empty();
+        }
+        if (ClusterModes.of(cluster).writeHold() && !hasRunningPrimary(cluster)) {
+            return Optional.of(held());
         }
         if (cluster.leader().isEmpty()) {
             return hasUnmanagedPrimary(cluster)
@@ -71,8 +75,12 @@ public record WritesBlocked(Cause cause, String detail) {
                 cluster.members().stream().filter(Member::isRunning).toList();
         boolean allStream = !running.isEmpty() && running.stream().allMatch(Member::isStreaming);
         return cluster.config().filter(config -> config.value().isPaused()).isPresent()
-                && (allStream
-                        || running.stream().anyMatch(member -> member.role().equals(Optional.of(MemberRole.PRIMARY))));
+                && (allStream || hasRunningPrimary(cluster));
+    }
+
+    private static boolean hasRunningPrimary(Cluster cluster) {
+        return cluster.members().stream()
+                .anyMatch(member -> member.isRunning() && member.role().equals(Optional.of(MemberRole.PRIMARY)));
     }
 
     /** While one standby still reaches the leader, the fault is in the network of the others. Patroni does not report this. */
@@ -122,6 +130,11 @@ public record WritesBlocked(Cause cause, String detail) {
     /** The leader's server is still in recovery. */
     public static WritesBlocked notPromoted(MemberName leader) {
         return new WritesBlocked(Cause.NOT_PROMOTED, leader + " holds the leader lease, but is not promoted yet");
+    }
+
+    /** A {@link WriteHold} is on. */
+    public static WritesBlocked held() {
+        return new WritesBlocked(Cause.WRITE_HOLD, "a restore keeps every member read-only");
     }
 
     /** The leader's postmaster hangs. */

@@ -26,10 +26,10 @@ public record Health(StatusSnapshot status, Query query, long nowNanos) {
     public boolean passes(HealthCheck check) {
         return switch (check) {
             case PRIMARY -> leadsPrimary();
-            case STANDBY_LEADER -> leadsStandbyCluster();
+            case STANDBY_LEADER -> leadsReadOnly() && !status.settings().writeHold();
             case LEADER -> leads();
             case REPLICA -> isReplica() && hasTags();
-            case READ_ONLY -> (leadsPrimary() || leadsStandbyCluster() || isReplica()) && hasTags();
+            case READ_ONLY -> (leadsPrimary() || leadsReadOnly() || isReplica()) && hasTags();
             case HEALTH -> letsSessionsIn() && hasTags();
             case SYNC -> isListed(SynchronousMode.ON) && isReplica() && hasTags();
             case READ_ONLY_SYNC -> servesReadsOrIsListed(SynchronousMode.ON) && hasTags();
@@ -52,7 +52,7 @@ public record Health(StatusSnapshot status, Query query, long nowNanos) {
             return hasRole(MemberRole.PRIMARY) && !status.server().hangs();
         }
         return leads()
-                && !status.settings().standbyCluster()
+                && status.settings().wantsPrimary()
                 && !status.server().saysStandby()
                 && !status.server().hangs();
     }
@@ -61,12 +61,12 @@ public record Health(StatusSnapshot status, Query query, long nowNanos) {
         return status.server().isRunning() && !status.server().hangs();
     }
 
-    private boolean leadsStandbyCluster() {
+    private boolean leadsReadOnly() {
         if (isPausedWithoutView()) {
             return hasRole(MemberRole.STANDBY_LEADER);
         }
         return leads()
-                && status.settings().standbyCluster()
+                && !status.settings().wantsPrimary()
                 && (hasRole(MemberRole.STANDBY_LEADER) || hasRole(MemberRole.REPLICA));
     }
 
@@ -106,7 +106,7 @@ public record Health(StatusSnapshot status, Query query, long nowNanos) {
     }
 
     private boolean servesReadsOrIsListed(SynchronousMode mode) {
-        return view().isPresent() && (leadsPrimary() || leadsStandbyCluster() || (isListed(mode) && isReplica()));
+        return view().isPresent() && (leadsPrimary() || leadsReadOnly() || (isListed(mode) && isReplica()));
     }
 
     private boolean isSynchronous() {

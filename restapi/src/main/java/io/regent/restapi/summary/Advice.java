@@ -47,6 +47,12 @@ public record Advice(String scope, Optional<Integer> group) {
                 command("edit-config") + " -p default_transaction_read_only=off");
     }
 
+    Next releaseWriteHold() {
+        return new Next(
+                "No restore is open. To release the write hold, remove standby_cluster and the last entry of ignore_slots:",
+                command("edit-config"));
+    }
+
     Next freeSpace() {
         return new Next(
                 "Free or add space, and never delete files in pg_wal. Check for slots and archiving that retain WAL:",

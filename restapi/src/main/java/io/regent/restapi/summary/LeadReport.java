@@ -29,7 +29,8 @@ public record LeadReport(
         Map<String, String> facts) {
 
     /** The rows with which a member begins to lead, or does so with nothing in the way. */
-    public static final Set<String> LEADING = Set.of("PROMOTE", "LEAD", "LEAD_STANDBY_CLUSTER", "STANDBY_LEADER");
+    public static final Set<String> LEADING =
+            Set.of("PROMOTE", "LEAD", "LEAD_STANDBY_CLUSTER", "STANDBY_LEADER", "HOLD");
 
     static final String NOBODY = "nobody";
 

@@ -88,7 +88,11 @@ public final class Troubles {
             return withRestore().stream().toList();
         }
         return Stream.of(
-                        blocked.map(this::withWrites).or(() -> withLeader(store)).stream(),
+                        blocked
+                                .filter(cause -> !isReportedAsRestore(cause))
+                                .map(this::withWrites)
+                                .or(() -> withLeader(store))
+                                .stream(),
                         cluster.members().stream().flatMap(member -> withMember(member).stream()),
                         missing.entrySet().stream().map(Troubles::withoutMember),
                         withoutOwnerOfSlot(missing.keySet()),
@@ -100,6 +104,11 @@ public final class Troubles {
                 .flatMap(troubles -> troubles)
                 .sorted(Comparator.comparing(Trouble::severity))
                 .toList();
+    }
+
+    private boolean isReportedAsRestore(WritesBlocked blocked) {
+        return blocked.cause() == WritesBlocked.Cause.WRITE_HOLD
+                && withRestore().isPresent();
     }
 
     private Trouble withWrites(WritesBlocked blocked) {
@@ -115,6 +124,7 @@ public final class Troubles {
                         new Next(
                                 "Check its host. A standby is promoted when the leader lease expires, if the DCS is available."));
             case DISK_FULL -> new Trouble(CRITICAL, what, advice.freeSpace());
+            case WRITE_HOLD -> new Trouble(CRITICAL, what, advice.releaseWriteHold());
             case READ_ONLY -> new Trouble(CRITICAL, what, advice.allowWrites());
             case SYNC_STANDBY -> new Trouble(CRITICAL, what, advice.synchronousStandby());
             case PRIMARY_STOPPED, NOT_PROMOTED, DISK_HUNG, POSTMASTER_HUNG ->
@@ -146,6 +156,7 @@ public final class Troubles {
     /** Whether the leader's server does not accept writes yet, because it is being promoted. */
     public boolean isTakingOver() {
         return !modes.standbyCluster()
+                && !modes.writeHold()
                 && cluster.leaderMember()
                         .flatMap(Member::role)
                         .filter(role -> role != MemberRole.PRIMARY)

@@ -266,6 +266,19 @@ class HealthTest {
                 .allMatch(path -> code(leader, path, "tag_nosuch=1").equals("200"));
     }
 
+    @Test
+    void the_leader_of_a_write_hold_serves_reads_and_is_no_standby_leader() {
+        var held = TestNode.replica()
+                .remembering(MemberRole.STANDBY_LEADER)
+                .inWriteHold()
+                .leading()
+                .snapshot();
+
+        assertThat(List.of("/primary", "/standby-leader", "/replica", "/leader", "/read-only"))
+                .filteredOn(path -> code(held, path, "").equals("200"))
+                .containsExactly("/leader", "/read-only");
+    }
+
     private static String code(StatusSnapshot status, String path, String query) {
         return new Health(status, Query.of(query), NOW).passes(HealthCheck.of(path)) ? "200" : "503";
     }

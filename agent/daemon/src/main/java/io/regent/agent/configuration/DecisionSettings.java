@@ -41,6 +41,7 @@ final class DecisionSettings {
                 cluster.synchronous(),
                 cluster.failsafe(),
                 cluster.standbyCluster().map(DecisionSettings::standbyCluster),
+                cluster.writeHold(),
                 cluster.maxTimelinesHistory(),
                 new Settings.Slots(
                         cluster.server().useSlots(),

@@ -46,11 +46,18 @@ final class ArchiveWait {
      * each archived segment starts the time again.
      */
     Optional<String> beforeStandbyCluster() {
-        if (isCalledOff()) {
+        return whileProgressing(isCalledOff(), "standby_cluster was removed from the configuration");
+    }
+
+    /** The same for a write hold: after a confirmed restore, only the archive keeps the abandoned timeline restorable. */
+    Optional<String> beforeWriteHold() {
+        return whileProgressing(!settings.cluster().writeHold(), "the write hold was released");
+    }
+
+    private Optional<String> whileProgressing(boolean calledOff, String cause) {
+        if (calledOff) {
             graceEnds = graceEnds.or(() -> Optional.of(Deadline.after(clock.nanos(), GRACE)));
-            return graceEnds
-                    .filter(end -> end.passedAt(clock.nanos()))
-                    .map(_ -> "standby_cluster was removed from the configuration");
+            return graceEnds.filter(end -> end.passedAt(clock.nanos())).map(_ -> cause);
         }
         graceEnds = Optional.empty();
         return isStalledFor(limit())

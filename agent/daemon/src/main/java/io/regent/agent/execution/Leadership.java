@@ -122,10 +122,9 @@ public final class Leadership {
         }
     }
 
-    /** The leader of a standby cluster has readers. */
+    /** A read-only leader has readers. */
     private static boolean isServing(View view) {
-        return view.isPrimary()
-                || (view.settings().standbyCluster().isPresent() && view.postgres() instanceof PostgresState.Running);
+        return view.isPrimary() || (!view.wantsPrimary() && view.postgres() instanceof PostgresState.Running);
     }
 
     /** The server has become a primary. Any thread may say so. */

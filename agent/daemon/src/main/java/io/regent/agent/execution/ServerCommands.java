@@ -321,6 +321,7 @@ final class ServerCommands {
                 after(beforeStopProgram.withinTheLease(), () -> resting(hangs ? stop.kill() : stop.atOnce()));
             case TO_STANDBY_CLUSTER ->
                 after(beforeStopProgram.patiently(), () -> resting(stop.withTheEndArchived(progress, reload)));
+            case TO_WRITE_HOLD -> after(beforeStopProgram.patiently(), () -> resting(stop.beforeWriteHold()));
             case OFFLINE -> {
                 Outcome stopped = after(beforeStopProgram.withinTheLease(), stop::withinTheLease);
                 yield stopped instanceof Outcome.Done ? readOnly() : stopped;

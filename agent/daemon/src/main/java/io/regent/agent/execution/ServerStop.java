@@ -120,6 +120,12 @@ final class ServerStop {
         return stopped;
     }
 
+    /** The fast stop of a primary that keeps the lease and starts again read-only. */
+    Outcome beforeWriteHold() {
+        return cutShort(
+                whileArchiving(new ArchiveWait(postgres.archive(), settings, clock)::beforeWriteHold), this::resting);
+    }
+
     /** The fast stop of a server that starts again in place. */
     Outcome beforeRestart() {
         return cutShort(new ArchiveWait(postgres.archive(), settings, clock)::beforeRestart, told -> told::accept);

@@ -26,10 +26,10 @@ final class TakeoverCount {
         this.time = time;
     }
 
-    /** The lease was asked for by a member that saw this. The leader of a standby cluster accepts no writes, and takes nothing over. */
+    /** The lease was asked for by a member that saw this. A leader that is not promoted does not count. */
     void raced(View view, Lease answer) {
         won = answer instanceof Lease.Mine
-                        && !view.isStandbyCluster()
+                        && view.wantsPrimary()
                         && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
                 ? facts.replay().map(progress -> new Won(reason(view), progress.replayedAt()))
                 : Optional.empty();

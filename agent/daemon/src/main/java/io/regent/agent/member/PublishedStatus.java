@@ -288,6 +288,7 @@ public final class PublishedStatus implements StatusSource {
         return new SettingsInForce(
                 inForce.paused(),
                 inForce.standbyCluster().isPresent(),
+                inForce.writeHold(),
                 inForce.synchronous().mode(),
                 inForce.failsafe(),
                 inForce.timing().loopWait(),

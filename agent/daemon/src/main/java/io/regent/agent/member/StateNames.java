@@ -72,7 +72,7 @@ final class StateNames {
 
     /** A standby that holds the lease of a cluster that replicates another one is more than a replica. */
     private static MemberRole standby(View view) {
-        return view.isStandbyLeader() ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
+        return view.isReadOnlyLeader() ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
     }
 
     private static MemberState during(View view, Task task) {

@@ -119,7 +119,7 @@ public final class PrimaryProbe implements AutoCloseable {
         boolean failsafe = known.safeguards().failsafeActiveAt(clock.nanos());
         return known.dcs()
                 .lastRead()
-                .filter(_ -> !known.settings().standbyCluster())
+                .filter(_ -> known.settings().wantsPrimary())
                 .flatMap(Cluster::leaderMember)
                 .filter(leader -> (leader.isRegent() || failsafe)
                         && !leader.name().equals(known.node().name()));

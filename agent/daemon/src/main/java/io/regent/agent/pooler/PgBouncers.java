@@ -117,7 +117,7 @@ final class PgBouncers implements Poolers {
     private Optional<HostPort> primary(View view, boolean busy) {
         if (view.leads()) {
             return cluster.member(me)
-                    .filter(_ -> !busy && (view.isPrimary() || view.isStandbyLeader()))
+                    .filter(_ -> !busy && (view.isPrimary() || view.isReadOnlyLeader()))
                     .flatMap(Member::address);
         }
         return cluster.leaderMember()

@@ -80,7 +80,9 @@ public final class StatusLine {
                                 facts.timeline().number(),
                                 standbys(facts));
             case STANDBY_LEADER ->
-                "leader of a standby cluster, %s, %s".formatted(follows(status, facts), standbys(facts));
+                status.settings().writeHold()
+                        ? "leader, read-only in a write hold, " + standbys(facts)
+                        : "leader of a standby cluster, %s, %s".formatted(follows(status, facts), standbys(facts));
             case REPLICA, DEMOTED, UNINITIALIZED -> follows(status, facts);
         };
     }

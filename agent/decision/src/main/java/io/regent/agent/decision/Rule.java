@@ -304,6 +304,15 @@ public enum Rule {
     STANDBY("D-180", "no action. I am ({me}), a secondary, and following a leader ({leader})"),
     STANDBY_SILENT_SERVER("D-180", "{no session}. I am ({me}), a secondary"),
 
+    // The leader during a write hold
+    HOLD_DEMOTE("D-172", "write hold: stopping the primary to restart it read-only"),
+    HOLD_START("D-089", "write hold: starting PostgreSQL read-only"),
+    HOLD_DETACH(
+            "D-135", "write hold: acquired the leader lease, disconnecting from the former leader without promotion"),
+    HOLD_SWITCHOVER("D-125", "write hold: released the leader lease on request"),
+    HOLD("D-172", "write hold: I am ({me}), the leader, and stay read-only until the restore is confirmed or aborted"),
+    HOLD_UNRESPONSIVE("D-172", "write hold: {no session}. I am ({me}), the leader"),
+
     // The leader of a standby cluster
     BECOME_STANDBY_CLUSTER("D-172", "demoting self, the cluster is to replicate another one"),
     BECOMING_STANDBY_CLUSTER(

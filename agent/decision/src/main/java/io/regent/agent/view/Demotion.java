@@ -14,12 +14,14 @@ public enum Demotion {
      * The cluster is to replicate another one: stop fast and keep the lease, so that nobody here is promoted meanwhile. Where the log
      * is archived, its end goes there as well; where it is not, the lease may go to a member that has the end.
      */
-    TO_STANDBY_CLUSTER;
+    TO_STANDBY_CLUSTER,
+    /** Nobody may write: stop fast and keep the lease. The last WAL segment stays open, because a restore fetches it from the members. */
+    TO_WRITE_HOLD;
 
     /** Whether clients may go on for a while, which a loss of the lease puts an end to. */
     public boolean isGentle() {
         return switch (this) {
-            case GRACEFUL, TO_STANDBY_CLUSTER -> true;
+            case GRACEFUL, TO_STANDBY_CLUSTER, TO_WRITE_HOLD -> true;
             case OFFLINE, IMMEDIATE, IMMEDIATE_NOLOCK -> false;
         };
     }

@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param paused maintenance mode
  * @param failsafe {@code failsafe_mode}: a primary may go on without the store while every member agrees
  * @param standbyCluster what this cluster replicates; empty when it is a cluster of its own
+ * @param writeHold whether nobody may write, although the cluster replicates no other
  * @param maximumTimelinesHistory how many entries {@code /history} keeps; zero for all
  * @param tags this member's own
  * @param mayBootstrap whether the file has a bootstrap section
@@ -32,6 +33,7 @@ public record Settings(
         SynchronousSettings sync,
         boolean failsafe,
         Optional<StandbyCluster> standbyCluster,
+        boolean writeHold,
         int maximumTimelinesHistory,
         Slots slots,
         Rejoining rejoining,

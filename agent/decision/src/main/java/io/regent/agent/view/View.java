@@ -68,14 +68,29 @@ public record View(
         return settings.standbyCluster().isPresent();
     }
 
+    /** Whether nobody may write although the cluster replicates no other, as during a restore. */
+    public boolean holdsWrites() {
+        return settings.writeHold();
+    }
+
+    /** Whether the leader is to be a primary; otherwise it stays in recovery. */
+    public boolean wantsPrimary() {
+        return !isStandbyCluster() && !holdsWrites();
+    }
+
     /** Whether this member leads a cluster that replicates another one, as far as it knows. */
     public boolean isStandbyLeader() {
+        return isReadOnlyLeader() && isStandbyCluster();
+    }
+
+    /** Whether this member leads a cluster that is to have no primary, as far as it knows. */
+    public boolean isReadOnlyLeader() {
         boolean leads = switch (lease) {
             case Lease.Mine _, Lease.Claimed _ -> true;
             case Lease.Unanswered _ -> cluster().isLedBy(me);
             case Lease.Vacant _, Lease.Lost _, Lease.Theirs _ -> false;
         };
-        return leads && isStandbyCluster();
+        return leads && !wantsPrimary();
     }
 
     /**

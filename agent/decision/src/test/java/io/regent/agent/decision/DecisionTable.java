@@ -41,6 +41,7 @@ public final class DecisionTable {
         RowsOfLeaders.addTo(table);
         RowsOfRaces.addTo(table);
         RowsOfStandbyClusters.addTo(table);
+        RowsOfWriteHold.addTo(table);
         RowsOfFailsafe.addTo(table);
         RowsOfIllness.addTo(table);
         RowsOfSynchronous.addTo(table);

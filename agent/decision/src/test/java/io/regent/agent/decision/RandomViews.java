@@ -116,6 +116,7 @@ public final class RandomViews {
         rarely(views -> views.tagged("nofailover", true));
         rarely(Views::inStandbyCluster);
         rarely(Views::inStandbyClusterOfArchive);
+        rarely(views -> views.with(with -> with.writeHold = with.standbyCluster.isEmpty()));
         rarely(views -> views.tagged("replicatefrom", any(NAMES)));
         rarely(views -> views.with(with -> with.mayCloneWithoutLeader = true));
         sometimes(views -> views.with(with -> with.rewindAllowed = true));

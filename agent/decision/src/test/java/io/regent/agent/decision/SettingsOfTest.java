@@ -44,6 +44,7 @@ public final class SettingsOfTest {
     public boolean commitsWait;
     public SynchronousSettings sync = SynchronousSettings.NONE;
     public boolean failsafe;
+    public boolean writeHold;
     public Optional<Settings.StandbyCluster> standbyCluster = Optional.empty();
 
     public FencingSettings fencing = new FencingSettings(
@@ -65,6 +66,7 @@ public final class SettingsOfTest {
                 sync,
                 failsafe,
                 standbyCluster,
+                writeHold,
                 0,
                 new Settings.Slots(useSlots, memberSlotsTtl, permanentSlots, logicalSlots),
                 new Settings.Rejoining(rewindAllowed, removeDivergedData, removeDataAfterFailedRewind),

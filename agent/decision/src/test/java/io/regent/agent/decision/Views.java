@@ -380,6 +380,12 @@ public final class Views {
         return withMember("pg-1", Map.of("timeline", 3));
     }
 
+    /** Nobody may write. */
+    public Views inWriteHold() {
+        settings.writeHold = true;
+        return this;
+    }
+
     /** The cluster replicates another one by its archive. */
     public Views inStandbyClusterOfArchive() {
         settings.standbyCluster = Optional.of(new Settings.StandbyCluster(List.of(), Optional.empty(), true));

@@ -137,6 +137,14 @@ final class SilentRules {
                 Rule.STANDBY_LEADER,
                 Rule.STANDBY_LEADER_SILENT);
         because(
+                "only a restore holds writes (WriteHoldScenariosTest)",
+                Rule.HOLD_DEMOTE,
+                Rule.HOLD_START,
+                Rule.HOLD_DETACH,
+                Rule.HOLD_SWITCHOVER,
+                Rule.HOLD,
+                Rule.HOLD_UNRESPONSIVE);
+        because(
                 "only a rewind that cannot be done ends in a new copy here (DivergenceScenariosTest)",
                 Rule.ANNOUNCE_REPLACEMENT,
                 Rule.CLONE_DIVERGED,

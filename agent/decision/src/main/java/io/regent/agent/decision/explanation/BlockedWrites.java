@@ -45,6 +45,9 @@ public final class BlockedWrites {
         if (view.isStandbyCluster()) {
             return Optional.empty();
         }
+        if (view.holdsWrites() && holdsLease(view) && !view.isPrimary()) {
+            return Optional.of(WritesBlocked.held());
+        }
         if (holdsLease(view)) {
             return faultOfLeader(view).or(() -> stateOfLeader(view, state));
         }
@@ -56,7 +59,7 @@ public final class BlockedWrites {
 
     /** For the leader's member key: what its state and role do not show. The disk comes first, because the others follow from it. */
     public static Optional<WritesBlocked> faultOfLeader(View view) {
-        if (view.isStandbyCluster() || !holdsLease(view)) {
+        if (!view.wantsPrimary() || !holdsLease(view)) {
             return Optional.empty();
         }
         return hungDisk(view)

@@ -23,6 +23,9 @@ final class ModesSummary {
                 .ifPresent(promise -> facts.put("every commit is with", holders(promise)));
         failsafe(view).ifPresent(words -> facts.put("failsafe mode", words));
         view.settings().standbyCluster().ifPresent(remote -> facts.put("replicates", remote(remote)));
+        if (view.holdsWrites()) {
+            facts.put("write hold", "no member is promoted until the restore is confirmed or aborted");
+        }
         watchdog(view.watchdog()).ifPresent(words -> facts.put("watchdog", words));
     }
 

@@ -24,7 +24,7 @@ public sealed interface FollowTarget {
 
     /** What the first of the rows says that applies. */
     static FollowTarget of(View view) {
-        if (view.settings().tags().nostream()) {
+        if (view.settings().tags().nostream() || (view.holdsWrites() && view.lease() instanceof Lease.Mine)) {
             return new Archive();
         }
         if (isForRemote(view)) {
@@ -38,12 +38,12 @@ public sealed interface FollowTarget {
 
     /**
      * Whose history the local one must be part of: the leader's, and in a standby cluster the remote primary's, because the leader
-     * there is a standby itself. Empty when there is nobody to ask.
+     * there is a standby itself. Empty when there is nobody to ask, as in a write hold: pg_rewind needs a primary.
      */
     static Optional<DataSource> historian(View view) {
         return view.isStandbyCluster()
                 ? remote(view)
-                : KnownMembers.leader(view).map(FollowTarget::peer);
+                : KnownMembers.leader(view).filter(_ -> !view.holdsWrites()).map(FollowTarget::peer);
     }
 
     /** Whom to start with: what is not known yet is found out when the server runs. */

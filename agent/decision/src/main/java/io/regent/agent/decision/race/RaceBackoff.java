@@ -42,7 +42,7 @@ public final class RaceBackoff {
 
     private static boolean isWanted(View view) {
         boolean chosen = view.failover().flatMap(FailoverRequest::candidate).isPresent();
-        return !chosen && !view.paused() && view.settings().standbyCluster().isEmpty();
+        return !chosen && !view.paused() && view.wantsPrimary();
     }
 
     /** Whether somebody still sends log here: there is more of it than in the last turn. */

@@ -56,7 +56,7 @@ public final class HungPostmaster {
         if (view.work() instanceof Running running && !waitsForPostmaster(view, running)) {
             return Decisions.nothing();
         }
-        if (!view.isStandbyCluster() && !UnusedLease.acceptsWrites(view)) {
+        if (view.wantsPrimary() && !UnusedLease.acceptsWrites(view)) {
             // No successor is needed: with synchronous replication this member may be the only eligible one, once it is
             // restarted.
             return Takeover.onceWritable(

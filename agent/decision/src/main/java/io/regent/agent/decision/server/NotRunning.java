@@ -83,10 +83,10 @@ public final class NotRunning {
             return Decisions.does(
                     new Action.ReleaseLease(StartInPlace.endOfLog(view)), Rule.RELEASE_AFTER_FAILED_START);
         }
-        if (view.isStandbyCluster()) {
+        if (!view.wantsPrimary()) {
             return needsRecovery(view, control)
                     ? Decisions.does(new Action.RecoverCrash(), Rule.RECOVER)
-                    : behind(view, control, Rule.START_AS_STANDBY_LEADER);
+                    : behind(view, control, view.holdsWrites() ? Rule.HOLD_START : Rule.START_AS_STANDBY_LEADER);
         }
         boolean crashed =
                 view.memory().server().lastRole().filter(Role.PRIMARY::equals).isPresent() && control.isFromPrimary();

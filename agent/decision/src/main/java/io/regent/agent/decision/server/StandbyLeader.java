@@ -76,11 +76,11 @@ public final class StandbyLeader {
     }
 
     /**
-     * Whether this member was the last to lead, as far as anybody knows. Nobody accepts writes here, so it takes the lease back, in
+     * Whether this member was the last to lead, as far as anybody knows. Where nobody may write, it takes the lease back, in
      * pause as well, also after the store was emptied; then it puts back what was there.
      */
     public static boolean mayTakeBack(View view) {
         Optional<MemberName> last = view.memory().leadership().lastLed().flatMap(cluster -> cluster.leader());
-        return view.isStandbyCluster() && last.filter(view.me()::equals).isPresent();
+        return !view.wantsPrimary() && last.filter(view.me()::equals).isPresent();
     }
 }

@@ -29,9 +29,7 @@ final class StartOnRequest {
         if (KnownMembers.leader(view).isPresent()) {
             return asStandby(view, control);
         }
-        return view.paused() && control.isFromPrimary() && !view.isStandbyCluster()
-                ? asPrimary(view)
-                : Decisions.nothing();
+        return view.paused() && control.isFromPrimary() && view.wantsPrimary() ? asPrimary(view) : Decisions.nothing();
     }
 
     /** Behind the present leader, if no more is needed than a start. */

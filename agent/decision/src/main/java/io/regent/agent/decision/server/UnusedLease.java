@@ -49,10 +49,8 @@ public final class UnusedLease {
 
     /** Since when the lease is this member's for nothing; empty when it is not, or when that is meant to be so. */
     public static Optional<Long> since(View view) {
-        boolean meant = view.paused()
-                || view.isStandbyCluster()
-                || view.memory().server().bootstrapping()
-                || isStopping(view);
+        boolean meant =
+                view.paused() || !view.wantsPrimary() || view.memory().server().bootstrapping() || isStopping(view);
         if (meant || acceptsWrites(view)) {
             return Optional.empty();
         }

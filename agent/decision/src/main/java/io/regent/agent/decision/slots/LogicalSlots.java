@@ -144,7 +144,7 @@ public final class LogicalSlots {
         boolean streams = facts.replay().filter(ReplayProgress::streaming).isPresent();
         Optional<MemberName> leader =
                 view.cluster().leaderMember().filter(Member::isRunning).map(Member::name);
-        if (!streams || view.paused() || leader.isEmpty() || makesWay(view)) {
+        if (!streams || view.paused() || view.holdsWrites() || leader.isEmpty() || makesWay(view)) {
             return Decisions.nothing();
         }
         SortedSet<String> missing = missing(view, facts);

@@ -37,6 +37,11 @@ public final class SlotUse {
         return view.work() instanceof BackgroundWork.NotReady(Task task, String _) && task == Task.COPY_SLOTS;
     }
 
+    /** No slot is dropped or ages in a pause, nor in a write hold, which locks its consumer out. */
+    static boolean areAllKept(View view) {
+        return view.paused() || view.holdsWrites();
+    }
+
     /** Whether the copy of a slot may be tried now. */
     static boolean mayCopy(String slot, View view) {
         return !copied(view).containsKey(slot);
@@ -53,7 +58,7 @@ public final class SlotUse {
                 seen.put(slot, view.now());
             }
         });
-        if (view.paused() || beginsToLead(view)) {
+        if (areAllKept(view) || beginsToLead(view)) {
             seen.replaceAll((slot, at) -> view.now());
         }
         long oldest = view.now() - view.settings().memberSlotsTtl().toNanos();
@@ -76,7 +81,7 @@ public final class SlotUse {
                 .filter(slot -> !slot.physical() && !slot.has(Trait.ACTIVE))
                 .map(ReplicationSlot::name)
                 .filter(name -> !LogicalSlots.kept(view).containsKey(name))
-                .forEach(name -> idle.put(name, view.paused() ? view.now() : before.getOrDefault(name, view.now())));
+                .forEach(name -> idle.put(name, areAllKept(view) ? view.now() : before.getOrDefault(name, view.now())));
         return idle;
     }
 

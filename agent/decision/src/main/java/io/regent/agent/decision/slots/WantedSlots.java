@@ -31,7 +31,7 @@ public final class WantedSlots {
                 .filter(slot -> !logical.containsKey(slot))
                 .forEach(slot -> physical.put(slot, position(view, facts, slot)));
         boolean primary = facts.role() == Role.PRIMARY;
-        return new SlotPlan(physical, logical, primary, HarmfulSlots.of(view, facts), !view.paused());
+        return new SlotPlan(physical, logical, primary, HarmfulSlots.of(view, facts), !SlotUse.areAllKept(view));
     }
 
     /**

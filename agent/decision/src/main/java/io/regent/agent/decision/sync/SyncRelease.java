@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * A synchronous standby asks the leader to be released before its server stops, so that no commit waits for it; not for
- * long, and not without the store. Empty when it may stop now.
+ * long, and neither without the DCS nor in a write hold. Empty when it may stop now.
  */
 public final class SyncRelease {
 
@@ -27,6 +27,7 @@ public final class SyncRelease {
     public static Optional<Decision> decide(View view) {
         boolean standby = view.postgres() instanceof Running(ServerFacts facts) && facts.role() == Role.STANDBY;
         boolean relied = Synchronous.isOn(view)
+                && !view.holdsWrites()
                 && view.dcs() instanceof DcsView.Seen
                 && view.lease() instanceof Lease.Theirs
                 && Synchronous.recorded(view).map(SyncState::standbys).orElse(Collections.emptySortedSet()).stream()

@@ -96,7 +96,7 @@ public final class LeaseHandOver {
     /** Whether a server that was stopped as the primary may be it again: it was not stopped because it must not lead. */
     private static boolean mayGoOn(View view, ControlData control) {
         return control.isFromPrimary()
-                && !view.isStandbyCluster()
+                && view.wantsPrimary()
                 && !NewerHistory.exists(view)
                 && !FailsafeMembers.leavesOut(view);
     }

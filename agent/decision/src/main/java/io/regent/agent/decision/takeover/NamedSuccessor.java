@@ -47,7 +47,7 @@ public final class NamedSuccessor {
                 .filter(request -> !request.isSwitchover()
                         || request.endOfLog().filter(end::equals).isPresent())
                 .isPresent();
-        return settled || view.isStandbyCluster()
+        return settled || !view.wantsPrimary()
                 ? Decisions.nothing()
                 : Decisions.does(
                         new Action.NameSuccessor(new FailoverRequest(
@@ -107,14 +107,13 @@ public final class NamedSuccessor {
                 ? Optional.of(view.now())
                 : view.memory().leadership().promotionAwaitedSince();
         return since.map(begun -> atMost.minusNanos(view.now() - begun))
-                .filter(left ->
-                        left.isPositive() && !promoted && !view.isStandbyCluster() && !Synchronous.commitsWait(view))
+                .filter(left -> left.isPositive() && !promoted && view.wantsPrimary() && !Synchronous.commitsWait(view))
                 .flatMap(left -> standBack(view, left, Rule.AWAIT_PROMOTION));
     }
 
     /** How long the last leader leaves its successor the processors and the store, before it brings its own server back. */
     static Duration rest(View view) {
-        return view.stopping() || view.isStandbyCluster() || Synchronous.commitsWait(view)
+        return view.stopping() || !view.wantsPrimary() || Synchronous.commitsWait(view)
                 ? Duration.ZERO
                 : TIME_TO_PROMOTE;
     }

@@ -60,11 +60,13 @@ public final class SwitchoverRequest {
         };
     }
 
-    /** The leader of a standby cluster accepts no writes that anybody could lose, so its server runs on. */
+    /** A read-only leader accepts no writes that anybody could lose, so its server runs on. */
     private static Optional<Decision> stepDown(View view, FailoverRequest request) {
         Decision givenUp = view.isPrimary()
                 ? new Decision(new Action.Demote(Demotion.GRACEFUL), Rule.STEP_DOWN)
-                : new Decision(new Action.ReleaseLease(Optional.empty()), Rule.STEP_DOWN_STANDBY_LEADER);
+                : new Decision(
+                        new Action.ReleaseLease(Optional.empty()),
+                        view.holdsWrites() ? Rule.HOLD_SWITCHOVER : Rule.STEP_DOWN_STANDBY_LEADER);
         return (request.isSwitchover() && view.isPrimary() ? Followers.await(view, request) : Decisions.nothing())
                 .or(() -> Takeover.onceWritable(view, givenUp))
                 .or(() -> Decisions.does(new Action.ClearFailover(), Rule.REQUEST_REFUSED));

@@ -81,7 +81,7 @@ public final class UnstableDcsLink {
         return allowed > 0
                 && recentOutages(view).count() > allowed
                 && !view.paused()
-                && !view.isStandbyCluster()
+                && view.wantsPrimary()
                 && view.failover().isEmpty();
     }
 

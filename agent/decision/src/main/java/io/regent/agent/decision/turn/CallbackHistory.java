@@ -61,7 +61,7 @@ public record CallbackHistory(
 
     /** The cluster's first start is told when the lease is confirmed, in the same turn. */
     private static boolean isBootstrapping(View view) {
-        boolean leads = view.lease() instanceof Lease.Mine && (view.isPrimary() || view.isStandbyLeader());
+        boolean leads = view.lease() instanceof Lease.Mine && (view.isPrimary() || view.isReadOnlyLeader());
         return view.memory().server().bootstrapping() && !leads;
     }
 
@@ -139,6 +139,6 @@ public record CallbackHistory(
         boolean told = role.isPresent() || view.memory().server().bootstrapping();
         boolean isPromoted = view.lease() instanceof Lease.Mine
                 && role.filter(MemberRole.STANDBY_LEADER::equals).isPresent();
-        return (view.isStandbyLeader() && told) || isPromoted ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
+        return (view.isReadOnlyLeader() && told) || isPromoted ? MemberRole.STANDBY_LEADER : MemberRole.REPLICA;
     }
 }

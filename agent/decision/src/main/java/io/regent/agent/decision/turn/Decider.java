@@ -41,6 +41,7 @@ public final class Decider {
             OperatorRequests::decide,
             NotRunning::decide,
             LeaderRace::decide,
+            WhileWritesHeld::decide,
             WithLeader::decide);
 
     private Decider() {}

@@ -61,7 +61,7 @@ public record EndOfTurnTasks(
         if (view.dcs() instanceof DcsView.Silent || view.lease() instanceof Lease.Unanswered) {
             return withoutDcs(view, facts);
         }
-        boolean leads = view.lease() instanceof Lease.Mine && (facts.role() == Role.PRIMARY || view.isStandbyCluster());
+        boolean leads = view.lease() instanceof Lease.Mine && (facts.role() == Role.PRIMARY || !view.wantsPrimary());
         return new EndOfTurnTasks(
                 leads ? Optional.of(status(view, facts)) : Optional.empty(),
                 slots(view, facts),

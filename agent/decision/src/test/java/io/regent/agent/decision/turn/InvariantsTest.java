@@ -106,10 +106,10 @@ class InvariantsTest {
     }
 
     @Property(tries = TRIES)
-    void nobody_becomes_a_primary_in_a_standby_cluster(@ForAll("seeds") long seed) {
+    void nobody_becomes_a_primary_in_a_standby_cluster_or_a_write_hold(@ForAll("seeds") long seed) {
         Step end = cycle(seed).getLast();
 
-        if (end.view().isStandbyCluster()) {
+        if (!end.view().wantsPrimary()) {
             assertThat(end.decision().action())
                     .as("%s", end)
                     .isNotInstanceOfAny(Action.Promote.class, Action.StartPrimary.class, Action.Bootstrap.class);

@@ -200,7 +200,7 @@ final class Available implements Oracle {
     private Optional<SimulatedNode> eligibleStandby(World world) {
         Optional<ClusterSettings> automatic = world.settings()
                 .filter(settings ->
-                        !settings.paused() && settings.standbyCluster().isEmpty());
+                        !settings.paused() && settings.standbyCluster().isEmpty() && !settings.writeHold());
         if (automatic.isEmpty() || faults.lastLeader().isEmpty()) {
             return Optional.empty();
         }

@@ -67,6 +67,7 @@ final class NoNeedlessOutage implements Oracle {
             return faults.lastLeader().filter(node::equals).isEmpty()
                     || wasRequested()
                     || settings.standbyCluster().isPresent()
+                    || settings.writeHold()
                     || leaseWasAtRisk()
                     || serverWasUnusable()
                     || cameUpTooLate()

@@ -18,6 +18,7 @@ import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.WritesBlocked.Cause;
 import io.regent.postgres.Role;
 import io.regent.restapi.StatusSnapshot;
+import io.regent.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -217,6 +218,8 @@ final class Truthful implements Oracle {
             case POSTMASTER_HUNG -> !Collections.disjoint(impairments, List.of(POSTMASTER_HUNG, QUERIES_HANG));
             case SYNC_STANDBY -> server.commits().waitingSince().isPresent();
             case READ_ONLY -> false;
+            case WRITE_HOLD ->
+                world.settings().filter(ClusterSettings::writeHold).isPresent();
         };
     }
 }

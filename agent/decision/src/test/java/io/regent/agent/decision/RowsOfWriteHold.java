@@ -1,0 +1,44 @@
+package io.regent.agent.decision;
+
+import io.regent.agent.decision.Situations.Word;
+import io.regent.dcs.SynchronousMode;
+import io.regent.settings.SynchronousSettings;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The printed table of a cluster in which nobody may write. */
+final class RowsOfWriteHold {
+
+    private RowsOfWriteHold() {}
+
+    static void addTo(DecisionTable table) {
+        table.add("A write hold: lease, server", Views::inWriteHold, Situations.leases(), Situations.servers());
+        table.add(
+                "A write hold, paused, with the lease: server",
+                views -> views.inWriteHold().paused().whileLeaseIsMine(),
+                Situations.servers());
+        table.add(
+                "A write hold, the leader: request, peers",
+                views -> views.asStandby().inWriteHold().whileLeaseIsMine(),
+                Situations.requests(),
+                Situations.somePeers());
+        table.add(
+                "A write hold, the leader is lost: situation",
+                views -> views.asStandbyOf("pg-1")
+                        .inWriteHold()
+                        .whileLeaseIsVacant()
+                        .withoutAnswers(),
+                failovers());
+    }
+
+    private static Map<String, Word> failovers() {
+        var on = new SynchronousSettings(SynchronousMode.ON, false, 1, -1);
+        var failovers = new LinkedHashMap<String, Word>();
+        failovers.put("asynchronous", Situations.NOTHING);
+        failovers.put("old timeline", views -> views.withHistoryUpTo(4));
+        failovers.put("synchronous standby", views -> views.synchronous(on).promising("pg-1", 0, "pg-2"));
+        failovers.put("not synchronous", views -> views.synchronous(on).promising("pg-1", 0, "pg-3"));
+        failovers.put("won", Views::whileLeaseIsMine);
+        return failovers;
+    }
+}

@@ -21,6 +21,7 @@ import io.regent.dcs.wire.RestoreRecord;
 import io.regent.dcs.wire.Wire;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.RestAnswer;
+import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -297,7 +298,10 @@ final class LeaderChange implements AutoCloseable {
     }
 
     private static boolean arePoolersPausedWithoutReport(Cluster now) {
-        return now.others().containsKey(ClusterKey.POOLERS)
+        return Optional.ofNullable(now.others().get(ClusterKey.POOLERS))
+                        .flatMap(key -> Json.parseObject(key.value()))
+                        .filter(note -> !List.of().equals(note.get("paused")))
+                        .isPresent()
                 && now.members().stream()
                         .allMatch(member -> member.pgbouncerProblem().isEmpty());
     }

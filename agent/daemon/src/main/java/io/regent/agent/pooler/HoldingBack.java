@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +44,7 @@ record HoldingBack(
      * @param before those that a member has paused already, and that nobody else has
      * @return what came of it, for the operator
      */
-    String begin(Collection<HostPort> poolers, Set<HostPort> before) throws InterruptedException {
+    String begin(Collection<HostPort> poolers, Map<HostPort, Integer> before) throws InterruptedException {
         try (var consoles = new Consoles(poolers, pooler -> access.open(own, pooler))) {
             Map<HostPort, String> failures = consoles.failures((_, processes) -> greet(processes));
             Map<HostPort, Integer> present = consoles.each(
@@ -70,20 +69,20 @@ record HoldingBack(
     }
 
     /** The note comes first: a pooler is not paused unless others know of it. */
-    private List<String> pause(Map<HostPort, Integer> poolers, Set<HostPort> before, Consoles consoles)
+    private List<String> pause(Map<HostPort, Integer> poolers, Map<HostPort, Integer> before, Consoles consoles)
             throws InterruptedException {
         Deadline end = Deadline.after(access.clock().nanos(), atMost);
-        if (!isNoted(poolers, end)) {
+        if (!isNoted(poolers, before, end)) {
             return List.of("the DCS has taken no note of it, so no PgBouncer was paused");
         }
         Map<HostPort, Answer> answers = consoles.each(poolers.keySet(), (_, processes) -> pause(processes));
         var ours = new LinkedHashMap<>(poolers);
         ours.keySet()
-                .removeIf(pooler -> !before.contains(pooler)
+                .removeIf(pooler -> !before.containsKey(pooler)
                         && answers.get(pooler) instanceof Said said
                         && said.complaint().isPresent());
         if (ours.size() < poolers.size()) {
-            isNoted(ours, end);
+            isNoted(ours, before, end);
         }
         return answers.entrySet().stream()
                 .collect(Collectors.groupingBy(
@@ -105,8 +104,10 @@ record HoldingBack(
         };
     }
 
-    private boolean isNoted(Map<HostPort, Integer> poolers, Deadline end) {
-        String text = new PauseNote(poolers, atMost).text();
+    private boolean isNoted(Map<HostPort, Integer> poolers, Map<HostPort, Integer> before, Deadline end) {
+        var unconfirmed = new LinkedHashMap<>(before);
+        unconfirmed.keySet().removeAll(poolers.keySet());
+        String text = new PauseNote(poolers, atMost, unconfirmed).text();
         if (access.store().write(ClusterKey.POOLERS, text, new Precondition.Anything())
                 instanceof WriteAnswer.Done(long revision)) {
             whenNoted.accept(new Versioned<>(text, revision), end);

@@ -1,6 +1,11 @@
 package io.regent.agent.pooler;
 
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.ClusterStore;
 import io.regent.dcs.HostPort;
+import io.regent.dcs.Precondition;
+import io.regent.dcs.Versioned;
 import io.regent.settings.values.ListenAddress;
 import io.regent.transport.json.Json;
 import java.time.Duration;
@@ -8,6 +13,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -15,29 +21,65 @@ import java.util.OptionalInt;
  *
  * @param poolers where their consoles are, each with the number of its processes
  * @param atMost for how long, from when a member has first seen the note: clocks of machines differ
+ * @param unconfirmed poolers whose pause is over, and that have not confirmed a RESUME. They stay in the key, so that no agent's death loses them
  */
-record PauseNote(Map<HostPort, Integer> poolers, Duration atMost) {
+record PauseNote(Map<HostPort, Integer> poolers, Duration atMost, Map<HostPort, Integer> unconfirmed) {
 
-    static final PauseNote NONE = new PauseNote(Map.of(), Duration.ZERO);
+    static final PauseNote NONE = new PauseNote(Map.of(), Duration.ZERO, Map.of());
 
     PauseNote {
         poolers = Collections.unmodifiableMap(new LinkedHashMap<>(poolers));
+        unconfirmed = Collections.unmodifiableMap(new LinkedHashMap<>(unconfirmed));
+    }
+
+    /** The key as it was read. */
+    static Optional<Versioned<String>> in(Cluster cluster) {
+        return Optional.ofNullable(cluster.others().get(ClusterKey.POOLERS));
     }
 
     /** Reads the text of the key; {@link #NONE} when it is no note. */
     static PauseNote read(String text) {
         Map<String, ?> object = Json.parseObject(text).orElse(Map.of());
-        if (!(object.get("paused") instanceof List<?> paused && object.get("seconds") instanceof Number seconds)) {
-            return NONE;
-        }
+        return object.get("seconds") instanceof Number seconds
+                ? new PauseNote(
+                        consoles(object, "paused"),
+                        Duration.ofSeconds(seconds.longValue()),
+                        consoles(object, "unconfirmed"))
+                : NONE;
+    }
+
+    private static Map<HostPort, Integer> consoles(Map<String, ?> object, String field) {
         Map<?, ?> processes = object.get("processes") instanceof Map<?, ?> counts ? counts : Map.of();
-        var poolers = new LinkedHashMap<HostPort, Integer>();
-        for (Object pooler : paused) {
+        List<?> listed = object.get(field) instanceof List<?> list ? list : List.of();
+        var consoles = new LinkedHashMap<HostPort, Integer>();
+        for (Object pooler : listed) {
             int count = processes.get(String.valueOf(pooler)) instanceof Number number ? number.intValue() : 1;
             ListenAddress.parseOne(String.valueOf(pooler), OptionalInt.empty())
-                    .ifPresent(console -> poolers.put(console, count));
+                    .ifPresent(console -> consoles.put(console, count));
         }
-        return new PauseNote(poolers, Duration.ofSeconds(seconds.longValue()));
+        return consoles;
+    }
+
+    /** Leaves only these poolers in the key, or deletes it. A note that was written since the one seen is somebody else's, and stays. */
+    static void reduce(ClusterStore store, Versioned<String> seen, Map<HostPort, Integer> unconfirmed) {
+        var unchanged = new Precondition.Unchanged(seen.revision());
+        if (unconfirmed.isEmpty()) {
+            store.delete(ClusterKey.POOLERS, unchanged);
+        } else {
+            store.write(ClusterKey.POOLERS, new PauseNote(Map.of(), Duration.ZERO, unconfirmed).text(), unchanged);
+        }
+    }
+
+    /** Whether the pause has ended, and the key is there only for the unconfirmed poolers. */
+    boolean isOver() {
+        return poolers.isEmpty() && !unconfirmed.isEmpty();
+    }
+
+    /** All poolers that a member may have left paused. */
+    Map<HostPort, Integer> all() {
+        var all = new LinkedHashMap<>(poolers);
+        all.putAll(unconfirmed);
+        return all;
     }
 
     /** The text of the key. */
@@ -45,9 +87,14 @@ record PauseNote(Map<HostPort, Integer> poolers, Duration atMost) {
         var object = new LinkedHashMap<String, Object>();
         object.put("paused", poolers.keySet().stream().map(HostPort::toString).toList());
         object.put("seconds", atMost.toSeconds());
+        if (!unconfirmed.isEmpty()) {
+            object.put(
+                    "unconfirmed",
+                    unconfirmed.keySet().stream().map(HostPort::toString).toList());
+        }
         var processes = new LinkedHashMap<String, Object>();
-        poolers.forEach((pooler, count) -> processes.put(pooler.toString(), count));
-        if (poolers.values().stream().anyMatch(count -> count > 1)) {
+        all().forEach((pooler, count) -> processes.put(pooler.toString(), count));
+        if (all().values().stream().anyMatch(count -> count > 1)) {
             object.put("processes", processes);
         }
         return Json.compact(object);

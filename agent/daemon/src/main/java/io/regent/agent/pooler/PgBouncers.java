@@ -4,13 +4,11 @@ import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
-import io.regent.dcs.Precondition;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.Outcome;
@@ -18,7 +16,7 @@ import io.regent.settings.PgbouncerSettings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -138,7 +136,8 @@ final class PgBouncers implements Poolers {
     }
 
     private static Optional<Versioned<String>> note(Cluster cluster) {
-        return Optional.ofNullable(cluster.others().get(ClusterKey.POOLERS));
+        return PauseNote.in(cluster)
+                .filter(note -> !PauseNote.read(note.value()).isOver());
     }
 
     /** Whoever has paused the poolers, and whoever was to resume them, may have died or lost the DCS. */
@@ -183,9 +182,13 @@ final class PgBouncers implements Poolers {
         }
     }
 
-    /** A note that was written since then is somebody else's. */
+    /** Ends the pause in the DCS. Poolers that have not confirmed their RESUME stay there. */
     private void forget(Versioned<String> note) {
-        access.store().delete(ClusterKey.POOLERS, new Precondition.Unchanged(note.revision()));
+        PauseNote over = PauseNote.read(note.value());
+        var unconfirmed = new LinkedHashMap<>(over.poolers());
+        unconfirmed.keySet().retainAll(reconciler.owedResume().keySet());
+        unconfirmed.putAll(over.unconfirmed());
+        PauseNote.reduce(access.store(), note, unconfirmed);
     }
 
     @Override
@@ -205,10 +208,9 @@ final class PgBouncers implements Poolers {
             return told("no PgBouncer is paused, because %s would not let its clients go on".formatted(unaware));
         }
         endRelease();
-        var before = new HashSet<>(reconciler.owedResume());
-        note(cluster)
-                .ifPresent(note ->
-                        before.addAll(PauseNote.read(note.value()).poolers().keySet()));
+        var before = new LinkedHashMap<>(reconciler.owedResume());
+        PauseNote.in(cluster)
+                .ifPresent(note -> before.putAll(PauseNote.read(note.value()).all()));
         List<HostPort> poolers =
                 Pooler.all(own.get(), cluster).stream().map(Pooler::console).toList();
         try {

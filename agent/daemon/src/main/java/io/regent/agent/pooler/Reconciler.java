@@ -6,6 +6,7 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.Versioned;
 import io.regent.settings.PgbouncerSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -147,15 +148,35 @@ final class Reconciler {
         if (cycle.primary().isPresent() && !isOutdated(cycle)) {
             problems.addAll(reconcile(cycle, cycle.primary().get()));
         }
-        if (!cycle.pauseNoted() && !owedResume.isEmpty()) {
-            problems.addAll(resume(cycle.own(), Map.copyOf(owedResume)));
-            owedResume
-                    .keySet()
-                    .retainAll(Pooler.all(cycle.own(), cycle.cluster()).stream()
-                            .map(Pooler::console)
-                            .toList());
+        if (!cycle.pauseNoted()) {
+            problems.addAll(resumeUnconfirmed(cycle));
         }
         return problems;
+    }
+
+    /** Repeats RESUME for this agent and for all others. The pooler of a member that has left the DCS stays in the key until the member is back. */
+    private List<String> resumeUnconfirmed(Cycle cycle) throws InterruptedException {
+        Optional<Versioned<String>> stored = PauseNote.in(cycle.cluster());
+        PauseNote note = stored.map(key -> PauseNote.read(key.value())).orElse(PauseNote.NONE);
+        if (owedResume.isEmpty() && !note.isOver()) {
+            return List.of();
+        }
+        List<HostPort> present = Pooler.all(cycle.own(), cycle.cluster()).stream()
+                .map(Pooler::console)
+                .toList();
+        var due = new LinkedHashMap<>(note.unconfirmed());
+        due.keySet().retainAll(present);
+        due.putAll(owedResume);
+        List<String> failures = resume(cycle.own(), due);
+        var left = new LinkedHashMap<>(note.unconfirmed());
+        if (left.keySet().removeIf(pooler -> due.containsKey(pooler) && !owedResume.containsKey(pooler))
+                && note.isOver()) {
+            PauseNote.reduce(access.store(), stored.orElseThrow(), left);
+        }
+        owedResume
+                .keySet()
+                .removeIf(pooler -> !present.contains(pooler) && !note.poolers().containsKey(pooler));
+        return failures;
     }
 
     private List<String> reconcile(Cycle cycle, HostPort primary) throws InterruptedException {
@@ -299,7 +320,7 @@ final class Reconciler {
     }
 
     /** A new switchover takes these over, and resumes them with the others. */
-    Set<HostPort> owedResume() {
-        return Set.copyOf(owedResume.keySet());
+    Map<HostPort, Integer> owedResume() {
+        return new LinkedHashMap<>(owedResume);
     }
 }

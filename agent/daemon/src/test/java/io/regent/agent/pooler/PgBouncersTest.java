@@ -354,10 +354,23 @@ class PgBouncersTest {
         cyclesUntil(node::view, () -> poolers.problem().isPresent());
         assertThat(poolers.problem())
                 .contains("PgBouncer at 127.0.0.1:6432 may still be paused: it rejects RESUME (ERROR:  it failed)");
+        Await.until(() -> node.key("poolers")
+                .equals(Optional.of("{\"paused\":[],\"seconds\":0,\"unconfirmed\":[\"127.0.0.1:6432\"]}")));
         put("rejected", "");
 
         cyclesUntil(node::view, () -> poolers.problem().isEmpty());
         assertThat(told()).contains("6432 RESUME;");
+    }
+
+    @Test
+    void the_next_pause_keeps_an_unconfirmed_pooler_that_is_unreachable() {
+        node.dcs.put(FakeNode.PREFIX + "poolers", "{\"paused\":[],\"seconds\":0,\"unconfirmed\":[\"127.0.0.1:6666\"]}");
+        seen();
+
+        poolers.beforeStop();
+
+        assertThat(node.key("poolers"))
+                .contains("{\"paused\":[\"127.0.0.1:6432\"],\"seconds\":40,\"unconfirmed\":[\"127.0.0.1:6666\"]}");
     }
 
     @Test

@@ -27,6 +27,7 @@ final class SimulatedBackupTool implements BackupTool {
 
     private final World world;
     private final SimulatedNode node;
+    private final SimulatedProcess process;
     private final MachineClock clock;
     private final Chance chance;
     private boolean running;
@@ -34,6 +35,7 @@ final class SimulatedBackupTool implements BackupTool {
     SimulatedBackupTool(World world, SimulatedNode node, SimulatedProcess process) {
         this.world = world;
         this.node = node;
+        this.process = process;
         this.clock = new ProcessClock(node.clock(), process);
         this.chance = world.chance(process.name() + " backup tool");
     }
@@ -73,6 +75,9 @@ final class SimulatedBackupTool implements BackupTool {
         Role role = server.role();
         world.chronicle().note(node.name(), "a base backup begins at " + start.position());
         running = true;
+        if (!world.wiring().backupsEnd()) {
+            process.outlast(Long.MAX_VALUE);
+        }
         try {
             clock.sleep(chance.millis(2_000, 20_000, 3, 100_000));
         } finally {

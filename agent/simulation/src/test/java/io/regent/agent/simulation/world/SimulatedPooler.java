@@ -16,7 +16,6 @@ public final class SimulatedPooler {
     private Optional<HostPort> file = Optional.empty();
     private Optional<HostPort> target = Optional.empty();
     private OptionalLong pausedAt = OptionalLong.empty();
-    private int pauses;
 
     SimulatedPooler(World world, MemberName host) {
         this.world = world;
@@ -26,11 +25,6 @@ public final class SimulatedPooler {
     /** When it was last told to pause, in virtual nanoseconds; empty while its clients are served. */
     public OptionalLong pausedAt() {
         return pausedAt;
-    }
-
-    /** How often it was paused. */
-    public int pauses() {
-        return pauses;
     }
 
     /** Whether its clients get through to this member. */
@@ -81,7 +75,6 @@ public final class SimulatedPooler {
         if (already) {
             return List.of("ERROR:  already suspended/paused");
         }
-        pauses++;
         world.chronicle().note(host, "PgBouncer is paused");
         return List.of("PAUSE");
     }

@@ -58,6 +58,11 @@ public interface Wiring {
         return false;
     }
 
+    /** Whether the backup tool comes to an end; if not, it ignores the agent that tries to end it, too. */
+    default boolean backupsEnd() {
+        return true;
+    }
+
     /** Whether a PgBouncer runs beside each member. */
     default boolean poolers() {
         return false;

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 
@@ -24,6 +25,7 @@ import java.util.SplittableRandom;
 final class RestoreHistory {
 
     private static final int EVENTS_PER_RESTORE = 5;
+    private static final int REPOSITORIES = 6;
 
     private final long seed;
     private final Random random;
@@ -32,6 +34,9 @@ final class RestoreHistory {
     private final Repository repository;
     private final Path archiveOutage;
     private final ClientLedger ledger;
+
+    /** Of the last confirmed restore. They stay until the next one, through backups, rewinds and clones. */
+    private List<Path> oldData = List.of();
 
     /** Starts the cluster in the set-up of the seed, and takes the first base backup. */
     RestoreHistory(Workspace workspace, ProcessCluster cluster, long seed) throws IOException, SQLException {
@@ -46,9 +51,10 @@ final class RestoreHistory {
                 "- data-checksums",
                 "- data-checksums\n  - wal-segsize: " + pick("WAL segment size", "1", "1", "4", "16"));
         restored.edit("max_connections: 50", "max_connections: 50\n        max_replication_slots: 30");
-        restored.edit(
-                "  pgpass: ",
-                "  basebackup: {checkpoint: fast}\n  remove_data_directory_on_rewind_failure: true\n  pgpass: ");
+        restored.edit("  pgpass: ", "  remove_data_directory_on_rewind_failure: true\n  pgpass: ");
+        Layout layout = List.of(Layout.values()).get(Math.floorMod(seed + seed / REPOSITORIES, Layout.values().length));
+        report("layout", layout.name());
+        layout.prepare(workspace, cluster);
         cluster.startAgents();
         cluster.configure("{\"synchronous_mode\": \"%s\"}".formatted(pick("synchronous_mode", "off", "on", "quorum")));
         repository.open();
@@ -64,7 +70,7 @@ final class RestoreHistory {
                 "repo1-cipher-type=aes-256-cbc\nrepo1-cipher-pass=secret\nrepo2-retention-full=99\nrepo2-path="
                         + workspace.path("repo2");
         String asynchronous = "archive-async=y\nlog-path=" + workspace.path(".").normalize();
-        return switch (Math.floorMod(seed, 6)) {
+        return switch (Math.floorMod(seed, REPOSITORIES)) {
             case 0 -> PgBackRest.watched(workspace, cluster, newest("pgbackrest"), asynchronous);
             case 1 -> PgBackRest.watched(workspace, cluster, newest("pgbackrest"), twoRepositories);
             case 2 -> Barman.watched(workspace, cluster, newest("barman"));
@@ -186,14 +192,15 @@ final class RestoreHistory {
 
         String end = pick("end", "--confirm", "--abort");
         restored.restore(end).orFail();
+        assertThat(oldData)
+                .allSatisfy(
+                        kept -> assertThat(kept.resolve("global/pg_control")).exists());
         boolean confirmed = end.equals("--confirm");
         if (confirmed) {
             ledger.goBackTo(point);
-            restored.restore(
-                            "--remove",
-                            RestoredCluster.found(
-                                    "Restore (\\S+) to", restored.restore().orFail()))
-                    .orFail();
+            restored.remove(oldData);
+            oldData = restored.oldData();
+            assertThat(oldData).isNotEmpty();
         }
         return confirmed;
     }

@@ -13,6 +13,7 @@ import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
+import io.regent.postgres.control.ReservedArea;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,8 @@ final class RestoredCluster {
     }
 
     static Path folder(Node node) {
-        return Path.of(node.dataDirectory() + ".restore");
+        Path inside = new ReservedArea(node.dataDirectory()).path().resolve("data.restore");
+        return Files.exists(inside) ? inside : Path.of(node.dataDirectory() + ".restore");
     }
 
     /** As when the host loses its power. */
@@ -172,16 +174,37 @@ final class RestoredCluster {
         cluster.awaitStreaming();
     }
 
+    /** The directories with old data that the members report. */
+    List<Path> oldData() {
+        return Pattern.compile("/\\S+\\.before-restore-\\S+")
+                .matcher(restore().orFail())
+                .results()
+                .map(path -> Path.of(path.group()))
+                .toList();
+    }
+
+    /** Removes old data by the names of their restores. */
+    void remove(List<Path> oldData) {
+        oldData.stream()
+                .map(path -> found("before-restore-([-0-9]+)", path.toString()))
+                .distinct()
+                .forEach(name -> restore("--remove", name).orFail());
+    }
+
     /** Takes a plain base backup. */
-    static void backUp(Path programs, Node node, Path directory) {
+    static void backUp(Path programs, Node node, Path directory, String... options) {
         Shell.runUnprivileged(
-                        List.of(
-                                programs.resolve("pg_basebackup").toString(),
-                                "--host=127.0.0.1",
-                                "--port=" + node.postgresPort(),
-                                "--username=replicator",
-                                "--checkpoint=fast",
-                                "--pgdata=" + directory),
+                        Stream.concat(
+                                        Stream.of(
+                                                programs.resolve("pg_basebackup")
+                                                        .toString(),
+                                                "--host=127.0.0.1",
+                                                "--port=" + node.postgresPort(),
+                                                "--username=replicator",
+                                                "--checkpoint=fast",
+                                                "--pgdata=" + directory),
+                                        Stream.of(options))
+                                .toList(),
                         Map.of("PGPASSWORD", "replication-secret"))
                 .orFail();
     }

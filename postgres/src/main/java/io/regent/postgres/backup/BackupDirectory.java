@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 public record BackupDirectory(
         Path directory, Optional<Path> archiveDirectory, String restoreCommand, PostgresSettings server)
-        implements BackupTool {
+        implements RelocatingTool {
 
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -71,14 +72,28 @@ public record BackupDirectory(
     }
 
     @Override
-    public void fetch(Optional<Backup> backup, Path target) throws BackupFailure, InterruptedException {
-        Path folder = directory.resolve(Fetching.chosen(this, backup).name());
+    public List<Tablespace> tablespaces(Backup backup) throws BackupFailure, InterruptedException {
+        Path folder = directory.resolve(backup.name());
+        try {
+            return backup.hasTablespaces() ? new BackupFolder(folder).tablespaces() : List.of();
+        } catch (IOException e) {
+            throw new BackupFailure("%s cannot be read: %s".formatted(folder, e), e);
+        }
+    }
+
+    @Override
+    public void fetch(Backup backup, Path target, Map<Tablespace, Path> locations)
+            throws BackupFailure, InterruptedException {
+        Path folder = directory.resolve(backup.name());
         try {
             new BackupFolder(folder).copyTo(target.toAbsolutePath());
+            for (var location : locations.entrySet()) {
+                new BackupFolder(folder).copyTablespace(location.getKey().oid(), location.getValue());
+            }
         } catch (IOException e) {
             throw new BackupFailure("%s cannot be copied: %s".formatted(folder, e), e);
         }
-        Fetching.complete(name(), target);
+        Fetching.complete(name(), target, locations);
     }
 
     /** {@code cp} exits with 1 for every error, and a volume that is not mounted has no files either. */
@@ -87,7 +102,7 @@ public record BackupDirectory(
         return archiveDirectory
                 .filter(archive -> copyFrom(archive).equals(restoreCommand))
                 .map(archive -> Files.isDirectory(archive) && failure.errors().contains("No such file"))
-                .orElseGet(() -> BackupTool.super.meansAbsent(failure));
+                .orElseGet(() -> RelocatingTool.super.meansAbsent(failure));
     }
 
     @Override

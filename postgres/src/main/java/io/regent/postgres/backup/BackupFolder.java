@@ -1,5 +1,6 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.backup.RelocatingTool.Tablespace;
 import io.regent.postgres.control.BackupLabel;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.wal.Lsn;
@@ -38,8 +39,7 @@ record BackupFolder(Path path) {
         }
         Optional<WalPosition> start = BackupLabel.start(
                 base.isPresent()
-                        ? ToolHost.LOCAL.ask(
-                                "tar", List.of("tar", "-xOf", base.get().toString(), "--occurrence=1", LABEL))
+                        ? read(base.get(), LABEL)
                         : Files.readString(path.resolve(LABEL), StandardCharsets.ISO_8859_1));
         if (start.isEmpty()) {
             throw new BackupFailure("the %s of %s does not say where the backup begins".formatted(LABEL, path));
@@ -52,7 +52,7 @@ record BackupFolder(Path path) {
                 end(),
                 Files.getLastModifiedTime(last.get()).toInstant(),
                 compressed ? OptionalLong.empty() : OptionalLong.of(new DirectoryTree(path).size()),
-                Fetching.hasTablespaces(path) || tar("[0-9]+").isPresent()));
+                !Fetching.tablespaceOids(path).isEmpty() || tar("[0-9]+").isPresent()));
     }
 
     /**
@@ -86,6 +86,38 @@ record BackupFolder(Path path) {
         if (log.isPresent()) {
             unpack(log.get(), Files.createDirectories(directory.resolve("pg_wal")));
         }
+    }
+
+    /** The links of a plain backup lead to its own copies, and not to the original locations. */
+    List<Tablespace> tablespaces() throws IOException, BackupFailure, InterruptedException {
+        Optional<Path> base = tar("base");
+        if (base.isEmpty()) {
+            return Fetching.tablespaceOids(path).stream()
+                    .map(oid -> new Tablespace(oid, oid, Optional.empty()))
+                    .toList();
+        }
+        return Fetching.locations(read(base.get(), Fetching.MAP)).entrySet().stream()
+                .map(line -> new Tablespace(line.getKey(), line.getKey(), Optional.of(Path.of(line.getValue()))))
+                .toList();
+    }
+
+    void copyTablespace(String oid, Path location) throws IOException, BackupFailure, InterruptedException {
+        Optional<Path> tar = tar(oid);
+        if (tar.isPresent()) {
+            unpack(tar.get(), location);
+            return;
+        }
+        Path source = path.resolve("pg_tblspc").resolve(oid).toRealPath();
+        if (location.toRealPath().startsWith(source)) {
+            throw new BackupFailure(
+                    "%s has no copy of tablespace %s: its link leads to the live location %s. Take base backups with --format=tar or --tablespace-mapping"
+                            .formatted(path, oid, source));
+        }
+        ToolHost.LOCAL.work("cp", List.of("cp", "-RP", source + "/.", location.toString()));
+    }
+
+    private static String read(Path tar, String file) throws BackupFailure, InterruptedException {
+        return ToolHost.LOCAL.ask("tar", List.of("tar", "-xOf", tar.toString(), "--occurrence=1", file));
     }
 
     private static void unpack(Path tar, Path directory) throws BackupFailure, InterruptedException {

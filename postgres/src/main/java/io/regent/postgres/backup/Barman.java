@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Barman 3.4 or newer, by its command {@code barman} on this host or on its own (its manual, "Server commands" and "Backup commands"). */
-public final class Barman implements BackupTool {
+public final class Barman implements RelocatingTool {
 
     private static final String ORIGINAL = ".origin";
 
@@ -108,20 +108,32 @@ public final class Barman implements BackupTool {
     }
 
     @Override
-    public void fetch(Optional<Backup> backup, Path directory) throws BackupFailure, InterruptedException {
+    public List<Tablespace> tablespaces(Backup backup) throws BackupFailure, InterruptedException {
+        var tablespaces = new ArrayList<Tablespace>();
+        if (backup.hasTablespaces()) {
+            for (ToolAnswer listed : ask("show-backup", backup.name()).items("tablespaces")) {
+                tablespaces.add(new Tablespace(
+                        listed.text("oid"), listed.text("name"), Optional.of(Path.of(listed.text("location")))));
+            }
+        }
+        return tablespaces;
+    }
+
+    @Override
+    public void fetch(Backup backup, Path directory, Map<Tablespace, Path> locations)
+            throws BackupFailure, InterruptedException {
         if (!host.isLocal() && sshBack.isEmpty()) {
             throw new BackupFailure("backup.ssh_back is missing, it must be the command by which Barman reaches this"
                     + " host, such as ssh postgres@pg-1");
         }
         var words = new ArrayList<>(ShellWords.with(program, "recover", "--get-wal"));
         sshBack.ifPresent(command -> words.add("--remote-ssh-command=" + command));
-        words.addAll(List.of(
-                server,
-                Fetching.chosen(this, backup).name(),
-                directory.toAbsolutePath().toString()));
+        locations.forEach(
+                (tablespace, location) -> words.add("--tablespace=%s:%s".formatted(tablespace.name(), location)));
+        words.addAll(List.of(server, backup.name(), directory.toAbsolutePath().toString()));
         host.work("barman recover", words);
         putOriginalsBack(directory);
-        Fetching.complete(name(), directory);
+        Fetching.complete(name(), directory, locations);
     }
 
     /** Barman turns {@code archive_command} into {@code false}, which would stay so in {@code postgresql.auto.conf} for ever. */
@@ -150,7 +162,7 @@ public final class Barman implements BackupTool {
     public boolean meansAbsent(Program.Result failure) {
         return restoreCommand().matches("(?s).*(get-wal|barman-wal-restore).*")
                 ? failure.errors().matches("(?s).*(not found in server|required file is not available).*")
-                : BackupTool.super.meansAbsent(failure);
+                : RelocatingTool.super.meansAbsent(failure);
     }
 
     /**

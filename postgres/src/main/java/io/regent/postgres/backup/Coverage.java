@@ -6,6 +6,7 @@ import io.regent.postgres.wal.WalPosition;
 import io.regent.postgres.wal.WalSegment;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Which backups lead to the present.
@@ -28,8 +29,14 @@ public record Coverage(List<Backup> onHistory, Optional<Gap> gap) {
      * The log of the present timeline and of those that led to it.
      *
      * @param before the archive must have all whole segments before this position
+     * @param tablespaces the OIDs of those that exist at its end
      */
-    public record ExpectedLog(TimelineHistory history, Lsn before, int segmentBytes) {
+    public record ExpectedLog(TimelineHistory history, Lsn before, int segmentBytes, Set<String> tablespaces) {
+
+        /** Of a cluster without tablespaces. */
+        public ExpectedLog(TimelineHistory history, Lsn before, int segmentBytes) {
+            this(history, before, segmentBytes, Set.of());
+        }
 
         /** A segment in which a timeline begins is read from that one. */
         WalSegment segment(long number) {

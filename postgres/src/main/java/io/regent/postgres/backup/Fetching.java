@@ -1,16 +1,24 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.backup.RelocatingTool.Tablespace;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.directory.FileMoves;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What comes before and after every tool's own part of a fetch. */
 final class Fetching {
+
+    static final String MAP = "tablespace_map";
 
     private Fetching() {}
 
@@ -31,16 +39,33 @@ final class Fetching {
 
     /** Sees to it that a server which starts there stays there. */
     static void complete(String tool, Path directory) throws BackupFailure {
+        complete(tool, directory, Map.of());
+    }
+
+    /** The same with relocated tablespaces. A server would create the links of {@code tablespace_map}, which lead to the original locations. */
+    static void complete(String tool, Path directory, Map<Tablespace, Path> locations) throws BackupFailure {
         var data = new DataDirectory(directory);
         if (!data.hasBackupLabel() || !Files.exists(data.file("PG_VERSION"))) {
             throw new BackupFailure(
                     "%s ended well, but %s has no base backup with a backup_label".formatted(tool, directory));
         }
         try {
-            if (hasTablespaces(directory)) {
+            if (!locations.keySet().stream().map(Tablespace::oid).toList().containsAll(tablespaceOids(directory))) {
                 throw new BackupFailure("the backup in %s has tablespaces, which it would share with the live server"
                         .formatted(directory));
             }
+            for (var location : locations.entrySet()) {
+                if (FileMoves.content(location.getValue()).isEmpty()) {
+                    throw new BackupFailure("%s has not restored tablespace %s into %s"
+                            .formatted(tool, location.getKey().name(), location.getValue()));
+                }
+                FileMoves.link(
+                        directory,
+                        FileMoves.make(data.file("pg_tblspc"))
+                                .resolve(location.getKey().oid()),
+                        location.getValue());
+            }
+            Files.deleteIfExists(data.file(MAP));
             if (Files.isSymbolicLink(data.wal())) {
                 Files.delete(data.wal());
             }
@@ -51,18 +76,26 @@ final class Fetching {
         }
     }
 
-    /** Whether a data directory has links to tablespaces, or makes them when it starts. */
-    static boolean hasTablespaces(Path directory) throws IOException {
-        Path map = directory.resolve("tablespace_map");
-        if (Files.exists(map) && Files.size(map) > 0) {
-            return true;
+    /** The tablespaces to which a data directory has links, or creates them when it starts. */
+    static Set<String> tablespaceOids(Path directory) throws IOException {
+        var oids = new TreeSet<String>();
+        if (Files.exists(directory.resolve(MAP))) {
+            oids.addAll(locations(Files.readString(directory.resolve(MAP), StandardCharsets.ISO_8859_1))
+                    .keySet());
         }
-        Path links = directory.resolve("pg_tblspc");
-        if (!Files.isDirectory(links)) {
-            return false;
-        }
-        try (Stream<Path> entries = Files.list(links)) {
-            return entries.anyMatch(Files::isSymbolicLink);
-        }
+        FileMoves.entries(directory.resolve("pg_tblspc")).stream()
+                .filter(Files::isSymbolicLink)
+                .forEach(link -> oids.add(link.getFileName().toString()));
+        return oids;
+    }
+
+    /** The locations in the text of a {@code tablespace_map}, by OID. */
+    static Map<String, String> locations(String map) {
+        var locations = new TreeMap<String, String>();
+        map.lines()
+                .map(line -> line.split(" ", 2))
+                .filter(fields -> fields.length == 2)
+                .forEach(fields -> locations.put(fields[0], fields[1]));
+        return locations;
     }
 }

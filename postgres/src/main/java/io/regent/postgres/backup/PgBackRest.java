@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** pgBackRest 2.38 or newer (its command reference). */
-public final class PgBackRest implements BackupTool {
+public final class PgBackRest implements RelocatingTool {
 
     private static final String INFO = "pgbackrest info";
 
@@ -27,6 +27,7 @@ public final class PgBackRest implements BackupTool {
     private static final List<Long> IN_ORDER = List.of(0L, 2L);
 
     private static final Pattern REPOSITORY_WARNING = Pattern.compile("WARN: repo\\d+: ");
+    private static final Pattern TABLESPACE = Pattern.compile("(?m)^ +(.+) \\((\\d+)\\) => (.+)$");
     private static final Pattern PERCENT = Pattern.compile("DETAIL: .* file .*, ([0-9]+(?:\\.[0-9]+)?)%\\)");
 
     private final List<String> program;
@@ -36,7 +37,7 @@ public final class PgBackRest implements BackupTool {
     private final JsonReader json;
 
     /** By the name of a backup; each takes a question of its own, and never changes. */
-    private final Map<String, Boolean> tablespaces = new ConcurrentHashMap<>();
+    private final Map<String, List<Tablespace>> tablespaces = new ConcurrentHashMap<>();
 
     /**
      * Asks nothing yet.
@@ -79,7 +80,7 @@ public final class PgBackRest implements BackupTool {
                     Optional.of(backup.at("lsn").lsn("stop")),
                     Instant.ofEpochSecond(backup.at("timestamp").number("stop")),
                     OptionalLong.of(backup.at("info").number("size")),
-                    hasTablespaces(backup.text("label"))));
+                    !tablespaces(backup.text("label")).isEmpty()));
         }
         backups.sort(Comparator.comparing(Backup::finished));
         return Optional.of(backups);
@@ -124,14 +125,20 @@ public final class PgBackRest implements BackupTool {
         return present;
     }
 
+    @Override
+    public List<Tablespace> tablespaces(Backup backup) throws BackupFailure, InterruptedException {
+        return tablespaces(backup.name());
+    }
+
     /** Older releases tell the details of a backup as text only. */
-    private boolean hasTablespaces(String label) throws BackupFailure, InterruptedException {
-        Boolean known = tablespaces.get(label);
+    private List<Tablespace> tablespaces(String label) throws BackupFailure, InterruptedException {
+        List<Tablespace> known = tablespaces.get(label);
         if (known == null) {
-            known = ToolHost.LOCAL
-                    .ask(INFO, command("info", "--set=" + label, "--output=text"))
-                    .lines()
-                    .anyMatch(line -> line.strip().equals("tablespaces:"));
+            known = TABLESPACE
+                    .matcher(ToolHost.LOCAL.ask(INFO, command("info", "--set=" + label, "--output=text")))
+                    .results()
+                    .map(line -> new Tablespace(line.group(2), line.group(1), Optional.of(Path.of(line.group(3)))))
+                    .toList();
             tablespaces.put(label, known);
         }
         return known;
@@ -142,27 +149,33 @@ public final class PgBackRest implements BackupTool {
      * not lead to the newest timeline of the archive, also with {@code --type=none}, unless it is given a timeline.
      */
     @Override
-    public void fetch(Optional<Backup> backup, Path directory) throws BackupFailure, InterruptedException {
+    public void fetch(Backup backup, Path directory, Map<Tablespace, Path> locations)
+            throws BackupFailure, InterruptedException {
         Path target = directory.toAbsolutePath();
-        ToolHost.LOCAL.work(
-                "pgbackrest restore",
-                command(
-                        "restore",
-                        "--set=" + Fetching.chosen(this, backup).name(),
-                        "--pg1-path=" + target,
-                        "--reset-pg1-host",
-                        "--spool-path=" + target.resolve("spool"),
-                        "--type=default",
-                        "--target-timeline=current",
-                        "--reset-recovery-option",
-                        "--no-delta",
-                        "--no-link-all",
-                        "--reset-link-map",
-                        "--reset-tablespace-map",
-                        "--reset-db-include",
-                        "--reset-db-exclude",
-                        "--log-level-file=off"));
-        Fetching.complete(name(), target);
+        var words = new ArrayList<>(command(
+                "restore",
+                "--set=" + backup.name(),
+                "--pg1-path=" + target,
+                "--reset-pg1-host",
+                "--spool-path=" + target.resolve("spool"),
+                "--type=default",
+                "--target-timeline=current",
+                "--reset-recovery-option",
+                "--no-delta",
+                "--no-link-all",
+                "--reset-link-map",
+                // A tablespace that info has not listed must not go to its original location either.
+                "--tablespace-map-all=" + target.resolveSibling("unlisted-tablespaces"),
+                "--reset-db-include",
+                "--reset-db-exclude",
+                "--log-level-file=off"));
+        locations.forEach(
+                (tablespace, location) -> words.add("--tablespace-map=%s=%s".formatted(tablespace.oid(), location)));
+        if (locations.isEmpty()) {
+            words.add("--reset-tablespace-map");
+        }
+        ToolHost.LOCAL.work("pgbackrest restore", words);
+        Fetching.complete(name(), target, locations);
     }
 
     /** With a relative path it insists on being in {@code pg1-path}, and with {@code archive-async} it shares a spool with the live server. */
@@ -183,7 +196,7 @@ public final class PgBackRest implements BackupTool {
                         && !REPOSITORY_WARNING
                                 .matcher(failure.output() + failure.errors())
                                 .find()
-                : BackupTool.super.meansAbsent(failure);
+                : RelocatingTool.super.meansAbsent(failure);
     }
 
     @Override

@@ -72,15 +72,19 @@ public record Basebackup(
      */
     public Outcome run(Upstream source, ClonePlan.Basebackup method) throws IOException, InterruptedException {
         var watch = new SourceWatch(source);
-        List<String> arguments = arguments(source, method);
-        Program.Result result = attempt(arguments, watch);
+        var mapping = LinkMapping.of(
+                links,
+                LinkMapping.locationsOn(source, links, settings, majorVersion),
+                method.options().stream().filter(this::isKnown).toList(),
+                majorVersion);
+        Program.Result result = attempt(source, mapping, watch);
         for (int attempt = 2; attempt <= ATTEMPTS && !result.succeeded(); attempt++) {
             LOG.warn("pg_basebackup from {} failed ({}), trying again", source.name(), result.lastWords());
             Thread.sleep(BETWEEN_ATTEMPTS);
             if (!watch.answers()) {
                 return new Outcome.NotReady(failure(source, result) + "; it does not answer any more");
             }
-            result = attempt(arguments, watch);
+            result = attempt(source, mapping, watch);
         }
         return result.succeeded() ? new Outcome.Done() : new Outcome.Failed(failure(source, result));
     }
@@ -89,8 +93,23 @@ public record Basebackup(
         return "pg_basebackup from %s: %s".formatted(source.name(), result.lastWords());
     }
 
-    private Program.Result attempt(List<String> arguments, SourceWatch watch) throws IOException, InterruptedException {
+    private Program.Result attempt(Upstream source, LinkMapping mapping, SourceWatch watch)
+            throws IOException, InterruptedException {
         new DirectoryTree(settings.dataDir()).clear();
+        var staging = CloneStaging.of(settings.dataDir(), mapping, majorVersion);
+        staging.prepare(links);
+        try {
+            Program.Result result = copy(arguments(source, mapping, staging), watch);
+            if (result.succeeded()) {
+                staging.moveIntoPlace();
+            }
+            return result;
+        } finally {
+            staging.discard();
+        }
+    }
+
+    private Program.Result copy(List<String> arguments, SourceWatch watch) throws InterruptedException {
         var environment =
                 new HashMap<>(files.passwordsFor(settings.authentication().replication()));
         environment.putAll(OrphanedPrograms.mark(settings.dataDir()));
@@ -99,20 +118,17 @@ public record Basebackup(
         return watch.over(program, ProgramWords.BASEBACKUP.tell(run)).run();
     }
 
-    private List<String> arguments(Upstream source, ClonePlan.Basebackup method) {
+    private List<String> arguments(Upstream source, LinkMapping mapping, CloneStaging staging) {
         var arguments = new ArrayList<>(List.of(
-                "--pgdata=" + settings.dataDir(),
+                "--pgdata=" + staging.target(settings.dataDir()),
                 "--dbname="
                         + ConnectionWords.to(source, settings.authentication().replication(), majorVersion),
                 VersionNames.in(majorVersion, "--wal-method=stream"),
                 "--no-password",
                 "--progress",
                 "--verbose"));
-        method.options().stream()
-                .filter(this::isKnown)
-                .map(ProgramOption::argument)
-                .forEach(arguments::add);
-        arguments.addAll(new LinkMapping(settings, links).options(source, method.options(), majorVersion));
+        mapping.others().stream().map(ProgramOption::argument).forEach(arguments::add);
+        arguments.addAll(mapping.options(staging, majorVersion));
         return arguments;
     }
 

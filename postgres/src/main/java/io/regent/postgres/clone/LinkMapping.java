@@ -11,52 +11,68 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells {@code pg_basebackup} to leave the log and the tablespaces where the data of before had them. By itself it puts the log into the
- * data directory, and a tablespace where the source has it. What the operator says in {@code postgresql.basebackup} comes first.
+ * Where the WAL and the tablespaces of a clone belong: where {@code postgresql.basebackup} says, or else where the previous data had them. By
+ * itself {@code pg_basebackup} puts the WAL into the data directory, and a tablespace where the source has it.
+ *
+ * @param tablespaces the locations here, by those on the source
+ * @param others the operator's remaining options
  */
-record LinkMapping(PostgresSettings settings, Links links) {
+record LinkMapping(Optional<Path> wal, Map<Path, Path> tablespaces, List<ProgramOption> others) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkMapping.class);
 
-    private static final String LOG_OPTION = "waldir";
+    private static final String WAL_OPTION = "waldir";
     private static final String TABLESPACE_OPTION = "tablespace-mapping";
 
-    List<String> options(Upstream source, List<ProgramOption> operators, int majorVersion) {
-        String logOption = VersionNames.in(majorVersion, LOG_OPTION);
-        var options = new ArrayList<String>();
-        if (operators.stream().noneMatch(option -> option.name().equals(logOption))) {
-            links.log().map(place -> "--%s=%s".formatted(logOption, place)).ifPresent(options::add);
+    /** @param theirs the locations on the source, by OID */
+    static LinkMapping of(Links links, Map<String, Path> theirs, List<ProgramOption> operators, int majorVersion) {
+        Optional<Path> wal = links.log();
+        var tablespaces = new TreeMap<Path, Path>();
+        theirs.forEach(
+                (oid, there) -> tablespaces.put(there, links.tablespaces().getOrDefault(oid, there)));
+        var others = new ArrayList<ProgramOption>();
+        for (ProgramOption option : operators) {
+            String value = option.value().orElse("");
+            String[] pair = value.split("(?<!\\\\)=", -1);
+            if (option.name().equals(VersionNames.in(majorVersion, WAL_OPTION))) {
+                wal = Optional.of(Path.of(value));
+            } else if (option.name().equals(TABLESPACE_OPTION) && pair.length == 2) {
+                tablespaces.put(unescaped(pair[0]), unescaped(pair[1]));
+            } else {
+                others.add(option);
+            }
         }
-        if (!links.tablespaces().isEmpty()) {
-            options.addAll(tablespaces(source, operators, majorVersion));
-        }
-        return options;
+        return new LinkMapping(wal, tablespaces, others);
     }
 
-    private List<String> tablespaces(Upstream source, List<ProgramOption> operators, int majorVersion) {
-        Map<String, Path> theirs;
+    /** The tablespace locations of the source, by OID; when it cannot be asked, they are taken to be those of the links. */
+    static Map<String, Path> locationsOn(Upstream source, Links links, PostgresSettings settings, int majorVersion) {
         try {
-            theirs = new LeaderProbe(settings).tablespaces(source, majorVersion);
+            return new LeaderProbe(settings).tablespaces(source, majorVersion);
         } catch (SQLException e) {
-            LOG.warn(
-                    "{} does not say where its tablespaces are, they will be in the same places here: {}",
-                    source.name(),
-                    e.getMessage());
-            return List.of();
+            if (!links.tablespaces().isEmpty()) {
+                LOG.warn(
+                        "Cannot ask {} for its tablespaces; they get the same locations here as there: {}",
+                        source.name(),
+                        e.getMessage());
+            }
+            return links.tablespaces();
         }
+    }
+
+    List<String> options(CloneStaging staging, int majorVersion) {
         var options = new ArrayList<String>();
-        links.tablespaces().forEach((identifier, here) -> {
-            Path there = theirs.getOrDefault(identifier, here);
-            String from = escaped(there) + "=";
-            boolean settled = operators.stream()
-                    .filter(option -> option.name().equals(TABLESPACE_OPTION))
-                    .anyMatch(option -> option.value().orElse("").startsWith(from));
-            if (!there.equals(here) && !settled) {
-                options.add("--%s=%s%s".formatted(TABLESPACE_OPTION, from, escaped(here)));
+        wal.ifPresent(place ->
+                options.add("--%s=%s".formatted(VersionNames.in(majorVersion, WAL_OPTION), staging.target(place))));
+        tablespaces.forEach((there, here) -> {
+            if (!there.equals(staging.target(here))) {
+                options.add("--%s=%s=%s".formatted(TABLESPACE_OPTION, escaped(there), escaped(staging.target(here))));
             }
         });
         return options;
@@ -64,5 +80,9 @@ record LinkMapping(PostgresSettings settings, Links links) {
 
     private static String escaped(Path place) {
         return place.toString().replace("=", "\\=");
+    }
+
+    private static Path unescaped(String place) {
+        return Path.of(place.replace("\\=", "=")).normalize();
     }
 }

@@ -65,6 +65,11 @@ public record DataDirectory(Path path) {
         }
     }
 
+    /** Whether an entry of a data directory, a WAL directory or a tablespace location belongs neither to the file system nor to Regent. */
+    public static boolean isData(Path entry) {
+        return !entry.endsWith("lost+found") && !entry.endsWith(ReservedArea.NAME);
+    }
+
     /** Whether it is a place for the log or for tablespaces that lies elsewhere, with nothing there. */
     private static boolean isBare(Path entry) {
         return switch (entry.getFileName().toString()) {
@@ -91,7 +96,7 @@ public record DataDirectory(Path path) {
     private static boolean holdsAtMost(Path directory, Predicate<Path> allowed) throws IOException {
         try (var entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
-                if (!allowed.test(entry)) {
+                if (isData(entry) && !allowed.test(entry)) {
                     return false;
                 }
             }

@@ -37,6 +37,22 @@ public record Volumes(Path wanted, Path mounted) {
                         .formatted(data.path(), place, wanted));
     }
 
+    /** Whether a volume is mounted on the directory. A bind mount may have the device of its parent, and shows only in the table. */
+    public boolean isMountPoint(Path directory) throws IOException {
+        return Files.exists(directory)
+                && (!Files.getAttribute(directory, "unix:dev")
+                                .equals(Files.getAttribute(directory.resolve(".."), "unix:dev"))
+                        || directories(mounted).contains(withoutLinks(directory)));
+    }
+
+    /** A mount point below the directory. */
+    public Optional<Path> mountedBelow(Path directory) {
+        Path real = withoutLinks(directory);
+        return directories(mounted).stream()
+                .filter(place -> place.startsWith(real) && !place.equals(real))
+                .findFirst();
+    }
+
     /** Where the path leads, as far as it exists. */
     private static Path withoutLinks(Path path) {
         try {

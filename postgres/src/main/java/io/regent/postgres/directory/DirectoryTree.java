@@ -1,6 +1,7 @@
 package io.regent.postgres.directory;
 
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.control.ReservedArea;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +36,8 @@ public record DirectoryTree(Path root) {
 
     /**
      * Deletes what is in the directory, and what it has in the directories its links lead to. The directory itself stays, for it may
-     * be a mount point; so do the links' targets, and what servers of other versions have there.
+     * be a mount point; so do the links' targets, what servers of other versions have there, {@code lost+found}, and what a restore keeps in a
+     * reserved area.
      *
      * @throws IOException when something cannot be deleted
      */
@@ -43,9 +46,24 @@ public record DirectoryTree(Path root) {
             for (Path entry : itsOwn(link)) {
                 delete(entry);
             }
+            FileMoves.discard(new ReservedArea(link.toRealPath()).stagedClone());
         }
         clear(root.resolve(TABLESPACES));
-        clear(place());
+        for (Path entry : FileMoves.content(place())) {
+            delete(entry);
+        }
+        FileMoves.discard(new ReservedArea(place()).stagedClone());
+    }
+
+    /** What restores keep inside the directory and its tablespace locations: old data, or a restored copy. */
+    public List<Path> reserved() throws IOException {
+        var reserved = new ArrayList<Path>();
+        for (Path host : Stream.concat(Stream.of(root), links().stream()).toList()) {
+            var area = new ReservedArea(host);
+            reserved.addAll(FileMoves.entries(area.path()));
+            reserved.remove(area.stagedClone());
+        }
+        return reserved;
     }
 
     /** Takes away the rights with which the server would refuse to start; a directory that was made by hand often has them. */
@@ -76,6 +94,11 @@ public record DirectoryTree(Path root) {
     private static long size(Path directory) throws IOException {
         var size = new AtomicLong();
         Files.walkFileTree(directory, new LenientVisitor() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path visited, BasicFileAttributes attributes) {
+                return DataDirectory.isData(visited) ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
+            }
+
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 size.addAndGet(attributes.isRegularFile() ? attributes.size() : 0);
@@ -131,7 +154,7 @@ public record DirectoryTree(Path root) {
     private List<Path> itsOwn(Path link) throws IOException {
         var data = new DataDirectory(root);
         if (link.equals(data.wal())) {
-            return entries(link, "*");
+            return FileMoves.content(link.toRealPath());
         }
         return entries(link, Files.exists(data.file("PG_VERSION")) ? "PG_" + data.version() + "_*" : "PG_*");
     }
@@ -185,12 +208,12 @@ public record DirectoryTree(Path root) {
         });
     }
 
-    /** Files may go while they are visited. */
+    /** Files may go while they are visited, and {@code lost+found} is usually closed to all but root. */
     private abstract static class LenientVisitor extends SimpleFileVisitor<Path> {
 
         @Override
         public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-            if (failure instanceof NoSuchFileException) {
+            if (failure instanceof NoSuchFileException || !DataDirectory.isData(file)) {
                 return FileVisitResult.CONTINUE;
             }
             throw failure;

@@ -75,8 +75,8 @@ public record Links(Map<Path, Path> targets) {
     /** Lays them into an empty data directory, so that the next copy finds them. Where they lead there must be nothing left. */
     public void layInto(Path dataDir) throws IOException {
         for (var link : targets.entrySet()) {
-            if (isEmptyDirectory(link.getValue())) {
-                Path place = dataDir.resolve(link.getKey());
+            Path place = dataDir.resolve(link.getKey());
+            if (isEmptyDirectory(link.getValue()) && !Files.isSymbolicLink(place)) {
                 Files.createDirectories(place.getParent(), FOR_OWNER);
                 Files.createSymbolicLink(place, link.getValue());
             }
@@ -102,11 +102,6 @@ public record Links(Map<Path, Path> targets) {
     }
 
     private static boolean isEmptyDirectory(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return false;
-        }
-        try (var entries = Files.newDirectoryStream(directory)) {
-            return !entries.iterator().hasNext();
-        }
+        return Files.isDirectory(directory) && FileMoves.content(directory).isEmpty();
     }
 }

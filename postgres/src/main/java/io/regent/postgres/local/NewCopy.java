@@ -11,6 +11,7 @@ import io.regent.postgres.clone.OperatorsCopy;
 import io.regent.postgres.control.BackupLabel;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.directory.Links;
 import io.regent.postgres.discarded.DiscardedLogs;
 import io.regent.postgres.progress.ProgressMeter;
@@ -68,7 +69,9 @@ final class NewCopy {
 
     Outcome make(Optional<Upstream> source, ClonePlan plan) throws IOException, InterruptedException {
         Path afterRestore = DataExchange.copyMarker(settings.dataDir());
-        List<ClonePlan.Method> usable = (Files.exists(afterRestore) ? withoutBackups(plan) : plan.methods())
+        List<ClonePlan.Method> usable = (Files.exists(afterRestore) || endangersOldData(plan)
+                        ? withoutBackups(plan)
+                        : plan.methods())
                 .stream()
                         .filter(method -> source.isPresent() || method.worksWithoutSource())
                         .toList();
@@ -98,7 +101,7 @@ final class NewCopy {
             }
             done = outcome instanceof Outcome.Done;
             if (done) {
-                Files.deleteIfExists(afterRestore);
+                FileMoves.discard(afterRestore);
             }
             return outcome;
         } finally {
@@ -106,6 +109,18 @@ final class NewCopy {
                 finish(done, links);
             }
         }
+    }
+
+    /** An operator's program expects the directories to itself: {@code pgbackrest --delta} and {@code rsync --delete} remove all else. */
+    private boolean endangersOldData(ClonePlan plan) throws IOException {
+        List<Path> reserved = new DirectoryTree(settings.dataDir()).reserved();
+        boolean endangers = !reserved.isEmpty() && !plan.methods().equals(withoutBackups(plan));
+        if (endangers) {
+            LOG.warn(
+                    "Cloning with pg_basebackup only: other create_replica_methods could delete {}. See regentctl restore",
+                    reserved.getFirst());
+        }
+        return endangers;
     }
 
     /** Whether the new data come from a base backup of WAL that the cluster has abandoned. A source that is behind the backup cannot say. */

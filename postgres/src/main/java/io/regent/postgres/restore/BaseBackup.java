@@ -15,15 +15,14 @@ import java.util.OptionalLong;
  *
  * @param end where it is consistent, if that is known
  */
-record BaseBackup(RestorePlan.Base told, WalPosition start, Optional<Lsn> end, boolean hasTablespaces) {
+record BaseBackup(RestorePlan.Base told, WalPosition start, Optional<Lsn> end) {
 
     /** One that its tool lists. */
     static BaseBackup listed(String tool, Backup backup) {
         return new BaseBackup(
                 new RestorePlan.Base(tool, backup.name(), Optional.of(backup.finished()), backup.bytes()),
                 new WalPosition(backup.timeline(), backup.start()),
-                backup.end(),
-                backup.hasTablespaces());
+                backup.end());
     }
 
     /** One that is known by its {@code backup_label} alone. */
@@ -34,8 +33,7 @@ record BaseBackup(RestorePlan.Base told, WalPosition start, Optional<Lsn> end, b
         return new BaseBackup(
                 new RestorePlan.Base(tool, "at-" + start.lsn(), Optional.empty(), OptionalLong.empty()),
                 start,
-                Optional.empty(),
-                false);
+                Optional.empty());
     }
 
     String name() {

@@ -2,6 +2,7 @@ package io.regent.postgres.restore;
 
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;

@@ -10,6 +10,7 @@ import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.PostmasterFile;
 import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.files.PostgresqlConf;
 import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.restore.plan.RestorePlan;
@@ -93,7 +94,7 @@ final class PrivateServer {
                 live.database(),
                 new Authentication(superuser, superuser, Optional.empty()),
                 live.pgpass(),
-                folder.path().resolve("server.log"),
+                folder.serverLog(),
                 Map.of("unix_socket_directories", folder.path().toString()),
                 List.of(),
                 List.of(),

@@ -7,6 +7,7 @@ import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.RestoreCopy.Arrival;
 import io.regent.postgres.restore.RestoreState.Stage;
@@ -19,6 +20,7 @@ import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,6 +52,9 @@ public final class Restoration {
     private final RestoreFolder folder;
     private final RestoreCopy copy;
     private final ProgressMeter.Run run;
+
+    /** What the tool has listed last; a listing takes seconds. */
+    private Optional<List<Backup>> catalogue = Optional.empty();
 
     private Restoration(
             String id, PostgresSettings live, BackupTool tool, RestoreFolder folder, ProgressMeter.Run run) {
@@ -157,7 +162,7 @@ public final class Restoration {
             throws IOException, InterruptedException, RestoreFailure {
         Files.deleteIfExists(folder.state());
         RestoreCopy.remove(live, folder);
-        FileMoves.delete(folder.path());
+        FileMoves.discard(folder.path());
     }
 
     /** Removes the copy, and keeps what it takes to make it again. It goes first: on a full disk no state can be written. */
@@ -198,6 +203,7 @@ public final class Restoration {
         RestoreState state = state();
         run.phase("asking " + tool.name() + " for its backups");
         Optional<List<Backup>> listed = tool.backups();
+        catalogue = listed;
         boolean bare = new DataDirectory(live.dataDir()).content() != DataDirectory.Content.CLUSTER;
         if (state.stage() == Stage.EMPTY
                 && listed.map(all -> bare && !all.isEmpty()).orElse(true)) {
@@ -243,7 +249,8 @@ public final class Restoration {
     }
 
     private Optional<Backup> listed(String name) throws InterruptedException, RestoreFailure, BackupFailure {
-        Optional<List<Backup>> all = tool.backups();
+        Optional<List<Backup>> all = catalogue.isPresent() ? catalogue : tool.backups();
+        catalogue = all;
         Optional<Backup> found = all.orElse(List.of()).stream()
                 .filter(backup -> backup.name().equals(name))
                 .findFirst();
@@ -271,11 +278,17 @@ public final class Restoration {
         return wish.newest().orElse(Timeline.FIRST).isBefore(copy.timeline());
     }
 
-    /** A copy that is there makes room for the next one. */
-    private void refuseLackOfRoom(RestorePlan plan) throws IOException, RestoreFailure {
+    /** A copy that is there makes room for the next one. No tool reports the size of each tablespace, so their volumes count together. */
+    private void refuseLackOfRoom(RestorePlan plan)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        Optional<Backup> backup = listed(plan.backup().name());
+        Collection<Path> locations = backup.isPresent()
+                ? new CopyTablespaces(live, tool).locations(backup.get()).values()
+                : List.of();
         long needed =
                 plan.backup().bytes().orElse(0) + Math.min(plan.log().bytes(), LOG_IN_REPLAY) + RestoreFolder.RESERVE;
-        long room = folder.room() + (Files.isDirectory(folder.data()) ? new DirectoryTree(folder.data()).size() : 0);
+        long room = folder.roomWith(locations)
+                + (Files.isDirectory(folder.data()) ? new DirectoryTree(folder.data()).size() : 0);
         if (room < needed) {
             throw new RestoreFailure(
                     "%s needs %s, and its volume has %s free. Make room, or name another member with --member"

@@ -6,8 +6,10 @@ import io.regent.postgres.StopMode;
 import io.regent.postgres.backup.Backup;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
+import io.regent.postgres.backup.RelocatingTool;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.progress.DirectoryGrowth;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.PrivateServer.Purpose;
@@ -26,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -63,6 +66,7 @@ final class RestoreCopy {
         new PrivateServer(live, folder).stop(StopMode.IMMEDIATE);
         Files.deleteIfExists(folder.data().resolve("global/pg_control"));
         FileMoves.delete(folder.data());
+        folder.removeTablespaces();
     }
 
     /**
@@ -76,7 +80,7 @@ final class RestoreCopy {
         remove(live, folder);
         phase("fetching " + backup.map(one -> "backup " + one.name()).orElse("a backup"));
         try (var _ = new DirectoryGrowth(new DirectoryTree(folder.data()), run)) {
-            tool.fetch(backup, FileMoves.make(folder.data()));
+            fetchFiles(backup);
         }
         SystemIdentifier system = control().system();
         if (cluster.filter(ours -> !ours.equals(system)).isPresent()) {
@@ -95,6 +99,26 @@ final class RestoreCopy {
         return backup.isPresent()
                 ? backup.get().name()
                 : BaseBackup.labelled(tool.name(), folder.label()).name();
+    }
+
+    private void fetchFiles(Optional<Backup> backup)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        Optional<String> obstacle = LayoutObstacle.of(live.dataDir(), tool);
+        if (obstacle.isPresent()) {
+            throw new RestoreFailure(obstacle.get());
+        }
+        if (backup.isPresent() && tool instanceof RelocatingTool relocating) {
+            var parked = new HashMap<RelocatingTool.Tablespace, Path>();
+            for (var location :
+                    new CopyTablespaces(live, tool).locations(backup.get()).entrySet()) {
+                parked.put(
+                        location.getKey(),
+                        folder.addTablespace(location.getKey().oid(), location.getValue()));
+            }
+            relocating.fetch(backup.get(), FileMoves.make(folder.data()), parked);
+        } else {
+            tool.fetch(backup, FileMoves.make(folder.data()));
+        }
     }
 
     /** How a replay has come to its stop. */
@@ -181,16 +205,13 @@ final class RestoreCopy {
         server.stop(StopMode.FAST);
     }
 
-    /** PostgreSQL 12 takes the end of what it could fetch for the target. And the log may have made a tablespace. */
-    private void verify(RestorePlan plan, Lsn reached) throws IOException, RestoreFailure {
+    /** PostgreSQL 12 takes the end of what it could fetch for the target. */
+    private static void verify(RestorePlan plan, Lsn reached) throws RestoreFailure {
         boolean lacks = plan.commits().last().stream().anyMatch(commit -> !reached.isAfter(commit.lsn()));
         boolean exceeds = plan.commits().next().stream().anyMatch(commit -> reached.isAfter(commit.lsn()));
         if (lacks || exceeds) {
             throw new RestoreFailure("The replay has ended at %s, and not at %s"
                     .formatted(reached, plan.stop().lsn()));
-        }
-        if (!FileMoves.entries(data.file("pg_tblspc")).isEmpty()) {
-            throw new RestoreFailure("The restored data have tablespaces. " + DataExchange.NO_TABLESPACES);
         }
     }
 

@@ -44,7 +44,30 @@ record RestorePlanner(
         WalScan scan = scan(usable.getLast(), extent(backups, history, segmentBytes(usable.getLast())));
         Found found = find(wish.target(), usable, scan);
         boolean isLiteral = !(wish.target() instanceof Time || wish.target() instanceof Transaction);
-        return plan(isLiteral ? found : outsideDrops(found, usable, scan), history);
+        Found exact = isLiteral ? found : outsideDrops(found, usable, scan);
+        refuseNewTablespace(exact, backups, history);
+        return plan(exact, history);
+    }
+
+    private static void refuseNewTablespace(Found found, List<BaseBackup> backups, TimelineHistory history)
+            throws RestoreFailure {
+        if (found.search().createdTablespace().isEmpty()) {
+            return;
+        }
+        var created = found.search().createdTablespace().get();
+        String later = backups.stream()
+                .filter(backup ->
+                        history.contains(backup.last()) && backup.start().lsn().isAfter(created.lsn()))
+                .findFirst()
+                .map(backup -> " Or to the next base backup, or later: --to backup:%s.".formatted(backup.name()))
+                .orElse("");
+        throw new RestoreFailure(
+                "The WAL between backup %s and the target has a CREATE TABLESPACE, whose replay would write into the live location %s. Restore to before it: --to %s.%s For this target see \"Restore by hand\" in the manual"
+                        .formatted(
+                                found.backup().name(),
+                                created.location(),
+                                new Lsn(created.lsn().position() - 1),
+                                later));
     }
 
     /** A search that has its stop. */
@@ -138,13 +161,9 @@ record RestorePlanner(
         return target instanceof Transaction || target instanceof RestorePoint;
     }
 
-    private RestorePlan plan(Found found, TimelineHistory history) throws IOException, RestoreFailure {
+    private RestorePlan plan(Found found, TimelineHistory history) throws IOException {
         BaseBackup backup = found.backup();
         TargetSearch search = found.search();
-        if (backup.hasTablespaces()) {
-            throw new RestoreFailure(
-                    "Backup %s has tablespaces. %s".formatted(backup.name(), DataExchange.NO_TABLESPACES));
-        }
         Stop stop = search.stop().orElseThrow();
         Timeline recovered = stop.timelineIn(history);
         new WalSpool(archive.folder()).keep(history.upTo(recovered).orElseThrow());

@@ -1,6 +1,7 @@
 package io.regent.postgres.restore;
 
 import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.restore.plan.RestorePlan;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -1,6 +1,7 @@
 package io.regent.postgres.restore;
 
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;

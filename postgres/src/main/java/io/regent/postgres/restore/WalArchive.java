@@ -2,6 +2,7 @@ package io.regent.postgres.restore;
 
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.backup.ToolHost;
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.server.Program;
 import java.io.IOException;
 import java.nio.file.Files;

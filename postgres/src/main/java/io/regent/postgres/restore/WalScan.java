@@ -1,5 +1,6 @@
 package io.regent.postgres.restore;
 
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.plan.LogMark;
 import io.regent.postgres.restore.plan.TargetSearch;

@@ -1,5 +1,6 @@
 package io.regent.postgres.restore;
 
+import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import java.io.IOException;

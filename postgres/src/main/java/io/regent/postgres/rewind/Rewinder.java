@@ -8,8 +8,10 @@ import io.regent.postgres.Upstream;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.HalfDoneMarker;
+import io.regent.postgres.control.ReservedArea;
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.ConfigurationFiles;
+import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.directory.SlotDirectories;
 import io.regent.postgres.discarded.DiscardedLogs;
 import io.regent.postgres.files.ConnectionWords;
@@ -34,6 +36,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +72,10 @@ public record Rewinder(
             if (!trial.succeeded()) {
                 return failed(leader, trial);
             }
+            Optional<Outcome> refusal = protectReserved(leader, more);
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
             new DiscardedLogs(settings).keepWhatOnlyIsHere(leader, "pg_rewind");
         }
         Map<Path, byte[]> configuration = ownConfiguration();
@@ -85,6 +93,31 @@ public record Rewinder(
         removeAbandonedSegments();
         marker.clear();
         return new Outcome.Done();
+    }
+
+    /** Older releases of {@code pg_rewind} delete a {@link ReservedArea}. A dry run lists what this one would do. */
+    private Optional<Outcome> protectReserved(Upstream leader, List<String> more)
+            throws IOException, InterruptedException {
+        List<Path> reserved = new DirectoryTree(settings.dataDir()).reserved();
+        if (reserved.isEmpty()) {
+            return Optional.empty();
+        }
+        var deletes = new AtomicBoolean();
+        Program.Result listed = once(
+                leader,
+                Stream.concat(more.stream(), Stream.of("--dry-run", "--debug")).toList(),
+                line -> {
+                    if (line.contains(ReservedArea.NAME) && line.contains("(REMOVE)")) {
+                        deletes.set(true);
+                    }
+                    return !line.contains("error: ") && !line.contains("fatal: ");
+                });
+        if (deletes.get()) {
+            return Optional.of(new Outcome.Impossible(
+                    "This release of pg_rewind would delete %s, which a restore keeps. Run regentctl reinit, which preserves it"
+                            .formatted(reserved.getFirst())));
+        }
+        return listed.succeeded() ? Optional.empty() : Optional.of(failed(leader, listed));
     }
 
     /**
@@ -144,7 +177,7 @@ public record Rewinder(
 
     /** Runs it again as long as it misses a segment that the archive has. */
     private Program.Result rewind(Upstream leader, List<String> more) throws InterruptedException {
-        Program.Result result = once(leader, more);
+        Program.Result result = once(leader, more, ProgramWords.REWIND.tell(run));
         Optional<String> command = Optional.ofNullable(settings.parameters().get("restore_command"))
                 .map(Object::toString);
         var fetched = new HashSet<String>();
@@ -154,13 +187,14 @@ public record Rewinder(
                 && missing.filter(fetched::add).isPresent()
                 && MissingSegment.fetch(missing.get(), command.get(), settings.dataDir())) {
             LOG.info("pg_rewind missed {}, which is back from the archive", missing.get());
-            result = once(leader, more);
+            result = once(leader, more, ProgramWords.REWIND.tell(run));
             missing = MissingSegment.namedIn(result);
         }
         return result;
     }
 
-    private Program.Result once(Upstream leader, List<String> more) throws InterruptedException {
+    private Program.Result once(Upstream leader, List<String> more, Predicate<String> listener)
+            throws InterruptedException {
         var source = ConnectionWords.to(leader, settings.authentication().rewinder(majorVersion), majorVersion)
                 .with("dbname", settings.database())
                 .with("options", "-c statement_timeout=0 -c search_path=pg_catalog");
@@ -178,9 +212,7 @@ public record Rewinder(
         Program program = new Tools(settings)
                 .program("pg_rewind", arguments)
                 .with(files.passwordsFor(settings.authentication().rewinder(majorVersion)));
-        return new SourceWatch(leader)
-                .over(program, ProgramWords.REWIND.tell(run))
-                .run();
+        return new SourceWatch(leader).over(program, listener).run();
     }
 
     /** {@code pg_rewind} reads it from the files, and fails without it. Those of a stopped server may be older than the settings. */

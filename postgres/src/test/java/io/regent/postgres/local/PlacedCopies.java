@@ -13,6 +13,7 @@ import io.regent.postgres.ProgramOption;
 import io.regent.postgres.StartAs;
 import io.regent.postgres.StopMode;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.control.ReservedArea;
 import io.regent.postgres.sql.Sessions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Copies for a server whose socket is in its data, and whose log and tablespace are on volumes of their own. Started by
@@ -67,6 +69,7 @@ final class PlacedCopies {
             story.aDirectoryThatIsOpenToOthersIsClosed();
             story.whatIsElsewhereStaysThere();
             story.alsoAfterACopyThatFailed();
+            story.alsoOnVolumesThatAreNotEmpty();
             System.out.println("ALL IS WELL");
         } finally {
             for (Postgres server : List.of(story.standby, story.primary)) {
@@ -112,6 +115,22 @@ final class PlacedCopies {
         done(copy());
 
         isInItsPlaces();
+    }
+
+    private void alsoOnVolumesThatAreNotEmpty() throws Exception {
+        var others = new ArrayList<Path>();
+        for (Path volume : List.of(settings.dataDir(), log, spaceOfB)) {
+            others.add(Files.createDirectory(
+                    volume.resolve("lost+found"), PosixFilePermissions.asFileAttribute(Set.of())));
+            others.add(Files.createDirectories(new ReservedArea(volume).path().resolve("old data")));
+        }
+
+        alsoAfterACopyThatFailed();
+
+        for (Path other : others) {
+            assertThat(Files.deleteIfExists(other)).as("%s is preserved", other).isTrue();
+        }
+        assertThat(new ReservedArea(spaceOfB).stagedClone()).doesNotExist();
     }
 
     private void isInItsPlaces() throws Exception {

@@ -2,15 +2,20 @@ package io.regent.postgres.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.postgres.SampleSettings;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.server.Program;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +50,7 @@ class DataExchangeTest {
         return new DataExchange(SampleSettings.in(folder, Map.of()));
     }
 
-    private static void cluster(Path place, String what, long checkpoint) throws IOException {
+    static void cluster(Path place, String what, long checkpoint) throws IOException {
         Files.createDirectories(place.resolve("global"));
         Files.createDirectories(place.resolve("pg_wal/archive_status"));
         Files.writeString(place.resolve("PG_VERSION"), "15\n");
@@ -181,6 +186,63 @@ class DataExchangeTest {
     }
 
     @Test
+    void an_abort_needs_no_space_when_the_old_wal_has_filled_the_data_volume() throws Exception {
+        mount(
+                "-t",
+                "tmpfs",
+                "-o",
+                "size=256k",
+                "tmpfs",
+                Files.createDirectory(data).toString());
+        try {
+            Files.createSymbolicLink(data.resolve("pg_wal"), Files.createDirectory(volume));
+            cluster(data, "old", SEALED);
+            for (int segment = 0; segment < 100; segment++) {
+                Files.write(volume.resolve("segment" + segment), new byte[4096]);
+            }
+            assertThatThrownBy(() -> exchange().setAside(ID)).isInstanceOf(IOException.class);
+            assertThat(exchange().room()).isZero();
+
+            exchange().putBack(ID);
+
+            for (int segment = 0; segment < 100; segment++) {
+                assertThat(volume.resolve("segment" + segment)).hasSize(4096);
+                Files.delete(volume.resolve("segment" + segment));
+            }
+            assertHolds(data, "old");
+        } finally {
+            unmount(data);
+        }
+    }
+
+    @Test
+    void a_bind_mount_inside_the_data_directory_is_refused() throws Exception {
+        lay(Layout.PLAIN);
+        Path wal = data.resolve("pg_wal");
+        mount("--bind", wal.toString(), wal.toString());
+        try {
+            assertThatThrownBy(() -> exchange().setAside(ID))
+                    .hasMessageContaining("pg_wal is a mount point inside data_dir");
+            assertHolds(data, "old");
+        } finally {
+            unmount(wal);
+        }
+    }
+
+    private static void mount(String... arguments) throws InterruptedException {
+        assumeTrue(
+                Program.of(Stream.concat(Stream.of("mount"), Stream.of(arguments))
+                                .toList())
+                        .run()
+                        .succeeded(),
+                "a volume of its own needs root");
+    }
+
+    private static void unmount(Path directory) throws InterruptedException {
+        Program.of(List.of("umount", "-l", directory.toString())).run();
+    }
+
+    @Test
     void restored_data_on_which_a_server_has_run_stay() throws Exception {
         lay(Layout.PLAIN);
         exchange().setAside(ID);
@@ -203,10 +265,11 @@ class DataExchangeTest {
     }
 
     @Test
-    void data_with_tablespaces_are_not_moved() throws Exception {
+    void data_with_tablespaces_inside_them_are_not_moved() throws Exception {
         lay(Layout.PLAIN);
         Files.createSymbolicLink(
-                Files.createDirectory(data.resolve("pg_tblspc")).resolve("16384"), Files.createDirectory(volume));
+                Files.createDirectory(data.resolve("pg_tblspc")).resolve("16384"),
+                Files.createDirectory(data.resolve("space")));
 
         assertThatThrownBy(() -> exchange().setAside(ID)).hasMessageContaining("has tablespaces");
 

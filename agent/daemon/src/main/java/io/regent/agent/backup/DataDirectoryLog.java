@@ -7,6 +7,7 @@ import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.Coverage.ExpectedLog;
 import io.regent.postgres.backup.WaitingSegment;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.directory.Links;
 import io.regent.postgres.server.ArchiveComplaint;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.wal.Lsn;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -52,7 +54,16 @@ final class DataDirectoryLog implements LocalLog {
                         .orElseThrow(() -> new BackupFailure(
                                 "the history of timeline %s is not in the data directory".formatted(timeline))),
                 before,
-                segmentBytes());
+                segmentBytes(),
+                tablespaces());
+    }
+
+    private Set<String> tablespaces() throws BackupFailure {
+        try {
+            return Links.in(settings.get().dataDir()).tablespaces().keySet();
+        } catch (IOException e) {
+            throw new BackupFailure("pg_tblspc cannot be read: " + e, e);
+        }
     }
 
     private int segmentBytes() throws BackupFailure, InterruptedException {

@@ -2,6 +2,7 @@ package io.regent.agent.backup;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.restore.DataExchange;
 import java.io.IOException;
 import java.util.Optional;
@@ -13,8 +14,11 @@ public final class RestoreObstacle {
 
     /** Empty when there is none. Reads the data directory. */
     public static Optional<String> of(LiveSettings settings) throws IOException {
-        return settings.file().citus().isPresent()
-                ? Optional.of("It is of a Citus cluster, whose groups would not fit together any more")
-                : new DataExchange(ServerConfiguration.of(settings)).obstacle();
+        if (settings.file().citus().isPresent()) {
+            return Optional.of("It is of a Citus cluster, whose groups would not fit together any more");
+        }
+        var data = new DataExchange(ServerConfiguration.of(settings));
+        Optional<BackupTool> tool = ConfiguredTool.of(settings);
+        return tool.isPresent() ? data.obstacle(tool.get()) : data.obstacle();
     }
 }

@@ -10,6 +10,7 @@ import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.backup.Coverage;
 import io.regent.postgres.backup.Coverage.ExpectedLog;
 import io.regent.postgres.backup.Coverage.Gap;
+import io.regent.postgres.backup.RelocatingTool;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.settings.BackupSchedule;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
  * @param backups all that it has; empty when it cannot tell
  * @param archivedTimeline the newest one in the archive; empty when the tool has not listed that
  * @param error why it has not, though it could
+ * @param newTablespace the OID of one that the newest backup lacks; no restore replays its creation
  */
 record Stock(
         String tool,
@@ -34,7 +37,8 @@ record Stock(
         Optional<List<Backup>> backups,
         Optional<Long> archivedTimeline,
         Optional<String> error,
-        Coverage coverage) {
+        Coverage coverage,
+        Optional<String> newTablespace) {
 
     /** A backup that ended well and is not listed is not taken again and again. */
     private static final Duration BELIEVED = Duration.ofHours(1);
@@ -52,6 +56,7 @@ record Stock(
             error = Optional.ofNullable(e.getMessage()).map(ToolWords::of);
         }
         Optional<List<Backup>> backups = tool.backups();
+        Coverage coverage = Coverage.of(backups.orElse(List.of()), archive, log);
         return new Stock(
                 tool.name(),
                 now,
@@ -59,7 +64,18 @@ record Stock(
                 backups,
                 archive.map(ArchivedLog::newestTimeline),
                 error,
-                Coverage.of(backups.orElse(List.of()), archive, log));
+                coverage,
+                newTablespace(tool, coverage.onHistory(), log));
+    }
+
+    private static Optional<String> newTablespace(BackupTool tool, List<Backup> backups, ExpectedLog log)
+            throws BackupFailure, InterruptedException {
+        if (backups.isEmpty() || log.tablespaces().isEmpty() || !(tool instanceof RelocatingTool relocating)) {
+            return Optional.empty();
+        }
+        var oids = new TreeSet<>(log.tablespaces());
+        relocating.tablespaces(backups.getLast()).forEach(tablespace -> oids.remove(tablespace.oid()));
+        return oids.stream().findFirst();
     }
 
     Timeline timeline() {
@@ -73,7 +89,7 @@ record Stock(
     Optional<BackupKind> due(BackupSchedule schedule, Optional<Taken> taken, Instant now) {
         boolean gapCounts = coverage.gap().filter(Gap::isClosed).isPresent();
         Stream<Instant> listed = (gapCounts ? coverage.complete() : coverage.onHistory())
-                .stream().map(Backup::finished);
+                .stream().filter(_ -> newTablespace.isEmpty()).map(Backup::finished);
         Stream<Instant> told = onHistory(taken)
                 .filter(last ->
                         !gapCounts || coverage.isAfterGap(last.position().lsn()))
@@ -110,7 +126,9 @@ record Stock(
                 newest.map(Backup::name),
                 false,
                 complete.stream().map(Backup::finished).findFirst().filter(_ -> archivedTimeline.isPresent()),
-                lacks ? Optional.of(lack()) : Optional.empty(),
+                lacks
+                        ? Optional.of(lack())
+                        : newTablespace.map("tablespace %s was created after the newest base backup"::formatted),
                 coverage.gap().map(Gap::words).filter(_ -> !lacks),
                 archivedTimeline.filter(number -> number > timeline().number()));
     }

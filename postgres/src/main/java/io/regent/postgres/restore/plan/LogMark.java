@@ -60,6 +60,9 @@ public sealed interface LogMark {
     /** The files of a database are deleted. */
     record DatabaseRemoved(Lsn lsn, long xid) implements LogMark {}
 
+    /** A tablespace is created. Its replay writes to the location in the record, which no setting can change. */
+    record TablespaceCreated(Lsn lsn, String location) implements LogMark {}
+
     /** Somebody has given this place a name. */
     record Named(Lsn lsn, String name) implements LogMark {}
 

@@ -35,6 +35,7 @@ public final class TargetSearch {
     private Optional<Lsn> backupEnd;
     private Optional<Stop> stop = Optional.empty();
     private Optional<Commit> last = Optional.empty();
+    private Optional<LogMark.TablespaceCreated> firstTablespace = Optional.empty();
     private Lsn position = Lsn.NONE;
     private Lsn reach = Lsn.NONE;
 
@@ -60,6 +61,9 @@ public final class TargetSearch {
         if (mark instanceof BackupEnd(Lsn lsn, Lsn start) && start.equals(backupStart)) {
             backupEnd = Optional.of(after(lsn));
             firstAfterBackup = Optional.empty();
+        }
+        if (mark instanceof LogMark.TablespaceCreated created && firstTablespace.isEmpty()) {
+            firstTablespace = Optional.of(created);
         }
         if (firstAfterBackup.isEmpty()) {
             firstAfterBackup = backupEnd.filter(end -> !end.isAfter(position)).map(_ -> position);
@@ -205,6 +209,12 @@ public final class TargetSearch {
     /** A {@code DROP DATABASE} that the stop would leave half done.  */
     public Optional<DatabaseDrops.Drop> unfinishedDrop() {
         return stop.flatMap(drops::unfinishedAt);
+    }
+
+    /** The first {@code CREATE TABLESPACE} that a recovery to the stop may replay. One to the unknown end of a backup may replay any. */
+    public Optional<LogMark.TablespaceCreated> createdTablespace() {
+        return stop.flatMap(at -> firstTablespace.filter(
+                created -> at.includes(created.lsn()) || (at.kind() == Kind.CONSISTENT && backupEnd.isEmpty())));
     }
 
     /** The commits on both sides of the stop; without one, the last ones of the log. */

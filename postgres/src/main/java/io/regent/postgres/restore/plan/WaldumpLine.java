@@ -58,6 +58,7 @@ final class WaldumpLine {
                 ? line.contains(SHARED)
                 : line.startsWith("rmgr: Transaction ")
                         || line.startsWith("rmgr: XLOG ")
+                        || line.startsWith("rmgr: Tablespace ")
                         || line.startsWith("rmgr: Database ");
     }
 
@@ -80,6 +81,9 @@ final class WaldumpLine {
             case "Heap INPLACE" -> new LogMark.SharedRowOverwritten(lsn, row(details));
             case "Heap DELETE" -> new LogMark.SharedRowDeleted(lsn, xid, row(details));
             case "Database DROP" -> new LogMark.DatabaseRemoved(lsn, xid);
+            case "Tablespace CREATE" ->
+                new LogMark.TablespaceCreated(
+                        lsn, details.replaceFirst("^\\d+ ", "").strip());
             default -> new LogMark.Other(lsn);
         };
     }

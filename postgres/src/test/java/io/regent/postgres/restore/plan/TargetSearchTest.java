@@ -67,6 +67,26 @@ class TargetSearchTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "xid:709, false",
+        "before:710, false",
+        "0/30001FF, false",
+        "0/3000200, true",
+        "xid:710, true",
+        "latest, true"
+    })
+    void a_create_tablespace_counts_when_it_would_be_replayed(String target, boolean replayed) {
+        TargetSearch search = search(target, """
+                0/02000100   0 XLOG        BACKUP_END 0/2000028
+                0/03000100 709 Transaction COMMIT 2027-01-03 13:00:00.000000 UTC
+                0/03000200 710 Tablespace  CREATE 16384 "/mnt/fast"
+                0/03000300 710 Transaction COMMIT 2027-01-03 13:00:06.000000 UTC
+                """);
+
+        assertThat(search.createdTablespace().isPresent()).isEqualTo(replayed);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2027-01-03T13:00:01Z, 0/3000100", "xid:710, 0/3000600", "2027-01-03T13:00:10Z, 0/3000700"})
     void a_stop_before_or_after_a_drop_database_has_all_that_was_acknowledged(String target, String last) {
         TargetSearch search = search(target, DROP);

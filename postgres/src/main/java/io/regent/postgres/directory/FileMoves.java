@@ -1,5 +1,7 @@
-package io.regent.postgres.restore;
+package io.regent.postgres.directory;
 
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.control.ReservedArea;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -11,16 +13,19 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Changes of directories that are on disk when they return, and lose no file when the power goes meanwhile. */
-final class FileMoves {
+public final class FileMoves {
 
     private FileMoves() {}
 
     /** Makes a directory for its owner alone, unless it is there. */
-    static Path make(Path directory) throws IOException {
+    public static Path make(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
+            make(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             syncParent(directory);
@@ -28,14 +33,14 @@ final class FileMoves {
         return directory;
     }
 
-    static void rename(Path from, Path to) throws IOException {
+    public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         syncParent(to);
         syncParent(from);
     }
 
     /** Makes one directory hold what another one does, and nothing else. */
-    static void replaceContent(Path from, Path to) throws IOException {
+    public static void replaceContent(Path from, Path to) throws IOException {
         for (Path entry : content(to)) {
             delete(entry);
         }
@@ -49,15 +54,13 @@ final class FileMoves {
         }
     }
 
-    /** What belongs to the volume itself is left out. */
-    private static List<Path> content(Path directory) throws IOException {
-        return entries(directory).stream()
-                .filter(entry -> !entry.endsWith("lost+found"))
-                .toList();
+    /** The entries of a directory that are data: without {@code lost+found} and the reserved area. */
+    public static List<Path> content(Path directory) throws IOException {
+        return entries(directory).stream().filter(DataDirectory::isData).toList();
     }
 
     /** Moves all that is in one directory into another, which may be on another volume. */
-    static void moveContent(Path from, Path to) throws IOException {
+    public static void moveContent(Path from, Path to) throws IOException {
         for (Path entry : content(from)) {
             Path place = to.resolve(entry.getFileName().toString());
             if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
@@ -70,6 +73,44 @@ final class FileMoves {
         sync(to);
     }
 
+    /** Undoes an interrupted {@link #moveContent}, and needs no space where that has written. Of a file in both places the original is complete. */
+    public static void moveBack(Path moved, Path origin) throws IOException {
+        for (Path entry : entries(moved)) {
+            Path place = origin.resolve(entry.getFileName().toString());
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                moveBack(entry, make(place));
+            } else if (!Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
+                Path draft = origin.resolve("regent-unfinished");
+                copy(entry, draft);
+                rename(draft, place);
+            }
+            Files.deleteIfExists(entry);
+        }
+        Files.deleteIfExists(moved);
+    }
+
+    /** Creates or replaces a symbolic link of a data directory atomically. The draft is kept out of {@code pg_tblspc}, where it would count as a tablespace. */
+    public static void link(Path dataDir, Path link, Path target) throws IOException {
+        Path draft = dataDir.resolve("regent-link");
+        Files.deleteIfExists(draft);
+        if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target)) {
+            rename(Files.createSymbolicLink(draft, target), link);
+        }
+    }
+
+    /** Deletes a file or a directory, and the reserved area around it when nothing else is there. */
+    public static void discard(Path entry) throws IOException {
+        delete(entry);
+        Optional<ReservedArea> area = ReservedArea.around(entry);
+        if (area.isPresent()) {
+            for (Path level : List.of(area.get().path(), area.get().top())) {
+                if (entries(level).isEmpty()) {
+                    Files.deleteIfExists(level);
+                }
+            }
+        }
+    }
+
     private static void move(Path file, Path place) throws IOException {
         try {
             Files.move(file, place, StandardCopyOption.ATOMIC_MOVE);
@@ -80,7 +121,7 @@ final class FileMoves {
     }
 
     /** Copies a file with its rights; a link stays one. */
-    static void copy(Path file, Path place) throws IOException {
+    public static void copy(Path file, Path place) throws IOException {
         Files.copy(
                 file,
                 place,
@@ -94,14 +135,14 @@ final class FileMoves {
     }
 
     /** Truncates a file, or pads it with zeros. */
-    static void resize(Path file, long bytes) throws IOException {
+    public static void resize(Path file, long bytes) throws IOException {
         try (var open = new RandomAccessFile(file.toFile(), "rw")) {
             open.setLength(bytes);
         }
     }
 
     /** Deletes a directory, if it is there. Its links are not followed: they may lead to what a live server uses. */
-    static void delete(Path directory) throws IOException {
+    public static void delete(Path directory) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             Files.deleteIfExists(directory);
             return;
@@ -113,7 +154,7 @@ final class FileMoves {
     }
 
     /** What is in a directory, by name; nothing when it is not there. */
-    static List<Path> entries(Path directory) throws IOException {
+    public static List<Path> entries(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -122,7 +163,7 @@ final class FileMoves {
         }
     }
 
-    static void syncParent(Path path) throws IOException {
+    public static void syncParent(Path path) throws IOException {
         sync(path.resolveSibling("."));
     }
 

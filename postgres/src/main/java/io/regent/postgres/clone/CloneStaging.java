@@ -1,0 +1,91 @@
+package io.regent.postgres.clone;
+
+import io.regent.postgres.control.ReservedArea;
+import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.directory.Links;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Lets {@code pg_basebackup} fill directories that are not empty, because they hold {@code lost+found} or the old data of a restore. It writes
+ * into their reserved areas, and the result is renamed into place.
+ *
+ * @param staged the data directory, the WAL directory and the tablespace locations; none when all of them are empty
+ */
+record CloneStaging(Path dataDir, Set<Path> staged) {
+
+    /** A directory that holds data of this version is not staged: they are another server's, and {@code pg_basebackup} refuses it. */
+    static CloneStaging of(Path dataDir, LinkMapping mapping, int majorVersion) throws IOException {
+        var usable = new HashSet<>(Set.of(dataDir));
+        if (mapping.wal().isPresent() && FileMoves.content(mapping.wal().get()).isEmpty()) {
+            usable.add(mapping.wal().get());
+        }
+        for (Path location : mapping.tablespaces().values()) {
+            if (FileMoves.entries(location).stream()
+                    .noneMatch(entry -> entry.getFileName().toString().startsWith("PG_" + majorVersion))) {
+                usable.add(location);
+            }
+        }
+        for (Path directory : usable) {
+            if (!FileMoves.entries(directory).isEmpty()) {
+                return new CloneStaging(dataDir, usable);
+            }
+        }
+        return new CloneStaging(dataDir, Set.of());
+    }
+
+    /** Where {@code pg_basebackup} writes what belongs into the directory. */
+    Path target(Path directory) {
+        return staged.contains(directory) ? new ReservedArea(directory).stagedClone() : directory;
+    }
+
+    /** The links stay in the data directory meanwhile, so that the next attempt finds them after a crash. */
+    void prepare(Links links) throws IOException {
+        if (!staged.isEmpty()) {
+            discard();
+            links.layInto(dataDir);
+        }
+    }
+
+    /** The control file arrives last, so that no server starts on a part of the data. */
+    void moveIntoPlace() throws IOException {
+        if (staged.isEmpty()) {
+            return;
+        }
+        Path clone = target(dataDir);
+        var linked = new ArrayList<Path>();
+        for (var link : Links.in(clone).targets().entrySet()) {
+            Optional<ReservedArea> area = ReservedArea.around(link.getValue());
+            if (area.isPresent()) {
+                FileMoves.link(clone, clone.resolve(link.getKey()), area.get().host());
+                linked.add(area.get().host());
+            }
+        }
+        Links.in(dataDir).takeOutOf(dataDir);
+        moveUp(dataDir, entry -> !entry.endsWith("global"));
+        for (Path directory : linked) {
+            moveUp(directory, _ -> true);
+        }
+        moveUp(dataDir, _ -> true);
+    }
+
+    /** Removes what has not been moved into place. */
+    void discard() throws IOException {
+        for (Path directory : staged) {
+            FileMoves.discard(target(directory));
+        }
+    }
+
+    private static void moveUp(Path directory, Predicate<Path> wanted) throws IOException {
+        for (Path entry : FileMoves.content(new ReservedArea(directory).stagedClone())) {
+            if (wanted.test(entry)) {
+                FileMoves.rename(entry, directory.resolve(entry.getFileName()));
+            }
+        }
+    }
+}

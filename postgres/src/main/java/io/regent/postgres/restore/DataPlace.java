@@ -1,0 +1,144 @@
+package io.regent.postgres.restore;
+
+import io.regent.postgres.control.ReservedArea;
+import io.regent.postgres.control.Volumes;
+import io.regent.postgres.directory.DirectoryTree;
+import io.regent.postgres.directory.FileMoves;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Where a data directory really is, and how data enter and leave it. An ordinary directory is renamed. A mount point cannot be, so its entries are
+ * renamed one by one; meanwhile the other directory has the ending {@code .moving}, and holds the control file.
+ */
+record DataPlace(Path path, boolean isMountPoint) {
+
+    private static final String MOVING = ".moving";
+    private static final String GLOBAL = "global";
+    private static final Comparator<Path> CONTROL_FILE_LAST = Comparator.comparing(entry -> entry.endsWith(GLOBAL));
+
+    /** A link to the directory says on which volume the data belong, and may lead to nothing for a moment. */
+    static DataPlace of(Path dataDir) throws IOException {
+        if (Files.exists(dataDir)) {
+            return new DataPlace(dataDir.toRealPath(), Volumes.OF_THIS_MACHINE.isMountPoint(dataDir));
+        }
+        return new DataPlace(
+                Files.isSymbolicLink(dataDir)
+                        ? dataDir.resolveSibling(Files.readSymbolicLink(dataDir))
+                                .normalize()
+                        : dataDir,
+                false);
+    }
+
+    /** A path on the same volume that is no part of the data. */
+    Path beside(String ending) {
+        return isMountPoint
+                ? new ReservedArea(path).path().resolve("data" + ending)
+                : path.resolveSibling(path.getFileName() + ending);
+    }
+
+    /** The endings of what lies {@link #beside} the data, in order, as far as they begin with the prefix. */
+    List<String> endings(String prefix) throws IOException {
+        String stem = beside("").getFileName().toString();
+        return FileMoves.entries(beside("").resolveSibling(".")).stream()
+                .map(entry -> entry.getFileName().toString())
+                .filter(name -> name.startsWith(stem + prefix))
+                .map(name -> name.substring(stem.length()))
+                .toList();
+    }
+
+    /** Whether it has nothing but links to the WAL directory and to tablespace locations. */
+    boolean isVacant() throws IOException {
+        for (Path entry : FileMoves.content(path)) {
+            boolean isLinks = entry.endsWith("pg_tblspc")
+                    ? FileMoves.entries(entry).stream().allMatch(Files::isSymbolicLink)
+                    : entry.endsWith("pg_wal") && Files.isSymbolicLink(entry);
+            if (!isLinks) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Removes the links of a vacant directory. */
+    void removeLinks() throws IOException {
+        FileMoves.delete(path.resolve("pg_tblspc"));
+        Files.deleteIfExists(path.resolve("pg_wal"));
+    }
+
+    /** Moves the data to a directory that does not exist yet. */
+    void moveOut(Path to) throws IOException {
+        if (!isMountPoint) {
+            FileMoves.rename(path, to);
+            return;
+        }
+        Files.setPosixFilePermissions(FileMoves.make(moving(to)), Files.getPosixFilePermissions(path));
+        moveEntries(path, moving(to), CONTROL_FILE_LAST.reversed());
+        completeMove(to);
+    }
+
+    /** Moves the data of another directory here, where there are none. */
+    void moveIn(Path from) throws IOException {
+        if (!isMountPoint && FileMoves.entries(path).isEmpty()) {
+            FileMoves.rename(from, path);
+            return;
+        }
+        new DirectoryTree(path).closeToOthers();
+        FileMoves.rename(from, moving(from));
+        moveEntries(moving(from), path, CONTROL_FILE_LAST);
+        FileMoves.delete(moving(from));
+    }
+
+    /** Whether a move to or from the other directory was interrupted. */
+    static boolean isSplit(Path other) throws IOException {
+        return !FileMoves.content(moving(other)).isEmpty();
+    }
+
+    /** After an interrupted move in either direction, brings all of the data into the other directory. Data that were cloned here since stay. */
+    void reunite(Path other) throws IOException {
+        if (!isSplit(other)) {
+            FileMoves.delete(moving(other));
+            return;
+        }
+        if (!Files.exists(path.resolve(GLOBAL))) {
+            moveEntries(path, moving(other), CONTROL_FILE_LAST);
+        }
+        completeMove(other);
+    }
+
+    /** A relative link would lead elsewhere from the other directory. */
+    private void completeMove(Path other) throws IOException {
+        Path data = moving(other);
+        for (Path link : Stream.concat(
+                        Stream.of(data.resolve("pg_wal")), FileMoves.entries(data.resolve("pg_tblspc")).stream())
+                .filter(Files::isSymbolicLink)
+                .toList()) {
+            FileMoves.link(
+                    data,
+                    link,
+                    path.resolve(data.relativize(link))
+                            .resolveSibling(Files.readSymbolicLink(link))
+                            .normalize());
+        }
+        FileMoves.rename(data, other);
+    }
+
+    /** The ending that a directory has when its move is complete. */
+    static String atRest(String ending) {
+        return ending.replace(MOVING, "");
+    }
+
+    private static Path moving(Path other) {
+        return other.resolveSibling(other.getFileName() + MOVING);
+    }
+
+    private static void moveEntries(Path from, Path to, Comparator<Path> order) throws IOException {
+        for (Path entry : FileMoves.content(from).stream().sorted(order).toList()) {
+            FileMoves.rename(entry, to.resolve(entry.getFileName()));
+        }
+    }
+}

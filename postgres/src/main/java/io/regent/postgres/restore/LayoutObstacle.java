@@ -1,0 +1,75 @@
+package io.regent.postgres.restore;
+
+import io.regent.postgres.backup.BackupTool;
+import io.regent.postgres.backup.RelocatingTool;
+import io.regent.postgres.control.Volumes;
+import io.regent.postgres.directory.FileMoves;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The layouts of a data directory that a restore refuses. */
+final class LayoutObstacle {
+
+    private LayoutObstacle() {}
+
+    /** Why the data cannot be set aside and replaced; empty when they can. */
+    static Optional<String> of(DataPlace place) throws IOException {
+        Path data = place.path();
+        Path parent = data.resolveSibling(".").normalize();
+        if (!place.isMountPoint() && !Files.isWritable(parent)) {
+            return Optional.of("The agent may not write in %s, beside its data directory".formatted(parent));
+        }
+        Path lostAndFound = data.resolve("lost+found");
+        if (Files.exists(lostAndFound) && !Files.isReadable(lostAndFound)) {
+            return Optional.of(
+                    "PostgreSQL cannot read %s, so no standby could be cloned from this member. Give that directory to the agent's user with chown"
+                            .formatted(lostAndFound));
+        }
+        for (Path link : Stream.concat(
+                        Stream.of(data.resolve(WalLink.WAL)).filter(Files::isSymbolicLink),
+                        FileMoves.entries(data.resolve("pg_tblspc")).stream())
+                .toList()) {
+            Optional<String> obstacle = ofLink(link, data);
+            if (obstacle.isPresent()) {
+                return obstacle;
+            }
+        }
+        return mountBelow(data);
+    }
+
+    /** Why this tool cannot restore beside these data; empty when it can. */
+    static Optional<String> of(Path dataDir, BackupTool tool) throws IOException {
+        return tool instanceof RelocatingTool
+                        || FileMoves.entries(dataDir.resolve("pg_tblspc")).isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "%s has tablespaces, which a restore with %s would overwrite. Tablespaces need backup.tool pgbackrest, barman or directory"
+                                .formatted(dataDir, tool.name()));
+    }
+
+    private static Optional<String> ofLink(Path link, Path data) throws IOException {
+        if (!Files.isDirectory(link)) {
+            return Optional.of("%s leads to no directory. Mount its volume, or create the directory".formatted(link));
+        }
+        Path target = link.toRealPath();
+        if (target.startsWith(data)) {
+            return Optional.of("%s has %s inside it, in %s. Move that directory out of data_dir, and link to it"
+                    .formatted(data, link.endsWith(WalLink.WAL) ? "the target of pg_wal" : "tablespaces", target));
+        }
+        if (!Files.isWritable(target)) {
+            return Optional.of("The agent may not write in %s, to which %s leads".formatted(target, link));
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> mountBelow(Path data) {
+        return Volumes.OF_THIS_MACHINE
+                .mountedBelow(data)
+                .map(
+                        "%s is a mount point inside data_dir, and cannot be set aside with the data. Mount the volume elsewhere, and link to it"
+                                ::formatted);
+    }
+}

@@ -193,6 +193,8 @@ SYSTEMD_TOOLS=(systemd-nspawn:systemd-container)
 POOLER_TOOLS=(pgbouncer:pgbouncer)
 # Tools that take and restore backups, and the ssh by which they reach another host.
 BACKUP_TOOLS=(pgbackrest:pgbackrest barman:barman barman-wal-restore:barman-cli rsync:rsync ssh:openssh-client sshd:openssh-server)
+# What sets up an S3 server for backups.
+S3_TOOLS=(openssl:openssl curl:curl)
 # What containers need, and root; the tests are left out where they cannot be had.
 CONTAINER_TOOLS=(podman:podman runc:runc netavark:netavark aardvark-dns:aardvark-dns iptables:iptables mmdebstrap:mmdebstrap)
 CLIENT_TOOLS=(haproxy:haproxy prometheus:prometheus patronictl:patroni python3-etcd:python3-etcd

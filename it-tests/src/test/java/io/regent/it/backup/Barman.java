@@ -97,12 +97,17 @@ public final class Barman implements Repository {
                 .formatted(server.programs(), server.user(), file, SshServer.HOST, cluster.scope());
     }
 
-    private String run(String... words) {
-        return Shell.runUnprivileged(
-                        Stream.concat(Stream.of(program, "-c", file.toString()), Stream.of(words))
-                                .toList(),
-                        Map.of())
-                .orFail();
+    Path configuration() {
+        return file;
+    }
+
+    List<String> command(String... words) {
+        return Stream.concat(Stream.of(program, "-c", file.toString()), Stream.of(words))
+                .toList();
+    }
+
+    String run(String... words) {
+        return Shell.runUnprivileged(command(words), Map.of()).orFail();
     }
 
     /** Barman takes no backup before it has filed a segment. */
@@ -119,7 +124,7 @@ public final class Barman implements Repository {
 
     @Override
     public String archiveNow() {
-        return Archiving.archiveNow(cluster, this);
+        return Archiving.archiveNow(cluster, name -> segment(name).isPresent());
     }
 
     @Override

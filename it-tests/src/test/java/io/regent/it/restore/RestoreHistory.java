@@ -7,6 +7,8 @@ import io.regent.ToolCache;
 import io.regent.it.backup.Barman;
 import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
+import io.regent.it.backup.S3Server;
+import io.regent.it.backup.StreamingBarman;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
@@ -25,7 +27,7 @@ import java.util.SplittableRandom;
 final class RestoreHistory {
 
     private static final int EVENTS_PER_RESTORE = 5;
-    private static final int REPOSITORIES = 6;
+    private static final int REPOSITORIES = 9;
 
     private final long seed;
     private final Random random;
@@ -52,7 +54,7 @@ final class RestoreHistory {
                 "- data-checksums\n  - wal-segsize: " + pick("WAL segment size", "1", "1", "4", "16"));
         restored.edit("max_connections: 50", "max_connections: 50\n        max_replication_slots: 30");
         restored.edit("  pgpass: ", "  remove_data_directory_on_rewind_failure: true\n  pgpass: ");
-        Layout layout = List.of(Layout.values()).get(Math.floorMod(seed + seed / REPOSITORIES, Layout.values().length));
+        Layout layout = List.of(Layout.values()).get(Math.floorMod(seed, Layout.values().length));
         report("layout", layout.name());
         layout.prepare(workspace, cluster);
         cluster.startAgents();
@@ -64,27 +66,42 @@ final class RestoreHistory {
         repository.backUp();
     }
 
-    /** Six seeds in a row have every kind of repository. */
-    private Repository repository(Workspace workspace) {
+    /** Nine seeds in a row have every kind of repository. */
+    private Repository repository(Workspace workspace) throws IOException {
         String twoRepositories =
                 "repo1-cipher-type=aes-256-cbc\nrepo1-cipher-pass=secret\nrepo2-retention-full=99\nrepo2-path="
                         + workspace.path("repo2");
         String asynchronous = "archive-async=y\nlog-path=" + workspace.path(".").normalize();
         return switch (Math.floorMod(seed, REPOSITORIES)) {
-            case 0 -> PgBackRest.watched(workspace, cluster, newest("pgbackrest"), asynchronous);
             case 1 -> PgBackRest.watched(workspace, cluster, newest("pgbackrest"), twoRepositories);
             case 2 -> Barman.watched(workspace, cluster, newest("barman"));
             case 3 -> PgBackRest.watched(workspace, cluster, "pgbackrest", asynchronous);
             case 4 -> PgBackRest.watched(workspace, cluster, "pgbackrest", twoRepositories);
-            default -> Barman.watched(workspace, cluster, "barman");
+            case 5 -> Barman.watched(workspace, cluster, "barman");
+            case 6 -> PgBackRest.watched(workspace, cluster, newest("pgbackrest"), asynchronous);
+            case 7 -> new StreamingBarman(workspace, cluster, "barman");
+            case 8 -> onS3(workspace, "pgbackrest");
+            default -> onS3(workspace, newest("pgbackrest"));
         };
     }
 
+    private Repository onS3(Workspace workspace, String program) {
+        return PgBackRest.watched(
+                workspace,
+                cluster,
+                program,
+                new S3Server(workspace, unpacked("seaweedfs", "weed")).pgBackRestOptions());
+    }
+
     private static String newest(String tool) {
+        return unpacked(tool, tool);
+    }
+
+    private static String unpacked(String tool, String program) {
         assumeThat(ToolCache.folder(tool).resolve("complete"))
-                .as("the newest %s, from .ci/backup-tools", tool)
+                .as("%s, which .ci/backup-tools unpacks where it can be had", tool)
                 .exists();
-        return ToolCache.folder(tool).resolve("bin").resolve(tool).toString();
+        return ToolCache.folder(tool).resolve("bin").resolve(program).toString();
     }
 
     void play(int restores) throws IOException, SQLException {
@@ -143,6 +160,9 @@ final class RestoreHistory {
     /** After a confirmation the unarchived WAL is only in the old data, and the manual asks for a new base backup. */
     private void restoreDuringArchiveOutage() throws IOException, SQLException {
         Files.createFile(archiveOutage);
+        if (repository instanceof StreamingBarman barman) {
+            barman.stop();
+        }
         for (int segment = 0; segment < 2; segment++) {
             ledger.insert();
             restored.ask("SELECT pg_switch_wal()");
@@ -201,6 +221,11 @@ final class RestoreHistory {
             restored.remove(oldData);
             oldData = restored.oldData();
             assertThat(oldData).isNotEmpty();
+            if (repository instanceof StreamingBarman barman) {
+                barman.reset();
+                ledger.forgetTargets();
+                barman.backUp();
+            }
         }
         return confirmed;
     }

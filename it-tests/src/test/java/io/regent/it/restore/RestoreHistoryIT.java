@@ -18,7 +18,7 @@ class RestoreHistoryIT {
     final Clusters clusters = new Clusters();
 
     static Stream<Long> seeds() {
-        return Stream.of(System.getProperty("regent.restore.seeds", FullRun.isOn() ? "1,2,3,4,5,6" : "3")
+        return Stream.of(System.getProperty("regent.restore.seeds", FullRun.isOn() ? "1,2,3,4,5,6,7,8,9" : "3")
                         .split(",", -1))
                 .map(Long::valueOf);
     }

@@ -122,7 +122,11 @@ public final class PgBackRest implements Repository {
 
     @Override
     public String archiveNow() {
-        return Archiving.archiveNow(cluster, this);
+        return Archiving.archiveNow(
+                cluster,
+                name -> options.contains("repo1-type=s3")
+                        ? run("repo-ls", "archive", "--recurse").contains(name + "-")
+                        : segment(name).isPresent());
     }
 
     @Override

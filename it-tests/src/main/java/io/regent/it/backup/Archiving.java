@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,17 +48,14 @@ final class Archiving {
     }
 
     /** A segment in which nothing was written is not ended. */
-    static String archiveNow(ProcessCluster cluster, Repository repository) {
+    static String archiveNow(ProcessCluster cluster, Predicate<String> isArchived) {
         String name = WaitFor.value("a segment to be ended", PATIENCE, () -> {
             Node leader = cluster.awaitLeader();
             Sql.query(leader, "SELECT pg_logical_emit_message(false, 'test', '')");
             return Sql.query(leader, "SELECT pg_walfile_name(pg_switch_wal())").stream()
                     .findFirst();
         });
-        WaitFor.until(
-                name + " in the archive",
-                PATIENCE,
-                () -> repository.segment(name).isPresent());
+        WaitFor.until(name + " in the archive", PATIENCE, () -> isArchived.test(name));
         return name;
     }
 

@@ -1,0 +1,100 @@
+package io.regent.it.backup;
+
+import io.regent.FreePorts;
+import io.regent.it.harness.Child;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Workspace;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** SeaweedFS on loopback, with one bucket. It speaks TLS, because older releases of pgBackRest know nothing else. */
+public final class S3Server {
+
+    private static final String BUCKET = "backups";
+    private static final String KEY = "regent";
+    private static final String SECRET = "key-of-the-test";
+
+    private final int port = FreePorts.next();
+
+    /** Returns when the bucket exists. */
+    public S3Server(Workspace workspace, String program) {
+        Path home = Archiving.folder(workspace.path("s3"));
+        Shell.runUnprivileged(
+                        List.of(
+                                "sh",
+                                "-c",
+                                "cd \"$0\" && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key.pem -out cert.pem",
+                                home.toString()),
+                        Map.of())
+                .orFail();
+        Path identities = workspace.write("s3/identities.json", """
+                {"identities": [{"name": "test", "credentials": [{"accessKey": "%s", "secretKey": "%s"}], "actions": ["Admin"]}]}
+                """.formatted(KEY, SECRET));
+        var command = new ArrayList<>(List.of(
+                program,
+                "-logtostderr",
+                "server",
+                "-dir=.",
+                "-ip=127.0.0.1",
+                "-master.telemetry=false",
+                "-master.volumeSizeLimitMB=256",
+                "-volume.max=64",
+                "-filer.localSocket=filer.sock",
+                "-s3",
+                "-s3.port=" + port,
+                "-s3.port.iceberg=0",
+                "-s3.localSocket=s3.sock",
+                "-s3.cert.file=cert.pem",
+                "-s3.key.file=key.pem",
+                "-s3.config=" + identities));
+        Stream.of(
+                        "master.port",
+                        "master.port.grpc",
+                        "volume.port",
+                        "volume.port.grpc",
+                        "filer.port",
+                        "filer.port.grpc",
+                        "s3.port.grpc")
+                .forEach(option -> command.add("-%s=%d".formatted(option, FreePorts.next())));
+        workspace.closing(Child.start(command, Map.of("HOME", home.toString()), home, workspace.log("s3")));
+        WaitFor.until(
+                "the bucket to be created",
+                Archiving.PATIENCE,
+                () -> Shell.run(
+                                        "curl",
+                                        "-fsk",
+                                        "--noproxy",
+                                        "*",
+                                        "-X",
+                                        "PUT",
+                                        "--aws-sigv4",
+                                        "aws:amz:us-east-1:s3",
+                                        "--user",
+                                        KEY + ":" + SECRET,
+                                        "-H",
+                                        "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+                                        "https://127.0.0.1:%d/%s".formatted(port, BUCKET))
+                                .code()
+                        == 0);
+    }
+
+    /** The options that put pgBackRest's first repository here. */
+    public String pgBackRestOptions() {
+        return """
+                repo1-type=s3
+                repo1-s3-endpoint=127.0.0.1
+                repo1-storage-port=%d
+                repo1-storage-verify-tls=n
+                repo1-s3-uri-style=path
+                repo1-s3-region=us-east-1
+                repo1-s3-bucket=%s
+                repo1-s3-key-type=shared
+                repo1-s3-key=%s
+                repo1-s3-key-secret=%s
+                """.formatted(port, BUCKET, KEY, SECRET);
+    }
+}

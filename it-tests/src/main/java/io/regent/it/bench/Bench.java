@@ -25,6 +25,7 @@ public final class Bench {
     private static final String REQUESTS = "REQUESTS";
     private static final String POOLER = "POOLER";
     private static final String LOST_HOST = "LOST_HOST";
+    private static final String RESTORE = "RESTORE";
     private static final String IDLE = "IDLE";
     private static final String SCALE = "SCALE";
 
@@ -76,10 +77,19 @@ public final class Bench {
             }
             results.put(Product.REGENT.name(), figures);
         }
+        if (isWanted(RESTORE, arguments)) {
+            RestoreBench.Result restore = RestoreBench.measure();
+            results.merge(Product.REGENT.name(), List.of(restore.regent()), Bench::joined);
+            results.merge(BY_HAND, List.of(restore.byHand()), Bench::joined);
+        }
         if (RepmgrPair.installed() && List.of(arguments).contains(REPMGR)) {
             results.put(REPMGR, RepmgrBench.measure());
         }
         return results;
+    }
+
+    private static List<Figure> joined(List<Figure> first, List<Figure> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     /** Regent's steps are the last before those by hand, which they are compared with on a machine whose load changes. */

@@ -33,7 +33,13 @@ final class Pgbench implements AutoCloseable {
 
     /** Makes the tables. */
     static void fill(int port) {
-        Shell.runUnprivileged(command(port, "-i", "-q", "-s", "10"), LOGIN).orFail();
+        fill(port, 10);
+    }
+
+    /** The same with 15 MB for each unit of scale. */
+    static void fill(int port, int scale) {
+        Shell.runUnprivileged(command(port, "-i", "-q", "-s", Integer.toString(scale)), LOGIN)
+                .orFail();
     }
 
     @Override

@@ -1,0 +1,154 @@
+package io.regent.it.bench;
+
+import io.regent.FreePorts;
+import io.regent.it.backup.PgBackRest;
+import io.regent.it.backup.Repository;
+import io.regent.it.harness.Distribution;
+import io.regent.it.harness.PostgresBinaries;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Product;
+import io.regent.it.harness.SettingsOfCluster;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Workspace;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A point-in-time recovery of 1 GB to before a {@code DROP TABLE}, from the command to the first query: by {@code regentctl restore --beside}, and
+ * by {@code pgbackrest restore} and {@code pg_ctl start}. Both use the same repository, options and disk, in turns.
+ */
+final class RestoreBench {
+
+    private static final String NAME = "restore of 1 GB with pgBackRest: command to first query";
+    private static final int SCALE = 67;
+    private static final int ROUNDS = 3;
+    private static final String QUERY = "SELECT abalance FROM pgbench_accounts WHERE aid = 300000";
+    private static final Pattern PSQL = Pattern.compile("psql -h (\\S+) -p (\\d+)");
+
+    /** The medians. */
+    record Result(Figure regent, Figure byHand) {}
+
+    private final Workspace workspace;
+    private final ProcessCluster cluster;
+    private final PgBackRest repository;
+
+    private RestoreBench(Workspace workspace) {
+        this.workspace = workspace;
+        this.cluster = ProcessCluster.prepare(workspace, SettingsOfCluster.DEFAULTS, List.of(Product.REGENT));
+        this.repository = new PgBackRest(workspace, cluster, Repository.WATCH_ONLY);
+    }
+
+    static Result measure() {
+        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/restore"), Path.of("/var/tmp"))) {
+            var bench = new RestoreBench(workspace);
+            String mistake = bench.makeMistake();
+            var regent = new ArrayList<Double>();
+            var byHand = new ArrayList<Double>();
+            for (int round = 0; round < ROUNDS; round++) {
+                regent.add(bench.withRegent(mistake));
+                byHand.add(bench.byHand(mistake));
+                System.err.printf("restore: %.1f s, by hand %.1f s%n", regent.getLast(), byHand.getLast());
+            }
+            return new Result(
+                    new Figure(NAME, "s", Figure.median(regent)), new Figure(NAME, "s", Figure.median(byHand)));
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** @return the transaction that drops the table, about 150 MB of WAL after the base backup */
+    private String makeMistake() throws SQLException {
+        cluster.startAgents();
+        repository.open();
+        Pgbench.fill(cluster.awaitLeader().postgresPort(), SCALE);
+        repository.archiveNow();
+        repository.backUp();
+        try (var connection = Sql.connect(cluster.awaitLeader())) {
+            Sql.execute(connection, "UPDATE pgbench_accounts SET abalance = 1 WHERE aid <= 300000");
+            Sql.execute(connection, "BEGIN; DROP TABLE pgbench_accounts");
+            String xid = Sql.query(connection, "SELECT txid_current()").getFirst();
+            Sql.execute(connection, "COMMIT; CHECKPOINT");
+            repository.archiveNow();
+            return xid;
+        }
+    }
+
+    private double withRegent(String mistake) {
+        long began = System.nanoTime();
+        String ready = cluster.ctl("restore", cluster.scope(), "--force", "--beside", "--to", "before:" + mistake)
+                .orFail();
+        var line = PSQL.matcher(ready).results().findFirst().orElseThrow();
+        double seconds = untilAnswer(began, line.group(1), line.group(2));
+        cluster.ctl("restore", cluster.scope(), "--force", "--abort").orFail();
+        return seconds;
+    }
+
+    /** It has to promote: a server that pauses before the commit keeps the lock of the {@code DROP TABLE}. */
+    private double byHand(String mistake) {
+        String data = workspace.path("by-hand").toString();
+        String port = Integer.toString(FreePorts.next());
+        long began = System.nanoTime();
+        Shell.runUnprivileged(
+                        repository.command(
+                                cluster.nodes().getFirst(),
+                                "restore",
+                                "--pg1-path=" + data,
+                                "--type=xid",
+                                "--target=" + mistake,
+                                "--target-exclusive",
+                                "--target-action=promote",
+                                "--archive-mode=off"),
+                        Map.of())
+                .orFail();
+        try {
+            // The shared_buffers of the tests are smaller than PostgreSQL's default, which Regent's restored server
+            // has.
+            run(
+                            "pg_ctl",
+                            "start",
+                            "-t",
+                            "600",
+                            "-D",
+                            data,
+                            "-l",
+                            data + ".log",
+                            "-o",
+                            "-c hot_standby=off -c shared_buffers=128MB -p " + port)
+                    .orFail();
+            return untilAnswer(began, workspace.path(".").normalize().toString(), port);
+        } finally {
+            run("pg_ctl", "stop", "-m", "immediate", "-D", data);
+            Shell.run("rm", "-rf", data).orFail();
+        }
+    }
+
+    private static double untilAnswer(long began, String socket, String port) {
+        WaitFor.until(
+                "the restored row",
+                Duration.ofMinutes(10),
+                () -> run("psql", "-XAt", "-h", socket, "-p", port, "-U", Sql.USER, "-c", QUERY)
+                        .output()
+                        .lines()
+                        .anyMatch("1"::equals));
+        return (System.nanoTime() - began) / 1e9;
+    }
+
+    private static Shell.Result run(String program, String... arguments) {
+        return Shell.runUnprivileged(
+                Stream.concat(
+                                Stream.of(PostgresBinaries.folder()
+                                        .resolve(program)
+                                        .toString()),
+                                Stream.of(arguments))
+                        .toList(),
+                Map.of());
+    }
+}

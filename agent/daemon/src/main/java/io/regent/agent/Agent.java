@@ -243,7 +243,7 @@ public class Agent implements AutoCloseable {
             watch(changes, new WakeupFilter(leadership::isHeld));
             var cycle = cycle(
                     new ViewObserver(components, leadership, serverProbes::vitals),
-                    new ObservationEffects(components, leadership),
+                    new ObservationEffects(components, leadership, restore::catchUpOnAbort),
                     new ActionExecutor(
                             components,
                             leadership,

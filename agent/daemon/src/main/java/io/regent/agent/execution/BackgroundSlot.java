@@ -66,6 +66,9 @@ public final class BackgroundSlot implements AutoCloseable {
     private @Nullable Worker choreWorker;
     private String awaited = "";
 
+    /** The last reservation, until an HA cycle has begun after its end. */
+    private Optional<CompletableFuture<Boolean>> reservation = Optional.empty();
+
     /**
      * @param wakeLoop called when work that runs has something to tell
      * @param tellEnd called when work has ended; not for a failure that can wait for the next turn
@@ -101,6 +104,22 @@ public final class BackgroundSlot implements AutoCloseable {
         job.worker.thread.start();
     }
 
+    /**
+     * Keeps all work away from the data directory while somebody else changes it. Work that begins meanwhile waits.
+     *
+     * @return empty while work runs or another reservation holds. The caller completes it with whether the data may have changed; if so, work that was
+     *     decided on an earlier observation is not done
+     */
+    public synchronized Optional<CompletableFuture<Boolean>> reserve() {
+        if (job != null || reservation.filter(last -> !last.isDone()).isPresent()) {
+            return Optional.empty();
+        }
+        boolean changedBefore = reservation.map(CompletableFuture::resultNow).orElse(false);
+        var end = new CompletableFuture<Boolean>();
+        reservation = Optional.of(end.thenApply(changed -> changed || changedBefore));
+        return Optional.of(end);
+    }
+
     /** Interrupts the work that runs, and it ends as failed. If it has taken its last step, the loop is woken to look again. */
     public void cancel() {
         if (!interruptUnlessCommitted()) {
@@ -119,6 +138,7 @@ public final class BackgroundSlot implements AutoCloseable {
 
     /** What runs. Work that has ended is told once. */
     public synchronized BackgroundWork look() {
+        reservation = reservation.filter(last -> !last.isDone());
         if (job != null) {
             Duration past = Duration.ofNanos(clock.nanos() - job.since);
             return new BackgroundWork.Running(job.task, past, job.committed, job.shutDownAt);
@@ -247,6 +267,7 @@ public final class BackgroundSlot implements AutoCloseable {
 
         private final Task task;
         private final long since = clock.nanos();
+        private final Optional<CompletableFuture<Boolean>> dataChanged = reservation;
         private final Worker worker;
         private boolean committed;
         private boolean cancelled;
@@ -271,6 +292,9 @@ public final class BackgroundSlot implements AutoCloseable {
         private Outcome outcome(Work work, List<Worker> before) {
             try {
                 awaitEnd(before);
+                if (dataChanged.isPresent() && dataChanged.get().get()) {
+                    return new Outcome.NotReady("a restore has exchanged the data directory");
+                }
                 return work.run(this);
             } catch (InterruptedException e) {
                 return new Outcome.Cancelled();

@@ -11,16 +11,19 @@ import io.regent.dcs.Cluster;
 import io.regent.settings.VipSettings;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** Applies an observation to the settings, the failsafe voter, the leader lease and the fence, before anything is decided. */
 public final class ObservationEffects implements ImmediateEffects {
 
     private final AgentComponents agentComponents;
     private final Leadership leadership;
+    private final Consumer<View> dataGuard;
 
-    public ObservationEffects(AgentComponents agentComponents, Leadership leadership) {
+    public ObservationEffects(AgentComponents agentComponents, Leadership leadership, Consumer<View> dataGuard) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
+        this.dataGuard = dataGuard;
     }
 
     @Override
@@ -49,6 +52,11 @@ public final class ObservationEffects implements ImmediateEffects {
     @Override
     public void relaxFence(View view) {
         leadership.relax(view);
+    }
+
+    @Override
+    public void guardData(View view) {
+        dataGuard.accept(view);
     }
 
     private void chooseLease(Cluster cluster, long now) {

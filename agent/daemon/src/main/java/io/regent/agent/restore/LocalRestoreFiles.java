@@ -90,6 +90,13 @@ public record LocalRestoreFiles(LiveSettings settings, MachineClock clock) imple
     }
 
     @Override
+    public boolean keeps(String id) throws IOException {
+        return new DataExchange(live())
+                .kept().stream()
+                        .anyMatch(kept -> String.valueOf(kept.getFileName()).contains(id));
+    }
+
+    @Override
     public boolean isSwapped(String id) throws IOException, RestoreFailure {
         return new DataExchange(live()).isSwapped(id);
     }

@@ -57,6 +57,9 @@ public interface RestoreFiles {
     /** Moves the sealed copy into the empty data directory. */
     void swap(String id) throws IOException, RestoreFailure;
 
+    /** Whether this member has old data that the restore has set aside. */
+    boolean keeps(String id) throws IOException;
+
     boolean isSwapped(String id) throws IOException, RestoreFailure;
 
     /** Undoes {@link #swap} and {@link #setAside}; false, with nothing changed, when a server has run on the restored data. */

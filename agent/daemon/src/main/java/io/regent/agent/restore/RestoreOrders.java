@@ -1,6 +1,7 @@
 package io.regent.agent.restore;
 
 import io.regent.agent.execution.AgentComponents;
+import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.MemberName;
@@ -43,7 +44,12 @@ public final class RestoreOrders {
     public RestoreOrders(AgentComponents components, RestoreFiles files) {
         this.components = components;
         this.meter = new ProgressMeter(components.clocks().monotonic()::nanos);
-        this.work = new RestoreWork(components, files, meter);
+        this.work = new RestoreWork(components, files, new GuardedExchange(components, files), meter);
+    }
+
+    /** Undoes what an aborted restore has left on this member. Called before each decision of the HA cycle; returns at once. */
+    public void catchUpOnAbort(View view) {
+        work.exchange().catchUpOnAbort(view);
     }
 
     /** Begins the order, or tells how far it is. */

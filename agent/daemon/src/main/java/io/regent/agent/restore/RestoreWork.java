@@ -7,9 +7,7 @@ import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.RestoreRecord;
-import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
-import io.regent.postgres.StopMode;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.backup.BackupFailure;
@@ -22,7 +20,6 @@ import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,10 +27,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Carries out the orders of a restore with this member's settings, and words their results. */
-record RestoreWork(AgentComponents components, RestoreFiles files, ProgressMeter meter) {
-
-    private static final Duration NO_LIMIT = Duration.ofDays(365);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchange exchange, ProgressMeter meter) {
 
     Map<String, Object> survey() throws IOException {
         RestoreFiles.Survey found = files.survey();
@@ -55,19 +49,16 @@ record RestoreWork(AgentComponents components, RestoreFiles files, ProgressMeter
             case CHECK, RESTORE, SEAL -> {
                 return onTheCopy(order, record, cluster);
             }
-            case SET_ASIDE -> {
-                stopServer();
-                files.setAside(id(record.id()));
-            }
-            case SWAP -> files.swap(id(record.id()));
+            case SET_ASIDE -> exchange.setAside(id(record.id()));
+            case SWAP -> exchange.swap(id(record.id()));
             case FINISH -> {
                 components.poolers().afterPromotion();
                 files.discard();
             }
             case PUT_BACK -> {
-                return Map.of("too_late", !putBack(id(record.id())));
+                return Map.of("too_late", !exchange.putBack(id(record.id())));
             }
-            case DISCARD -> files.discard();
+            case DISCARD -> exchange.discard(record.id());
             case REMOVE -> files.remove(id(record.field("remove")));
         }
         components.turnTimer().wake();
@@ -148,33 +139,6 @@ record RestoreWork(AgentComponents components, RestoreFiles files, ProgressMeter
     private static Optional<Upstream> server(Member member) {
         return member.address()
                 .map(address -> new Upstream(member.name().value(), address.host(), address.port(), Optional.empty()));
-    }
-
-    /** In a pause the loop begins nothing anew, but lets a copy or a start go on. */
-    private void stopServer() throws InterruptedException, RestoreFailure {
-        while (components.slot().running().isPresent()) {
-            components.slot().cancel();
-            components.clocks().monotonic().sleep(BETWEEN_LOOKS);
-        }
-        components.postgres().endSessions();
-        Outcome stopped = components.postgres().stop(StopMode.FAST, NO_LIMIT, _ -> {});
-        if (!(stopped instanceof Outcome.Done)) {
-            throw new RestoreFailure("PostgreSQL cannot be stopped: " + stopped);
-        }
-    }
-
-    /** A start that was asked for before has to come to its end first. A server that still runs on the old data has nothing to get back. */
-    private boolean putBack(String id) throws IOException, InterruptedException, RestoreFailure {
-        if (files.isSwapped(id)) {
-            while (components.requests().waiting().isPresent()
-                    || components.slot().running().isPresent()) {
-                components.clocks().monotonic().sleep(BETWEEN_LOOKS);
-            }
-            if (components.postgres().process().isAlive()) {
-                return false;
-            }
-        }
-        return files.putBack(id);
     }
 
     private PostgresSettings live() {

@@ -40,6 +40,32 @@ class BackgroundSlotTest {
     }
 
     @Test
+    void work_that_was_decided_before_the_data_were_exchanged_is_not_done() {
+        slot.reserve().orElseThrow().complete(true);
+
+        assertThat(started().join()).isInstanceOf(Outcome.NotReady.class);
+        slot.look();
+        assertThat(started().join()).isEqualTo(new Outcome.Done());
+    }
+
+    @Test
+    void work_goes_on_after_a_reservation_that_has_changed_nothing() {
+        CompletableFuture<Boolean> reservation = slot.reserve().orElseThrow();
+        assertThat(slot.reserve()).isEmpty();
+        CompletableFuture<Outcome> end = started();
+
+        reservation.complete(false);
+
+        assertThat(end.join()).isEqualTo(new Outcome.Done());
+    }
+
+    private CompletableFuture<Outcome> started() {
+        var end = new CompletableFuture<Outcome>();
+        slot.start(Task.START_STANDBY, _ -> new Outcome.Done(), end::complete);
+        return end;
+    }
+
+    @Test
     void work_is_shown_while_it_runs() {
         slot.start(Task.CLONE, progress -> untilInterrupted());
         clock.advance(Duration.ofSeconds(3));

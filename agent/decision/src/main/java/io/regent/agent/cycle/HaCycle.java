@@ -50,6 +50,8 @@ public final class HaCycle {
         // Before the first question: acquiring the lease arms the fence for a standby that is about to be promoted, and
         // it must stay armed.
         effects.relaxFence(view);
+        // Before the command, which may start PostgreSQL.
+        effects.guardData(view);
         return decideAndPerform(FailsafeNotice.kept(view));
     }
 

@@ -2,6 +2,7 @@ package io.regent.agent.simulation.world;
 
 import io.regent.agent.simulation.server.Data;
 import io.regent.agent.simulation.server.Wal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,17 @@ public final class RestoreDirectories {
 
     private final List<Kept> kept = new ArrayList<>();
     private Optional<Copy> copy = Optional.empty();
+
+    private Duration delay = Duration.ZERO;
+
+    /** Every access takes that much longer, as when WAL has to move between volumes. */
+    public void slowDown(Duration by) {
+        delay = by;
+    }
+
+    Duration delay() {
+        return delay;
+    }
 
     /** Oldest first. */
     public List<Kept> kept() {

@@ -35,7 +35,9 @@ import io.regent.restapi.health.HealthCheck;
 import io.regent.restapi.health.Query;
 import io.regent.restapi.server.ApiWithoutHttp;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -136,6 +138,11 @@ public final class SimulatedAgent {
         @Override
         public void relaxFence(View distorted) {
             effects.relaxFence(real.orElseThrow());
+        }
+
+        @Override
+        public void guardData(View distorted) {
+            effects.guardData(real.orElseThrow());
         }
     }
 
@@ -268,6 +275,15 @@ public final class SimulatedAgent {
             running.requests().submit(wanted);
             running.wake();
         });
+    }
+
+    /** Sends a POST request to its REST API from outside the cluster. No answer comes when the agent dies. */
+    public CompletableFuture<RestAnswer> post(String endpoint, Map<String, ?> body) {
+        MemberRequest request = MemberRequest.to(MemberRequest.Method.POST, "http://" + node.name(), endpoint)
+                .with(body);
+        var answer = new CompletableFuture<RestAnswer>();
+        api.ifPresent(open -> open.serve(() -> answer.complete(open.answer(request))));
+        return answer;
     }
 
     /** The watch of the store is open again. */

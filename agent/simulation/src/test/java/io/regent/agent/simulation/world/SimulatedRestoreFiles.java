@@ -159,6 +159,11 @@ final class SimulatedRestoreFiles implements RestoreFiles {
     }
 
     @Override
+    public boolean keeps(String id) {
+        return directories.lastKept(id).isPresent();
+    }
+
+    @Override
     public boolean isSwapped(String id) {
         return directories
                 .copy(id)
@@ -257,7 +262,8 @@ final class SimulatedRestoreFiles implements RestoreFiles {
     }
 
     private void touchDisk() {
-        process.outlast(world.now() + chance.millis(5, 400).toNanos());
+        process.outlast(
+                world.now() + chance.millis(5, 400).plus(directories.delay()).toNanos());
         new HostDisk(node, process).await();
     }
 }

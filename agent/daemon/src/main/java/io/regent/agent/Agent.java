@@ -19,6 +19,7 @@ import io.regent.agent.cycle.WatchdogGuard;
 import io.regent.agent.execution.ActionExecutor;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.execution.BackgroundSlot;
+import io.regent.agent.execution.BootstrapGuard;
 import io.regent.agent.execution.FailsafePoll;
 import io.regent.agent.execution.Leadership;
 import io.regent.agent.execution.ObservationEffects;
@@ -254,6 +255,7 @@ public class Agent implements AutoCloseable {
                             surroundings.dynamicFile(),
                             callbacks,
                             citus,
+                            new BootstrapGuard(components, surroundings.backups()::tool),
                             () -> restore.addedTo(backups.fields())),
                     journal,
                     memory);

@@ -1,5 +1,6 @@
 package io.regent.agent;
 
+import io.regent.agent.recovery.RecoveryRequest;
 import io.regent.settings.NearestName;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -19,13 +20,20 @@ import picocli.CommandLine.ParseResult;
  *
  * @param options by their long names
  * @param dsn the connection string after {@code --dsn}
+ * @param recovery what {@code --restore} or {@code --clone} asks for
  * @param file a file or a directory
  */
-record AgentArguments(Set<String> options, Optional<String> dsn, Optional<Path> file) {
+record AgentArguments(
+        Set<String> options, Optional<String> dsn, Optional<RecoveryRequest> recovery, Optional<Path> file) {
 
     /** What is done in place of running the agent. */
-    private static final List<String> TASKS =
-            List.of("--validate-config", "--generate-config", "--generate-sample-config", "raft-witness");
+    private static final List<String> TASKS = List.of(
+            "--validate-config",
+            "--generate-config",
+            "--generate-sample-config",
+            "--restore",
+            "--clone",
+            "raft-witness");
 
     /** Options without a dash. */
     private static final List<String> WORDS = List.of("help", "version", "raft-witness");
@@ -49,7 +57,9 @@ record AgentArguments(Set<String> options, Optional<String> dsn, Optional<Path> 
         // An agent is started with no more than a file, and would keep picocli in its memory for ever.
         boolean plain =
                 words.size() <= 1 && words.stream().noneMatch(word -> word.startsWith("-") || WORDS.contains(word));
-        return plain ? new AgentArguments(Set.of(), Optional.empty(), file(words)) : Options.parse(words);
+        return plain
+                ? new AgentArguments(Set.of(), Optional.empty(), Optional.empty(), file(words))
+                : Options.parse(words);
     }
 
     boolean has(String option) {
@@ -73,7 +83,19 @@ record AgentArguments(Set<String> options, Optional<String> dsn, Optional<Path> 
                     .addOption(flag("--version", "-v", "version"))
                     .addOption(flag("--ignore-listen-port", "-i"))
                     .addOption(flag("--print", "-p"))
-                    .addOption(OptionSpec.builder("--dsn").arity("1").build());
+                    .addOption(flag("--check"))
+                    .addOption(OptionSpec.builder("--to")
+                            .arity("1")
+                            .paramLabel("a recovery target")
+                            .build())
+                    .addOption(OptionSpec.builder("--timeline")
+                            .arity("1")
+                            .paramLabel("a number")
+                            .build())
+                    .addOption(OptionSpec.builder("--dsn")
+                            .arity("1")
+                            .paramLabel("a connection string")
+                            .build());
             TASKS.forEach(task -> spec.addOption(flag(task)));
             try {
                 ParseResult parsed = new CommandLine(spec)
@@ -88,14 +110,27 @@ record AgentArguments(Set<String> options, Optional<String> dsn, Optional<Path> 
                                 .map(option -> option.names()[0])
                                 .collect(Collectors.toUnmodifiableSet()),
                         Optional.ofNullable(parsed.matchedOptionValue("--dsn", null)),
+                        recovery(parsed),
                         file(rest(parsed.unmatched(), spec)));
                 read.goTogether();
                 return read;
-            } catch (MissingParameterException _) {
-                throw new Wrong("--dsn must be followed by a connection string");
-            } catch (ParameterException e) {
+            } catch (MissingParameterException e) {
+                var option = (OptionSpec) e.getMissing().getFirst();
+                throw new Wrong("%s must be followed by %s".formatted(option.longestName(), option.paramLabel()));
+            } catch (ParameterException | IllegalArgumentException e) {
                 throw new Wrong(String.valueOf(e.getMessage()));
             }
+        }
+
+        private static Optional<RecoveryRequest> recovery(ParseResult parsed) {
+            if (!parsed.hasMatchedOption("--restore") && !parsed.hasMatchedOption("--clone")) {
+                return Optional.empty();
+            }
+            return Optional.of(RecoveryRequest.parse(
+                    parsed.hasMatchedOption("--clone"),
+                    Optional.ofNullable(parsed.matchedOptionValue("--to", null)),
+                    Optional.ofNullable(parsed.matchedOptionValue("--timeline", null)),
+                    parsed.hasMatchedOption("--check")));
         }
 
         private static OptionSpec flag(String... names) {
@@ -128,6 +163,11 @@ record AgentArguments(Set<String> options, Optional<String> dsn, Optional<Path> 
         needs("--ignore-listen-port", "--validate-config");
         needs("--print", "--validate-config");
         needs("--dsn", "--generate-config");
+        for (String option : List.of("--to", "--timeline", "--check")) {
+            if (has(option) && recovery.isEmpty()) {
+                throw new Wrong(option + " is for --restore and --clone only");
+            }
+        }
     }
 
     private void needs(String one, String other) {

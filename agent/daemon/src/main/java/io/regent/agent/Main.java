@@ -2,6 +2,7 @@ package io.regent.agent;
 
 import io.regent.agent.generation.GenerateConfig;
 import io.regent.agent.logging.Logging;
+import io.regent.agent.recovery.HostRecovery;
 import io.regent.agent.service.Hangup;
 import io.regent.agent.startup.CannotStart;
 import io.regent.agent.startup.HeadStart;
@@ -40,6 +41,7 @@ public final class Main {
                regent --generate-config [--dsn DSN] [FILE]
                regent --generate-sample-config [FILE]
                regent --validate-config [--ignore-listen-port] [--print] [CONFIGURATION]
+               regent --restore | --clone [--to TARGET] [--timeline N] [--check] [CONFIGURATION]
                regent raft-witness [CONFIGURATION]
                regent --replace [SERVICE]
                regent --make-cache
@@ -57,6 +59,13 @@ public final class Main {
                                     it cannot be used; nothing is started or changed
           -i, --ignore-listen-port  ports may be in use, because the agent is running
           -p, --print               print a valid configuration as it is used, without its secrets
+        --restore                   disaster recovery: fill the empty data directory from the backup
+                                    repository, when all members and the DCS are lost
+        --clone                     the same for a clone under another scope, which never writes to
+                                    that repository
+          --to TARGET               the recovery target, as for regentctl restore; default: latest
+          --timeline N              follow the history of this timeline; default: the newest
+          --check                   fetch the base backup and check the WAL, but restore nothing
         raft-witness                only vote in the store that the agents carry inside them, for a
                                     host without PostgreSQL; of the configuration, the sections raft
                                     and log count
@@ -127,6 +136,10 @@ public final class Main {
                     },
                     err);
         }
+        if (agentArguments.recovery().isPresent()) {
+            Logging.atStart();
+            return guarded(() -> recover(agentArguments, environment, out), err);
+        }
         Optional<String> command = commandOfAnother(agentArguments.file());
         if (command.isPresent()) {
             err.println("regent: %1$s: there is no such file. To look at a cluster, or to change it, use regentctl %1$s"
@@ -174,6 +187,14 @@ public final class Main {
                         settings.name(),
                         settings.path().scope());
         return Daemon.run(source, environment, settings, hangup);
+    }
+
+    private static int recover(AgentArguments arguments, Map<String, String> environment, PrintStream out) {
+        Checked<AgentSettings> read = AgentSettings.load(arguments.file(), environment);
+        read.warnings().forEach(LoggerFactory.getLogger(Main.class)::warn);
+        new HostRecovery(read.value(), arguments.recovery().orElseThrow(), out)
+                .run(Optional.ofNullable(environment.get("PATH")));
+        return 0;
     }
 
     private static int witness(Optional<Path> source, Map<String, String> environment, Hangup hangup) {

@@ -48,6 +48,9 @@ class AgentArgumentsTest {
             value = {
                 "--generate-config --dsn       | --dsn must be followed by a connection string",
                 "--dsn=a                       | --dsn is for --generate-config only",
+                "--restore --to                | --to must be followed by a recovery target",
+                "--to=latest                   | --to is for --restore and --clone only",
+                "--clone --timeline 0          | --timeline: '0' is not allowed, it must be a number of at least 1",
                 "--validate-config --prin      | unknown argument --prin. Did you mean --print?",
             })
     void what_makes_no_sense_is_refused(String words, String complaint) {

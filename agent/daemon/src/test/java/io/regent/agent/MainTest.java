@@ -64,7 +64,8 @@ class MainTest {
                 .contains("unknown argument --frobnicate")
                 .endsWith("is allowed\n")
                 .contains("unknown argument b.yml")
-                .contains("only one of --validate-config, --generate-config, --generate-sample-config, raft-witness is")
+                .contains(
+                        "only one of --validate-config, --generate-config, --generate-sample-config, --restore, --clone, raft-witness is")
                 .contains("Usage: regent");
     }
 

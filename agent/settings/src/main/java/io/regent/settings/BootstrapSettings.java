@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param custom how the operator makes a new cluster; empty for {@code initdb}
  * @param postBootstrap the program that runs once on the new primary
  * @param pgHba the first lines of {@code pg_hba.conf}, used only for a new cluster; empty for none
+ * @param ignoreBackups whether {@code initdb} may run although the backup repository has base backups, or cannot be read
  */
 public record BootstrapSettings(
         boolean isThere,
@@ -21,7 +22,8 @@ public record BootstrapSettings(
         List<String> initdbOptions,
         Optional<CustomBootstrap> custom,
         Optional<List<String>> postBootstrap,
-        List<String> pgHba) {
+        List<String> pgHba,
+        boolean ignoreBackups) {
 
     static final String USERS = "bootstrap.users";
     static final String NO_USERS = "is ignored: no roles are created from it.";
@@ -39,7 +41,8 @@ public record BootstrapSettings(
                 POST_BOOTSTRAP.stream()
                         .flatMap(key -> OperatorPrograms.command(section, key).stream())
                         .findFirst(),
-                section.lines("pg_hba").orElse(List.of()));
+                section.lines("pg_hba").orElse(List.of()),
+                section.flag("ignore_backups", false));
         if (section.has("users")) {
             section.problems().warn(USERS, NO_USERS);
         }

@@ -30,7 +30,7 @@ public record PermanentSlot(String name, Optional<Decoder> decoder, Optional<Clu
     private static final String NAME = "slots";
 
     /** What {@code slots} was called before, and itself; the first that names any counts. */
-    static final List<String> NAMES = List.of("permanent_replication_slots", "permanent_slots", NAME);
+    public static final List<String> NAMES = List.of("permanent_replication_slots", "permanent_slots", NAME);
 
     private static final String IS_NOT_KEPT = "; there will be no such slot";
     private static final Pattern ALLOWED = Pattern.compile("[a-z0-9_]{1,63}");

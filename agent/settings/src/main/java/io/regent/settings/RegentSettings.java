@@ -17,6 +17,7 @@ import java.util.Optional;
  *     for ever
  * @param discardedWalLimit {@code discarded_wal_limit}: how many bytes of log that a rewind or a new copy has thrown away are kept at the
  *     most; zero for none
+ * @param isClone {@code clone}: the configured backup repository is another cluster's
  * @param fencing when a leader that is not well gives up
  */
 public record RegentSettings(
@@ -25,6 +26,7 @@ public record RegentSettings(
         Optional<Duration> yieldWhenIsolatedAfter,
         Optional<Duration> commitWaitTimeout,
         long discardedWalLimit,
+        boolean isClone,
         FencingSettings fencing) {
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
@@ -39,6 +41,7 @@ public record RegentSettings(
                 optional(regent, "yield_when_isolated_after"),
                 optional(regent, "commit_wait_timeout").filter(Duration::isPositive),
                 regent.bytes("discarded_wal_limit", DISCARDED_WAL_LIMIT, 0),
+                regent.flag("clone", false),
                 FencingSettings.from(regent));
         regent.reportUnknown();
         return settings;

@@ -67,7 +67,7 @@ class AgentSettingsTest {
                         Map.of()));
         assertThat(settings.bootstrap())
                 .isEqualTo(new BootstrapSettings(
-                        false, DynamicConfig.EMPTY, List.of(), Optional.empty(), Optional.empty(), List.of()));
+                        false, DynamicConfig.EMPTY, List.of(), Optional.empty(), Optional.empty(), List.of(), false));
         assertThat(settings.tags()).isEqualTo(Tags.NONE);
         assertThat(settings.ctl())
                 .isEqualTo(new CtlSettings(

@@ -48,6 +48,7 @@ class ClusterSettingsTest {
                                         Optional.empty(),
                                         Optional.empty(),
                                         1 << 30,
+                                        false,
                                         new FencingSettings(
                                                 Duration.ofSeconds(60),
                                                 6,
@@ -146,6 +147,7 @@ class ClusterSettingsTest {
                                 Optional.of(Duration.ofSeconds(90)),
                                 Optional.of(Duration.ofSeconds(8)),
                                 256 * 1024 * 1024,
+                                false,
                                 new FencingSettings(
                                         Duration.ofSeconds(90),
                                         4,

@@ -1,12 +1,12 @@
 package io.regent.ctl.command;
 
 import io.regent.ctl.output.NamedCluster;
-import io.regent.ctl.restore.RecoveryTime;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.wire.RecoveryTime;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
 import java.time.Duration;

@@ -7,8 +7,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The segments that an archive has, at one bit each: it may have millions. Filled by one thread before anybody asks. */
 public final class ArchivedLog {
@@ -21,6 +24,7 @@ public final class ArchivedLog {
 
     private static final int HEXADECIMAL = 16;
     private static final int PREFIX_LENGTH = 16;
+    private static final int TIMELINE_LENGTH = 8;
 
     private final Map<String, BitSet> segments = new HashMap<>();
     private final Set<String> histories = new HashSet<>();
@@ -43,10 +47,10 @@ public final class ArchivedLog {
         return histories.contains("%08X".formatted(timeline.number()));
     }
 
-    /** The highest timeline of which the archive has a history file; 1 when it has none. */
+    /** The highest timeline of which the archive has a history file or a segment; 1 when it has none. */
     public long newestTimeline() {
-        return histories.stream()
-                .mapToLong(name -> Long.parseLong(name, HEXADECIMAL))
+        return Stream.concat(histories.stream(), segments.keySet().stream())
+                .mapToLong(name -> Long.parseLong(name.substring(0, TIMELINE_LENGTH), HEXADECIMAL))
                 .max()
                 .orElse(1);
     }
@@ -56,5 +60,15 @@ public final class ArchivedLog {
         String name = segment.fileName(segmentBytes);
         BitSet numbers = segments.get(name.substring(0, PREFIX_LENGTH));
         return numbers != null && numbers.get(Integer.parseInt(name.substring(PREFIX_LENGTH), HEXADECIMAL));
+    }
+
+    /** The name of the last segment of each timeline that has one. */
+    public SortedMap<Timeline, String> lastSegments() {
+        var last = new TreeMap<Timeline, String>();
+        new TreeMap<>(segments)
+                .forEach((prefix, numbers) -> last.put(
+                        new Timeline(Integer.parseInt(prefix.substring(0, TIMELINE_LENGTH), HEXADECIMAL)),
+                        "%s%08X".formatted(prefix, numbers.length() - 1)));
+        return last;
     }
 }

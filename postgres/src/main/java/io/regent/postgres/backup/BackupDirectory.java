@@ -65,6 +65,11 @@ public record BackupDirectory(
         }
     }
 
+    @Override
+    public boolean hasBackups() throws BackupFailure, InterruptedException {
+        return !Files.notExists(directory) && !backups().orElseThrow().isEmpty();
+    }
+
     private List<Path> folders() throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.filter(Files::isDirectory).toList();

@@ -18,6 +18,11 @@ public interface BackupTool {
     /** The complete backups, oldest first; empty when the tool cannot tell. */
     Optional<List<Backup>> backups() throws BackupFailure, InterruptedException;
 
+    /** Whether it lists a backup. A repository that has not been created yet has none, and is no failure. */
+    default boolean hasBackups() throws BackupFailure, InterruptedException {
+        return backups().filter(all -> !all.isEmpty()).isPresent();
+    }
+
     /**
      * Fills a directory with a backup, {@code backup_label} included and {@code pg_wal} a real folder, and writes nowhere else; so a backup
      * with tablespaces is refused. The live server may run. Recovery settings that the tool leaves are of no use.

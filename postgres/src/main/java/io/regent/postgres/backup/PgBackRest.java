@@ -26,6 +26,9 @@ public final class PgBackRest implements RelocatingTool {
     /** The codes of a stanza that is in order, with and without backups. */
     private static final List<Long> IN_ORDER = List.of(0L, 2L);
 
+    /** The codes of a repository before {@code stanza-create}, and before the first backup. */
+    private static final List<Long> EMPTY = List.of(1L, 2L);
+
     private static final Pattern REPOSITORY_WARNING = Pattern.compile("WARN: repo\\d+: ");
     private static final Pattern TABLESPACE = Pattern.compile("(?m)^ +(.+) \\((\\d+)\\) => (.+)$");
     private static final Pattern PERCENT = Pattern.compile("DETAIL: .* file .*, ([0-9]+(?:\\.[0-9]+)?)%\\)");
@@ -86,13 +89,31 @@ public final class PgBackRest implements RelocatingTool {
         return Optional.of(backups);
     }
 
+    /** Backups of an earlier major version, and offline ones, count too. */
+    @Override
+    public boolean hasBackups() throws BackupFailure, InterruptedException {
+        ToolAnswer stanza = info();
+        boolean allEmpty = true;
+        for (ToolAnswer repository : stanza.items("repo")) {
+            allEmpty &= EMPTY.contains(repository.at("status").number("code"));
+        }
+        return !(allEmpty ? stanza : usable(stanza)).items("backup").isEmpty();
+    }
+
     private ToolAnswer stanza() throws BackupFailure, InterruptedException {
+        return usable(info());
+    }
+
+    private ToolAnswer info() throws BackupFailure, InterruptedException {
         String text = ToolHost.LOCAL.ask(INFO, command("info", "--output=json", "--log-level-console=off"));
         List<ToolAnswer> stanzas = ToolAnswer.of(INFO, text, json).items();
         if (stanzas.isEmpty()) {
             throw new BackupFailure(INFO + " knows no such stanza");
         }
-        ToolAnswer stanza = stanzas.getFirst();
+        return stanzas.getFirst();
+    }
+
+    private static ToolAnswer usable(ToolAnswer stanza) throws BackupFailure {
         ToolAnswer status = stanza.at("status");
         if (stanza.items("backup").isEmpty() && !IN_ORDER.contains(status.number("code"))) {
             var said = new ArrayList<String>();

@@ -4,6 +4,7 @@ import io.regent.postgres.LogArchive;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ShutdownCheckpoint;
+import io.regent.postgres.control.CloneMarker;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.AtomicFile;
@@ -43,8 +44,11 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     @Override
     public boolean isOn() {
         try {
-            return Set.of("on", "always")
-                    .contains(new Tools(settings).configured("archive_mode").orElse("off"));
+            return !new CloneMarker(settings.dataDir()).exists()
+                    && Set.of("on", "always")
+                            .contains(new Tools(settings)
+                                    .configured("archive_mode")
+                                    .orElse("off"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

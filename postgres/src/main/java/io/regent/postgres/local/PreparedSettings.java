@@ -3,6 +3,7 @@ package io.regent.postgres.local;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.catalogue.SettingsTable;
+import io.regent.postgres.control.CloneMarker;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.HalfDoneMarker;
 import io.regent.postgres.directory.ConfigurationFiles;
@@ -53,7 +54,8 @@ record PreparedSettings(
             throws Unusable, InterruptedException {
         int version = version(settings);
         var catalogue = SettingsTable.of(version);
-        var controlled = ControlledParameters.of(settings, catalogue);
+        var controlled = ControlledParameters.of(settings, catalogue)
+                .with(new CloneMarker(settings.dataDir()).exists() ? CloneMarker.ISOLATION : Map.of());
         Map<String, String> usable = usable(settings, check, catalogue);
         var wanted = new LinkedHashMap<>(usable);
         wanted.keySet()

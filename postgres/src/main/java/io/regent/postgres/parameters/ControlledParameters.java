@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -154,6 +155,13 @@ public record ControlledParameters(Map<String, String> values, Map<String, Strin
                 true;
             default -> RULES.stream().anyMatch(rule -> rule.name().equals(name));
         };
+    }
+
+    /** The same with further parameters that nothing may override. */
+    public ControlledParameters with(Map<String, String> forced) {
+        var all = new LinkedHashMap<>(values);
+        all.putAll(new TreeMap<>(forced));
+        return new ControlledParameters(all, onlyInFile, warnings);
     }
 
     /** The same, with no shared-memory setting below what the server last ran with. */

@@ -191,6 +191,7 @@ record RestorePlanner(
                 : timelines().newestAfter(newest.start().timeline());
         return timelines()
                 .history(timeline)
+                .or(() -> withoutPast(timeline, backups))
                 .orElseThrow(() -> new RestoreFailure("The archive knows no timeline %s: it has no %08X.history%s"
                         .formatted(
                                 timeline,
@@ -198,6 +199,19 @@ record RestorePlanner(
                                 wish.newest()
                                         .map(". The cluster is on timeline %s"::formatted)
                                         .orElse(""))));
+    }
+
+    /**
+     * A timeline that began while archiving was off, as in a {@code bootstrap.method}, has its history file on the members only. When they are
+     * lost, a base backup on that timeline needs none of the past. PostgreSQL still wants a file, and this one admits no older backup.
+     */
+    private Optional<TimelineHistory> withoutPast(Timeline timeline, List<BaseBackup> backups) {
+        return wish.system().isEmpty()
+                        && backups.stream()
+                                .anyMatch(backup -> backup.start().timeline().equals(timeline))
+                ? Optional.of(
+                        TimelineHistory.parse(timeline, "%d\t0/1\tnot archived\n".formatted(timeline.number() - 1)))
+                : Optional.empty();
     }
 
     private TimelineFiles timelines() {

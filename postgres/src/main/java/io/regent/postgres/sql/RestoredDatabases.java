@@ -45,6 +45,20 @@ public record RestoredDatabases(PostgresSettings settings) {
         }
     }
 
+    /**
+     * Disables every subscription and removes its slot name, so that neither enabling nor dropping it touches the slot on the publisher. The catalog
+     * is shared, whereas {@code ALTER SUBSCRIPTION} needs a connection to each database and fires its event triggers.
+     *
+     * @return their names
+     */
+    public List<String> detachSubscriptions() throws SQLException {
+        try (var session = Sessions.local(settings, Optional.empty())) {
+            return texts(
+                    session,
+                    "UPDATE pg_catalog.pg_subscription SET subenabled = false, subslotname = NULL RETURNING subname");
+        }
+    }
+
     /** Reads every table to its end, and no index in its place. */
     public List<Content> count() throws SQLException {
         List<String> databases;

@@ -99,7 +99,7 @@ public final class Backups implements AutoCloseable {
             try {
                 adopt(settings.file());
                 Optional<BackupSettings> section = file.flatMap(AgentSettings::backup);
-                if (section.isPresent() && tool.isPresent()) {
+                if (section.isPresent() && tool.isPresent() && !settings.isClone()) {
                     var situation = Situation.of(
                             status.snapshot(),
                             clocks.monotonic().nanos(),

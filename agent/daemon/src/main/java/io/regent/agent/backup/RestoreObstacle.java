@@ -14,6 +14,10 @@ public final class RestoreObstacle {
 
     /** Empty when there is none. Reads the data directory. */
     public static Optional<String> of(LiveSettings settings) throws IOException {
+        if (settings.isClone()) {
+            return Optional.of(
+                    "This cluster is a clone, and has no backups of its own. Make a new clone with regent --clone");
+        }
         if (settings.file().citus().isPresent()) {
             return Optional.of("It is of a Citus cluster, whose groups would not fit together any more");
         }

@@ -57,7 +57,8 @@ final class DecisionSettings {
                         rewind.removeDataDirectoryOnFailure()),
                 file.tags(),
                 file.bootstrap().isThere(),
-                cluster.server().replicaCreation().worksWithoutLeader(),
+                cluster.server().replicaCreation().worksWithoutLeader()
+                        && !cluster.regent().isClone(),
                 cluster.regent().fencing());
     }
 

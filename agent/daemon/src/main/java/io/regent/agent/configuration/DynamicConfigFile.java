@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class DynamicConfigFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfigFile.class);
-    private static final String NAME = "patroni.dynamic.json";
+    public static final String NAME = "patroni.dynamic.json";
 
     private final DataFile file;
     private volatile @Nullable DynamicConfig saved;

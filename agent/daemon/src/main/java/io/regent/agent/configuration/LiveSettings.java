@@ -3,6 +3,7 @@ package io.regent.agent.configuration;
 import io.regent.agent.view.Settings;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Versioned;
+import io.regent.postgres.control.CloneMarker;
 import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.Encryption;
 import io.regent.settings.AgentSettings;
@@ -108,6 +109,12 @@ public final class LiveSettings {
     /** The dynamic settings. */
     public ClusterSettings cluster() {
         return inForce.cluster();
+    }
+
+    /** Whether the cluster is a clone, so that the configured backup repository is its source's. Reads the data directory. */
+    public boolean isClone() {
+        return cluster().regent().isClone()
+                || new CloneMarker(file().postgresql().dataDir()).exists();
     }
 
     /** The timing of this member's lease: a short one where that is asked for and possible. */

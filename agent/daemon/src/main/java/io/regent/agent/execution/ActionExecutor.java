@@ -39,6 +39,7 @@ public final class ActionExecutor implements Performer {
     private final AgentComponents agentComponents;
     private final Leadership leadership;
     private final PeerPoll peers;
+    private final BootstrapGuard bootstrapGuard;
     private final FailsafePoll failsafe;
     private final ConditionalWrites conditionalWrites;
     private final ServerCommands server;
@@ -65,10 +66,12 @@ public final class ActionExecutor implements Performer {
             DynamicConfigFile dynamicFile,
             Callbacks callbacks,
             Citus citus,
+            BootstrapGuard bootstrapGuard,
             Supplier<Map<String, Object>> beside) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
         this.peers = peers;
+        this.bootstrapGuard = bootstrapGuard;
         this.failsafe = failsafe;
         this.conditionalWrites = new ConditionalWrites(agentComponents.store(), agentComponents.settings());
         var usableSlots = new UsableSlots(agentComponents);
@@ -110,7 +113,8 @@ public final class ActionExecutor implements Performer {
             case Action.AskFailsafe(var voters) -> consented(voters, view);
             case Action.AskPeers(var members) -> view.with(peers.ask(members, view));
             case Action.ExamineDivergence(DataSource historian) -> view.with(server.examine(view, historian));
-            case Action.ClaimBootstrap _ -> conditionalWrites.claimBootstrap(view);
+            case Action.ClaimBootstrap _ ->
+                bootstrapGuard.objection().map(view::with).orElseGet(() -> conditionalWrites.claimBootstrap(view));
             case Action.WriteInitialize(var system) -> conditionalWrites.writeInitialize(view, system);
             case Action.WriteConfig _ -> conditionalWrites.writeConfig(view);
             case Action.ClearFailover _ -> conditionalWrites.clearFailover(view);

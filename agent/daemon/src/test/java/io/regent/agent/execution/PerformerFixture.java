@@ -53,6 +53,7 @@ final class PerformerFixture implements AutoCloseable {
                 new DynamicConfigFile(dataDir),
                 new Callbacks(node.settings, new LocalPrograms(), node.clock),
                 citus,
+                new BootstrapGuard(node.agentComponents, Optional::empty),
                 () -> {
                     beforeRecordIsWritten.run();
                     return Map.of();

@@ -109,6 +109,15 @@ public enum Rule {
     BOOTSTRAP("D-063", "trying to bootstrap a new cluster"),
     BOOTSTRAP_STANDBY_CLUSTER("D-063", "trying to bootstrap a new standby leader"),
     BOOTSTRAP_LOST("D-064", "failed to acquire initialize lock"),
+    CHECKING_BACKUPS("D-063", "checking the backup repository before initializing a new cluster"),
+    BACKUPS_EXIST(
+            "D-067",
+            "not initializing an empty cluster: the backup repository has base backups. To restore them, stop one agent and run"
+                    + " regent --restore with its configuration file. To start empty, set bootstrap.ignore_backups: true and restart the agent"),
+    BACKUPS_UNKNOWN(
+            "D-067",
+            "not initializing an empty cluster: the backup repository cannot be read, and may have base backups. Fix the error in"
+                    + " the agent log. To start empty, set bootstrap.ignore_backups: true and restart the agent"),
     CLONE_WITHOUT_LEADER("D-066", "bootstrapping without a leader"),
     CLONE("D-065", "trying to bootstrap from another member"),
     WAIT_FOR_LEADER("D-067", "waiting for leader to bootstrap"),

@@ -4,5 +4,11 @@ package io.regent.agent.view;
 public enum InitializeClaim {
     NOT_MADE,
     WON,
-    LOST
+    LOST,
+    /** Put off until the backup tool has answered. */
+    CHECKING_BACKUPS,
+    /** Withheld: the cluster has base backups, so its data are lost rather than new. */
+    BACKUPS_EXIST,
+    /** Withheld: the backup repository cannot be read. */
+    BACKUPS_UNKNOWN
 }

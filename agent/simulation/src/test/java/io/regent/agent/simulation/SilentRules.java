@@ -123,6 +123,11 @@ final class SilentRules {
                 Rule.AILING_STANDBY,
                 Rule.YIELD_AILING);
         because(
+                "a simulated cluster begins with an empty repository (DisasterRecoveryIT)",
+                Rule.CHECKING_BACKUPS,
+                Rule.BACKUPS_EXIST,
+                Rule.BACKUPS_UNKNOWN);
+        because(
                 ONE_SITE,
                 Rule.BOOTSTRAP_STANDBY_CLUSTER,
                 Rule.REWIND_REMOTE,

@@ -7,6 +7,7 @@ import static io.regent.agent.simulation.Play.play;
 import static io.regent.agent.simulation.Play.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.Configuration;
@@ -50,6 +51,7 @@ class WriteHoldScenariosTest {
 
     @ParameterizedTest
     @EnumSource(names = {"POWER_CUT", "CUT_FROM_STORE", "STOP_AGENT", "SWITCHOVER"})
+    @FullRun.Only
     void a_new_leader_is_promoted_only_after_the_release(Kind fault) {
         play(stage -> {
             hold(stage);
@@ -69,6 +71,7 @@ class WriteHoldScenariosTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KILL_SERVER", "KILL_AGENT", "RESTART_SERVER", "STORE_WIPED"})
+    @FullRun.Only
     void the_hold_outlasts(Kind fault) {
         play(stage -> {
             hold(stage);
@@ -81,6 +84,7 @@ class WriteHoldScenariosTest {
     }
 
     @Test
+    @FullRun.Only
     void the_hold_outlasts_a_dcs_outage() {
         play(stage -> {
             hold(stage);
@@ -132,6 +136,7 @@ class WriteHoldScenariosTest {
     }
 
     @Test
+    @FullRun.Only
     void logical_slots_outlast_a_long_hold_and_a_failover_in_it() {
         play(stage -> {
             configure(

@@ -108,6 +108,9 @@ public final class DataDirectoryRules {
                         ? Decisions.does(new Action.Clone(new DataSource.Remote()), Rule.BOOTSTRAP_STANDBY_CLUSTER)
                         : Decisions.does(new Action.Bootstrap(), Rule.BOOTSTRAP);
             case LOST -> Decisions.waits(Rule.BOOTSTRAP_LOST);
+            case CHECKING_BACKUPS -> Decisions.waits(Rule.CHECKING_BACKUPS);
+            case BACKUPS_EXIST -> Decisions.waits(Rule.BACKUPS_EXIST);
+            case BACKUPS_UNKNOWN -> Decisions.waits(Rule.BACKUPS_UNKNOWN);
         };
     }
 
@@ -127,10 +130,14 @@ public final class DataDirectoryRules {
                 .or(() -> Decisions.waits(Rule.WAIT_FOR_LEADER));
     }
 
-    /** The data of a cluster that exists may come from a backup, while there is nobody to copy them from. */
+    /**
+     * The data of a cluster that exists may come from a backup, while there is nobody to copy them from. Without a dynamic configuration its
+     * first leader is still starting, perhaps on data that were restored to an earlier point than the backup.
+     */
     private static Optional<Decision> withoutLeader(View view) {
         return view.cluster().initialization() instanceof Initialization.Done
                         && view.lease() instanceof Lease.Vacant
+                        && view.cluster().config().isPresent()
                         && view.settings().mayCloneWithoutLeader()
                 ? Decisions.does(new Action.CloneWithoutLeader(), Rule.CLONE_WITHOUT_LEADER)
                 : Decisions.nothing();

@@ -1,5 +1,6 @@
 package io.regent.agent.decision.explanation;
 
+import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.server.HungPostmaster;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.server.UnusedLease;
@@ -35,8 +36,17 @@ public final class MemberProblem {
     private static Optional<String> ofMember(View view) {
         return HungPostmaster.problem(view)
                 .or(() -> UnusedLease.problem(view))
+                .or(() -> withheldBootstrap(view).map(Rule::sentence))
                 .or(() -> WaitingCommits.words(view).map(words -> "commits wait: " + words))
                 .or(() -> ofServer(view));
+    }
+
+    private static Optional<Rule> withheldBootstrap(View view) {
+        return switch (view.claim()) {
+            case BACKUPS_EXIST -> Optional.of(Rule.BACKUPS_EXIST);
+            case BACKUPS_UNKNOWN -> Optional.of(Rule.BACKUPS_UNKNOWN);
+            case NOT_MADE, WON, LOST, CHECKING_BACKUPS -> Optional.empty();
+        };
     }
 
     private static Optional<String> ofServer(View view) {

@@ -45,7 +45,7 @@ final class ViewSummary {
         view.failover().ifPresent(request -> facts.put("request", request(request)));
         view.request().ifPresent(request -> facts.put("asked", operator(request)));
         view.divergence().ifPresent(divergence -> facts.put("history", history(divergence)));
-        if (view.claim() != InitializeClaim.NOT_MADE) {
+        if (view.claim() == InitializeClaim.WON || view.claim() == InitializeClaim.LOST) {
             facts.put("bootstrap", "the right to bootstrap was " + lower(view.claim()));
         }
         if (view.stopping()) {

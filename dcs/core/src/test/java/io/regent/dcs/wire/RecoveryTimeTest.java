@@ -1,9 +1,8 @@
-package io.regent.ctl;
+package io.regent.dcs.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.ctl.restore.RecoveryTime;
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.params.ParameterizedTest;

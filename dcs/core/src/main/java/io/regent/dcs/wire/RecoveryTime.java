@@ -1,6 +1,5 @@
-package io.regent.ctl.restore;
+package io.regent.dcs.wire;
 
-import io.regent.dcs.wire.WrittenTime;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;

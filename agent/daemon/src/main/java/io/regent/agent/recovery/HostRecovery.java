@@ -1,0 +1,162 @@
+package io.regent.agent.recovery;
+
+import io.regent.agent.backup.ConfiguredTool;
+import io.regent.agent.clock.Clocks;
+import io.regent.agent.configuration.DynamicConfigFile;
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.agent.startup.CannotStart;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.wire.Wire;
+import io.regent.postgres.WorkProgress;
+import io.regent.postgres.backup.BackupFailure;
+import io.regent.postgres.backup.BackupTool;
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.control.HalfDoneMarker;
+import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.restore.RestoreFailure;
+import io.regent.postgres.restore.StandaloneRestore;
+import io.regent.postgres.restore.plan.RestorePlan;
+import io.regent.postgres.wal.ByteCount;
+import io.regent.settings.AgentSettings;
+import io.regent.settings.ClusterSettings;
+import io.regent.settings.EffectiveSettings;
+import io.regent.settings.WrittenSettings;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Map;
+import java.util.Optional;
+
+/** {@code regent --restore} and {@code regent --clone}: leaves a stopped primary, around which the agents form a cluster in an empty DCS. */
+public final class HostRecovery {
+
+    private final AgentSettings file;
+    private final RecoveryRequest request;
+    private final RecoveryChecks checks;
+    private final PrintStream out;
+
+    public HostRecovery(AgentSettings file, RecoveryRequest request, PrintStream out) {
+        this.file = file;
+        this.request = request;
+        this.checks = new RecoveryChecks(file, request);
+        this.out = out;
+    }
+
+    /**
+     * Blocks until the data directory is restored.
+     *
+     * @throws CannotStart when it refuses or fails; the same command can be repeated then
+     */
+    public void run(Optional<String> searchPath) {
+        try (var _ = checks.excludeAgent();
+                var progress = new ProgressMeter(Clocks.system().monotonic()::nanos)
+                        .begin(WorkProgress.Work.RESTORE, Optional.empty())) {
+            LiveSettings settings = settings(file.firstDocument());
+            BackupTool tool = ConfiguredTool.of(settings)
+                    .orElseThrow(() -> new CannotStart(
+                            "No backup tool is configured. Add the section backup to the configuration file"));
+            var restore = new StandaloneRestore(request.kind(), ServerConfiguration.of(settings), tool, progress);
+            Optional<String> interrupted = restore.halfInstalled();
+            if (interrupted.isEmpty()) {
+                checks.host(searchPath);
+                checks.member(settings);
+                checks.dcs();
+                restore(restore);
+            } else if (interrupted.get().equals(request.options())) {
+                install(restore);
+            } else {
+                throw new CannotStart(
+                        "An earlier restore was interrupted in its last step. Finish it with " + interrupted.get());
+            }
+        } catch (RestoreFailure | BackupFailure e) {
+            throw new CannotStart(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw new CannotStart("The restore has failed: %s. Fix the cause and repeat the command".formatted(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CannotStart("The restore was interrupted. Repeat the command");
+        }
+    }
+
+    private void restore(StandaloneRestore first)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        out.printf(
+                "Fetching a base backup with %s, and checking the WAL%n",
+                first.tool().name());
+        StandaloneRestore.Checked checked = first.check(request.target(), request.timeline());
+        checks.scope(first.copy());
+        if (request.checkOnly()) {
+            report(checked.plan());
+            out.printf(
+                    "The recovery target can be reached. The base backup stays in %s for the same command without --check%n",
+                    first.copy());
+            return;
+        }
+        // The replay may need the shared_preload_libraries and the limits of the saved configuration.
+        LiveSettings settings = settings(saved(first).orElseGet(file::firstDocument));
+        var restore = new StandaloneRestore(first.id(), ServerConfiguration.of(settings), first.tool(), first.run());
+        RestorePlan plan = restore.recover(checked);
+        report(plan);
+        if (request.isClone()) {
+            restore.isolate(plan)
+                    .forEach(name -> out.printf("Subscription %s is disabled, and detached from its slot%n", name));
+        } else {
+            restore.refuseRunningSource(checked);
+        }
+        configure(restore);
+        install(restore);
+    }
+
+    private void configure(StandaloneRestore restore) throws IOException {
+        Optional<DynamicConfig> saved = saved(restore);
+        out.println(
+                saved.isPresent()
+                        ? "The dynamic configuration is that of the base backup. Repeat later changes with regentctl edit-config"
+                        : "The base backup has no usable patroni.dynamic.json, so the dynamic configuration is bootstrap.dcs");
+        DynamicConfig before = saved.orElseGet(file::firstDocument);
+        DynamicConfig config = RestoredConfig.of(before, request.isClone());
+        new WrittenSettings(before.document())
+                .changedBy(new WrittenSettings(config.document()))
+                .forEach(change -> out.println("  Changed: " + change));
+        AtomicFile.write(
+                restore.copy().resolve(DynamicConfigFile.NAME),
+                Wire.config(config),
+                new DataDirectory(restore.copy()).allowsGroup());
+    }
+
+    private Optional<DynamicConfig> saved(StandaloneRestore restore) throws IOException {
+        return new DynamicConfigFile(restore.copy())
+                .load()
+                .filter(config ->
+                        ClusterSettings.effective(config, file.postgresql()) instanceof EffectiveSettings.InForce);
+    }
+
+    private void install(StandaloneRestore restore) throws IOException, InterruptedException, RestoreFailure {
+        // A marker that has outlived the lost data would keep the restored ones from starting.
+        HalfDoneMarker.of(restore.settings().dataDir(), restore.settings().pgpass())
+                .clear();
+        restore.install(request.options());
+        if (request.isClone()) {
+            out.println(
+                    "The clone archives no WAL and takes no backups. Make sure that vip, pgbouncer and scripts in its files are not its source's");
+        }
+        out.printf(
+                "Success: %s is restored. Start the agent of %s, then the other agents%n",
+                file.postgresql().dataDir(), file.name());
+    }
+
+    private void report(RestorePlan plan) {
+        out.printf(
+                "Base backup  %s, with %s of WAL on the history of timeline %s%n",
+                plan.backup().name(), ByteCount.words(plan.log().bytes()), plan.timeline());
+        plan.commits()
+                .removalsIn()
+                .forEach(commit -> out.printf("Drops data   %s  xid %d%n", commit.time(), commit.xid()));
+        plan.commits().last().ifPresent(commit -> out.printf("Last commit  %s  xid %d%n", commit.time(), commit.xid()));
+    }
+
+    private LiveSettings settings(DynamicConfig config) {
+        return new LiveSettings(Optional.empty(), Map.of(), file, config);
+    }
+}

@@ -1,0 +1,110 @@
+package io.regent.agent.recovery;
+
+import io.regent.agent.backup.RestoreObstacle;
+import io.regent.agent.configuration.Backends;
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.startup.CannotStart;
+import io.regent.agent.startup.HostChecks;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.HostPort;
+import io.regent.dcs.Initialization;
+import io.regent.dcs.ReadAnswer;
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.files.PostgresqlConf;
+import io.regent.settings.AgentSettings;
+import io.regent.settings.Fault;
+import io.regent.settings.InvalidSettings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What must hold before a cluster is restored or cloned on this host. A check that fails throws, and says what to do. */
+record RecoveryChecks(AgentSettings file, RecoveryRequest request) {
+
+    private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Occupies the port of the REST API, without which neither the agent nor a second restore starts. */
+    ServerSocket excludeAgent() throws IOException {
+        var socket = new ServerSocket();
+        try {
+            HostPort listen = file.restapi().listen();
+            socket.bind(
+                    listen.host().equals("*")
+                            ? new InetSocketAddress(listen.port())
+                            : new InetSocketAddress(listen.host(), listen.port()));
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw new CannotStart(
+                    "restapi.listen cannot be bound (%s). Stop the agent of %s, and any other restore on this host"
+                            .formatted(e.getMessage(), file.name()));
+        }
+    }
+
+    void host(Optional<String> searchPath) {
+        List<Fault> faults = HostChecks.faults(file, searchPath);
+        if (!faults.isEmpty()) {
+            throw new InvalidSettings(faults);
+        }
+    }
+
+    void member(LiveSettings settings) throws IOException {
+        Path dataDir = file.postgresql().dataDir();
+        if (new DataDirectory(dataDir).content() != DataDirectory.Content.NONE) {
+            throw new CannotStart(
+                    "postgresql.data_dir: %s is not empty. Start the agent to use these data, or move them elsewhere"
+                            .formatted(dataDir));
+        }
+        if (!file.tags().mayLead()) {
+            throw new CannotStart(
+                    "The tags of %s forbid its promotion. Run this command on another member".formatted(file.name()));
+        }
+        Files.createDirectories(dataDir.toAbsolutePath().resolveSibling("."));
+        RestoreObstacle.of(settings).ifPresent(obstacle -> {
+            throw new CannotStart("%s cannot be restored: %s".formatted(file.name(), obstacle));
+        });
+    }
+
+    /** The embedded DCS has no quorum before the agents run. */
+    void dcs() {
+        switch (Backends.look(file, DCS_TIMEOUT)) {
+            case ReadAnswer.Seen(Cluster cluster) -> {
+                if (!(cluster.initialization() instanceof Initialization.Absent)
+                        || cluster.config().isPresent()
+                        || cluster.leader().isPresent()) {
+                    throw new CannotStart((request.isClone()
+                                    ? "The DCS has a cluster %1$s. Give the clone a scope of its own. To replace an earlier clone, stop its agents and run regentctl remove"
+                                    : "The DCS has a cluster %1$s. Start its agents and restore it with: regentctl restore %1$s --to latest")
+                            .formatted(file.path().scope()));
+                }
+            }
+            case ReadAnswer.Unreachable(String cause) -> {
+                if (!file.dcs().name().equals("raft")) {
+                    throw new CannotStart("The DCS is unreachable, so %s may still be running: %s. Start the DCS first"
+                            .formatted(file.path().scope(), cause));
+                }
+            }
+        }
+    }
+
+    /** A cluster under another name must not archive beside its source. A base backup lacks the name when {@code config_dir} is elsewhere. */
+    void scope(Path copy) throws IOException {
+        Path conf = copy.resolve(file.postgresql().configBaseName() + ".conf");
+        Optional<String> source = Files.isRegularFile(conf)
+                ? PostgresqlConf.value(new String(Files.readAllBytes(conf), StandardCharsets.UTF_8), "cluster_name")
+                : Optional.empty();
+        String scope = file.path().scope();
+        if (source.filter(name -> name.equals(scope) == request.isClone()).isPresent()) {
+            throw new CannotStart((request.isClone()
+                            ? "scope: %s is not allowed for a clone, it must differ from its source %s. To bring that cluster back, use --restore"
+                            : "scope: %s is not allowed, the base backup is of the cluster %s. Use that scope, or --clone")
+                    .formatted(scope, source.get()));
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.regent.agent.recovery;
+
+import io.regent.agent.clock.Clocks;
+import io.regent.dcs.wire.RecoveryTime;
+import io.regent.postgres.restore.plan.RestoreTarget;
+import io.regent.postgres.wal.Timeline;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/**
+ * What {@code regent --restore} or {@code regent --clone} is asked for.
+ *
+ * @param timeline whose history to follow; empty for the newest
+ * @param checkOnly whether to stop before the WAL is replayed
+ */
+public record RecoveryRequest(boolean isClone, RestoreTarget target, Optional<Timeline> timeline, boolean checkOnly) {
+
+    /**
+     * Reads the values of the options.
+     *
+     * @throws IllegalArgumentException names the option, its value and what is allowed
+     */
+    public static RecoveryRequest parse(
+            boolean isClone, Optional<String> target, Optional<String> timeline, boolean checkOnly) {
+        return new RecoveryRequest(
+                isClone, target(target.orElse("latest")), timeline.map(RecoveryRequest::timeline), checkOnly);
+    }
+
+    private static RestoreTarget target(String text) {
+        return RestoreTarget.parse(text)
+                .or(() -> time(text).map(RestoreTarget.Time::new))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--to: '%s' is not allowed, it must be %s".formatted(text, RestoreTarget.ALLOWED)));
+    }
+
+    private static Optional<Instant> time(String text) {
+        try {
+            return RecoveryTime.parse(
+                    text, ZoneId.systemDefault(), Clocks.system().wall().instant());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--to: '%s' %s".formatted(text, e.getMessage()), e);
+        }
+    }
+
+    private static Timeline timeline(String text) {
+        if (!text.matches("[1-9][0-9]{0,8}")) {
+            throw new IllegalArgumentException(
+                    "--timeline: '%s' is not allowed, it must be a number of at least 1".formatted(text));
+        }
+        return new Timeline(Integer.parseInt(text));
+    }
+
+    String kind() {
+        return isClone ? "clone" : "restore";
+    }
+
+    /** As it is typed. */
+    String options() {
+        return "--%s --to '%s'%s%s"
+                .formatted(
+                        kind(),
+                        target.text(),
+                        timeline.map(" --timeline %s"::formatted).orElse(""),
+                        checkOnly ? " --check" : "");
+    }
+}

@@ -1,0 +1,40 @@
+package io.regent.agent.recovery;
+
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.WriteHold;
+import io.regent.settings.PermanentSlot;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** The dynamic configuration with which a restored cluster or a clone starts. */
+final class RestoredConfig {
+
+    /** Scripts act on the source's surroundings: its load balancer, its backup server, its hosts. */
+    private static final Set<String> SCRIPTS = Set.of("callbacks", "pre_promote", "before_stop");
+
+    private RestoredConfig() {}
+
+    /** The saved one without the modes in which no member would be promoted. A clone also loses the slots of its source's consumers. */
+    static DynamicConfig of(DynamicConfig saved, boolean isClone) {
+        var config = new LinkedHashMap<>(WriteHold.off(saved.document()));
+        config.remove("pause");
+        config.remove("standby_cluster");
+        if (isClone) {
+            PermanentSlot.NAMES.forEach(config::remove);
+            config.computeIfPresent("postgresql", (_, section) -> withoutScripts(section));
+            return new DynamicConfig(DocumentPatch.apply(config, Map.of("regent", Map.of("clone", true))));
+        }
+        return new DynamicConfig(config);
+    }
+
+    private static Object withoutScripts(Object section) {
+        if (!(section instanceof Map<?, ?> settings)) {
+            return section;
+        }
+        var rest = new LinkedHashMap<Object, Object>(settings);
+        rest.keySet().removeAll(SCRIPTS);
+        return rest;
+    }
+}

@@ -1,0 +1,34 @@
+package io.regent.agent.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.WriteHold;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RestoredConfigTest {
+
+    private static final Map<String, Object> SAVED = Map.of(
+            "ttl",
+            40,
+            "slots",
+            Map.of("cdc", Map.of("type", "physical")),
+            "postgresql",
+            Map.of("use_pg_rewind", true, "callbacks", Map.of("on_role_change", "switch-barman")));
+
+    @Test
+    void a_restored_cluster_starts_without_pause_and_write_hold() {
+        var saved = new DynamicConfig(WriteHold.on(DocumentPatch.apply(SAVED, Map.of("pause", true))));
+
+        assertThat(RestoredConfig.of(saved, false).document()).isEqualTo(SAVED);
+    }
+
+    @Test
+    void a_clone_has_neither_the_slots_nor_the_scripts_of_its_source() {
+        assertThat(RestoredConfig.of(new DynamicConfig(SAVED), true).document())
+                .isEqualTo(Map.of(
+                        "ttl", 40, "postgresql", Map.of("use_pg_rewind", true), "regent", Map.of("clone", true)));
+    }
+}

@@ -1,5 +1,6 @@
 package io.regent.agent.simulation.oracle;
 
+import io.regent.agent.simulation.server.Wal;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
 import java.util.HashSet;
@@ -8,7 +9,7 @@ import java.util.Set;
 
 /**
  * O2: whoever begins to write has every commit that was acknowledged under synchronous replication. What an operator gives up
- * by a failover to a member of his choice is given up. Commits of an asynchronous
+ * by a failover to a member of his choice, or by a restore, is given up. Commits of an asynchronous
  * cluster are not asked for; their loss is bounded by {@link BoundedLoss}.
  */
 public final class AcknowledgedIsDurable implements Oracle {
@@ -21,7 +22,7 @@ public final class AcknowledgedIsDurable implements Oracle {
             if (simulatedNode.canCommit() && simulatedNode.supervision().protects()) {
                 var log = simulatedNode.server().data().orElseThrow().wal();
                 if (judged.add(log.writer())) {
-                    if (isForced(world, simulatedNode)) {
+                    if (isNewlyRestored(world, log) || isForced(world, simulatedNode)) {
                         world.ledger().giveUp(log);
                     }
                     long missing = world.ledger().missingFrom(log);
@@ -33,6 +34,13 @@ public final class AcknowledgedIsDurable implements Oracle {
             }
         }
         return Optional.empty();
+    }
+
+    private boolean isNewlyRestored(World world, Wal log) {
+        return judged.addAll(world.ledger().copies().stream()
+                .filter(copy -> copy.isOriginOf(log))
+                .map(copy -> copy.wal().writer())
+                .toList());
     }
 
     private static boolean isForced(World world, SimulatedNode simulatedNode) {

@@ -33,6 +33,8 @@ public interface Oracle {
                 new NeverBackwards(),
                 new OneAddress(),
                 new NoPoolerStaysPaused(),
-                new OneBackup());
+                new OneBackup(),
+                new OldOrRestored(),
+                new CleanArchive());
     }
 }

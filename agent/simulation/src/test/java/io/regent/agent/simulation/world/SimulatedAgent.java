@@ -247,6 +247,13 @@ public final class SimulatedAgent {
                 && new Health(status, Query.NONE, node.clock().nanos()).passes(HealthCheck.PRIMARY);
     }
 
+    /** Whether a load balancer that asks for a replica is told "yes". */
+    public boolean saysReplica() {
+        return status().filter(
+                        status -> new Health(status, Query.NONE, node.clock().nanos()).passes(HealthCheck.REPLICA))
+                .isPresent();
+    }
+
     /** Until when it leads, as last confirmed; the point may have passed. */
     public Optional<Deadline> leadsUntil() {
         return recorder.leadsUntil();

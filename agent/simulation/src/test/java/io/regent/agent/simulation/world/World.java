@@ -51,6 +51,7 @@ public final class World {
     private final SimulatedNetwork simulatedNetwork = new SimulatedNetwork();
     private final MemoryDcs dcs = new MemoryDcs(scheduler::now);
     private final Chronicle chronicle = new Chronicle(scheduler);
+    private final OperationLog operations = new OperationLog();
     private final SimulatedLedger simulatedLedger = new SimulatedLedger();
     private final SortedMap<MemberName, SimulatedNode> nodes = new TreeMap<>();
     private final List<SimulatedNode> all;
@@ -81,6 +82,9 @@ public final class World {
         audit.onChange(key -> {
             storeChanges++;
             lastStoreChange = key.path();
+            if (key.equals(ClusterKey.RESTORE)) {
+                operations.changed(cluster());
+            }
             if (key.equals(ClusterKey.CONFIG) || key.equals(ClusterKey.SYNC)) {
                 lookForPromise();
             }
@@ -119,6 +123,10 @@ public final class World {
 
     public SimulatedLedger ledger() {
         return simulatedLedger;
+    }
+
+    public OperationLog operations() {
+        return operations;
     }
 
     public Wiring wiring() {

@@ -1,6 +1,7 @@
 package io.regent.agent.restore;
 
 import io.regent.agent.execution.AgentComponents;
+import io.regent.agent.view.FailsafeNotice;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
@@ -32,6 +33,10 @@ public final class RestoreOrders {
     /** They take the data directory away from the loop, which leaves it alone in a pause only. */
     private static final Set<RestoreOrder> IN_PAUSE =
             EnumSet.of(RestoreOrder.SET_ASIDE, RestoreOrder.SWAP, RestoreOrder.PUT_BACK);
+
+    /** They rely on the write hold. A leader that has lost the DCS does not know of that, and only the members that it asks for consent know of the leader. */
+    private static final Set<RestoreOrder> WITHOUT_WRITER =
+            EnumSet.of(RestoreOrder.RESTORE, RestoreOrder.SEAL, RestoreOrder.SET_ASIDE, RestoreOrder.SWAP);
 
     /** What is carried out or was last, and who waits for it. */
     private record Present(RestoreJob job, String ticket, boolean yields) {}
@@ -66,6 +71,12 @@ public final class RestoreOrders {
             if (!isAskedFor(order, record)) {
                 return new RestoreAnswer.Refused(
                         "The record of the restore in the DCS does not ask this member to " + order.word());
+            }
+            Optional<FailsafeNotice> promise = components.voter().notice();
+            if (promise.isPresent() && record.keepsWritersOut() && WITHOUT_WRITER.contains(order)) {
+                return new RestoreAnswer.Refused(
+                        "%s leads in failsafe mode and may still accept writes. Reconnect it to the DCS, or stop its agent"
+                                .formatted(promise.get().leader().name()));
             }
             boolean paused = ClusterModes.of(cluster).paused();
             if (IN_PAUSE.contains(order) && !paused) {

@@ -40,6 +40,23 @@ class RestoreScenariosTest {
     }
 
     @Test
+    void no_data_are_set_aside_while_a_primary_goes_on_in_failsafe_mode() {
+        SimulatedNode primary = Play.leader(stage);
+        stage.happen(Kind.CUT_FROM_STORE, primary.name(), Simulation.RECOVERY);
+        restore.holdAndPause();
+        restore.reach("setting-aside");
+        assertThat(primary.canCommit()).isTrue();
+        assertThat(stage.leader()).isEmpty();
+
+        assertThat(restore.answer(restore.restoring, RestoreOrder.SET_ASIDE))
+                .startsWith(primary.name() + " leads in failsafe mode");
+
+        primary.cutPower();
+        stage.runFor(Play.TTL.plus(Play.TURN));
+        restore.order(restore.restoring, RestoreOrder.SET_ASIDE);
+    }
+
+    @Test
     void a_restart_on_request_starts_no_server_on_data_that_are_being_set_aside() {
         restore.holdAndPause();
         restore.reach("setting-aside");

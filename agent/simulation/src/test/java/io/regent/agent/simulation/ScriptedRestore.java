@@ -37,7 +37,16 @@ final class ScriptedRestore implements AutoCloseable {
 
     /** A healthy cluster that has written beyond the recovery target. */
     ScriptedRestore(List<Oracle> oracles) {
-        stage = new Stage(4711, 3, new Equipped() {}, oracles);
+        stage = new Stage(
+                4711,
+                3,
+                new Equipped() {
+                    @Override
+                    public boolean failsafeMode() {
+                        return true;
+                    }
+                },
+                oracles);
         world = stage.world();
         awaitHealth();
         restoring = Play.standby(stage);
@@ -101,8 +110,12 @@ final class ScriptedRestore implements AutoCloseable {
         order(restoring, RestoreOrder.SWAP);
     }
 
-    /** Repeats the order until it is done. */
     void order(SimulatedNode node, RestoreOrder order) {
+        assertThat(answer(node, order)).describedAs(stage::story).startsWith("{\"result\"");
+    }
+
+    /** Repeats the order until it has ended, or is refused. */
+    String answer(SimulatedNode node, RestoreOrder order) {
         Map<String, String> body = Map.of("order", order.word(), "ticket", "ticket " + ++tickets);
         RestAnswer.Replied reply;
         do {
@@ -113,7 +126,7 @@ final class ScriptedRestore implements AutoCloseable {
                     .isTrue();
             reply = (RestAnswer.Replied) answer.resultNow();
         } while (reply.status() == 202);
-        assertThat(reply.body()).describedAs(stage::story).startsWith("{\"result\"");
+        return reply.body();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.regent.it.harness.Child;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,15 +52,15 @@ public final class S3Server {
                 "-s3.cert.file=cert.pem",
                 "-s3.key.file=key.pem",
                 "-s3.config=" + identities));
-        Stream.of(
-                        "master.port",
-                        "master.port.grpc",
-                        "volume.port",
-                        "volume.port.grpc",
-                        "filer.port",
-                        "filer.port.grpc",
-                        "s3.port.grpc")
-                .forEach(option -> command.add("-%s=%d".formatted(option, FreePorts.next())));
+        Stream.of("master", "volume", "filer")
+                .forEach(part -> command.add("-%s.port=%d".formatted(part, FreePorts.next())));
+        for (String part : List.of("master", "volume", "filer", "s3")) {
+            int grpc = FreePorts.next();
+            command.add("-%s.port.grpc=%d".formatted(part, grpc));
+            // No option moves this socket.
+            workspace.closing(
+                    () -> Files.deleteIfExists(Path.of("/tmp/seaweedfs-%s-grpc-%d.sock".formatted(part, grpc))));
+        }
         workspace.closing(Child.start(command, Map.of("HOME", home.toString()), home, workspace.log("s3")));
         WaitFor.until(
                 "the bucket to be created",

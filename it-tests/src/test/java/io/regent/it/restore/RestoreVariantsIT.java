@@ -26,7 +26,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,7 +154,6 @@ class RestoreVariantsIT {
                 });
     }
 
-    /** What it prints is where the figures of the manual come from. */
     @ParameterizedTest
     @ValueSource(strings = {"pgbackrest", "barman"})
     @FullRun.Only
@@ -175,27 +173,13 @@ class RestoreVariantsIT {
         String drop = restored.commit("DROP TABLE pgbench_accounts");
         restored.awaitReplay();
 
-        long began = System.nanoTime();
         String ready = restored.restore("--to", "before:" + drop).orFail();
         assertThat(askCopy(ready, "SELECT abalance FROM pgbench_accounts WHERE aid = 300000"))
                 .isEqualTo("1");
-        long asked = System.nanoTime();
-        String done = restored.restore("--confirm").orFail();
+        restored.restore("--confirm").orFail();
         try (var connection = Sql.connect(cluster.awaitLeader())) {
             Sql.execute(connection, "DELETE FROM pgbench_accounts WHERE aid = 1");
         }
-        System.out.printf(
-                "%s%s%s: %.1f s to the first query, %.1f s from the confirmation to the first commit%n%s%n",
-                ready,
-                done,
-                tool,
-                (asked - began) / 1e9,
-                (System.nanoTime() - asked) / 1e9,
-                restored.restoring(ready)
-                        .logText()
-                        .lines()
-                        .filter(line -> line.contains("Restore: "))
-                        .collect(Collectors.joining("\n")));
         restored.awaitAll("SELECT count(*) FROM pgbench_accounts WHERE abalance = 1", "299999");
     }
 }

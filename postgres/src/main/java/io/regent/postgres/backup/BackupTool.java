@@ -47,6 +47,11 @@ public interface BackupTool {
         return failure.exitCode() > 0 && failure.exitCode() <= 125;
     }
 
+    /** Whether {@link #restoreCommand} may run several times at once. PostgreSQL never does that, so an operator's own command need not allow it. */
+    default boolean restoresInParallel() {
+        return false;
+    }
+
     /** Which segments the archive has; empty when the tool cannot tell. */
     Optional<ArchivedLog> archive() throws BackupFailure, InterruptedException;
 

@@ -157,6 +157,11 @@ public final class Barman implements RelocatingTool {
                         + " %f >\"%p\" || { code=$?; rm -f \"%p\"; exit $code; }");
     }
 
+    @Override
+    public boolean restoresInParallel() {
+        return restoreCommand.isEmpty();
+    }
+
     /** Barman exits with 1 for every error, so its message decides. */
     @Override
     public boolean meansAbsent(Program.Result failure) {

@@ -209,6 +209,11 @@ public final class PgBackRest implements RelocatingTool {
                 + " --pg1-path=\"$data\" %f \"$to\"");
     }
 
+    @Override
+    public boolean restoresInParallel() {
+        return restoreCommand.isEmpty();
+    }
+
     /** With several repositories, one that cannot be read gives a warning and the same exit code. */
     @Override
     public boolean meansAbsent(Program.Result failure) {

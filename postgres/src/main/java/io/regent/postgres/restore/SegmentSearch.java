@@ -60,13 +60,13 @@ final class SegmentSearch {
     }
 
     /** Leaves the segment with the dump, with its records listed, and keeps it for the recovery. Empty when there is no copy at all. */
-    Optional<WalDump.Result> run() throws IOException, InterruptedException, RestoreFailure {
+    Optional<WalDump.Result> run(WalPrefetch archive) throws IOException, InterruptedException, RestoreFailure {
         RestoreFolder folder = sources.folder();
         var spool = new WalSpool(folder);
         FileMoves.make(folder.scratch());
         if (tryDirectory(folder.cache())) {
             isArchived = true;
-        } else if (tryArchive() && best.orElseThrow().error().isEmpty()) {
+        } else if (tryArchive(archive) && best.orElseThrow().error().isEmpty()) {
             isArchived = true;
             spool.cache(name(), file, sources.minimumFree());
         } else if (isSufficient()
@@ -105,8 +105,8 @@ final class SegmentSearch {
                                 .collect(Collectors.joining("; ")));
     }
 
-    private boolean tryArchive() throws IOException, InterruptedException, RestoreFailure {
-        switch (sources.archive().fetch(name(), file)) {
+    private boolean tryArchive(WalPrefetch archive) throws IOException, InterruptedException, RestoreFailure {
+        switch (archive.fetch(number, file)) {
             case WalArchive.Found _ -> {
                 if (examine()) {
                     return true;

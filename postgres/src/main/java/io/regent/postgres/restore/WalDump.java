@@ -41,7 +41,9 @@ record WalDump(String program, Path scratch, int segmentBytes) {
     }
 
     /** Lists the records from an LSN to the end of a segment, for {@link #records}. */
-    Result run(Lsn start, long last) throws InterruptedException, RestoreFailure {
+    Result run(Lsn start, long last) throws IOException, InterruptedException, RestoreFailure {
+        // ext4 and XFS flush a file that was truncated and rewritten; a new one stays in memory.
+        Files.deleteIfExists(scratch.resolve("records"));
         Program.Result result = Program.of(List.of(
                         "sh",
                         "-c",

@@ -36,14 +36,14 @@ record WalScan(SegmentSearch.Sources sources, WalExtent extent, WalDump dump, Pr
      */
     End read(Lsn from, Optional<Lsn> limit, TargetSearch search)
             throws IOException, InterruptedException, RestoreFailure {
-        try {
-            return scan(from, limit.map(extent::number).orElse(Long.MAX_VALUE), search);
+        try (var prefetch = new WalPrefetch(sources.archive(), extent)) {
+            return scan(from, limit.map(extent::number).orElse(Long.MAX_VALUE), search, prefetch);
         } finally {
             FileMoves.delete(dump.scratch());
         }
     }
 
-    private End scan(Lsn from, long limit, TargetSearch search)
+    private End scan(Lsn from, long limit, TargetSearch search, WalPrefetch prefetch)
             throws IOException, InterruptedException, RestoreFailure {
         long last = limit;
         Lsn reach = from;
@@ -56,7 +56,7 @@ record WalScan(SegmentSearch.Sources sources, WalExtent extent, WalDump dump, Pr
             var segment = new SegmentSearch(sources, extent, dump, start, number);
             Lsn segmentStart = extent.start(number);
             Optional<WalDump.Result> read =
-                    segment.run().filter(found -> found.reach().isAfter(segmentStart));
+                    segment.run(prefetch).filter(found -> found.reach().isAfter(segmentStart));
             if (read.isEmpty()) {
                 return new End(unarchived, ended(search, incomplete.orElse(segment), reach));
             }

@@ -56,6 +56,11 @@ public final class TargetSearch {
 
     /** Takes the next record. */
     public void see(LogMark record) {
+        if (changesOnlyPosition(record)) {
+            position = record.lsn();
+            lastPossibleStop = position;
+            return;
+        }
         LogMark mark = drops.see(record);
         position = mark.lsn();
         if (mark instanceof BackupEnd(Lsn lsn, Lsn start) && start.equals(backupStart)) {
@@ -76,6 +81,14 @@ public final class TargetSearch {
         } else {
             restored(mark);
         }
+    }
+
+    /** True of nearly all records, and there are millions. */
+    private boolean changesOnlyPosition(LogMark record) {
+        return record instanceof LogMark.Other
+                && stop.isEmpty()
+                && firstAfterBackup.isPresent()
+                && !(target instanceof Position || target instanceof EndOfBackup);
     }
 
     /** Where the last record begins; {@link Lsn#NONE} before the first. */

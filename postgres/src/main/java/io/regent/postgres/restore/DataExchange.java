@@ -207,7 +207,15 @@ public final class DataExchange {
             // The old WAL is about to replace that of the copy, which no server may start on then.
             Files.deleteIfExists(folder.data().resolve("global/pg_control"));
         }
-        new TablespaceLinks(folder.data(), WORK).park();
+        undoPartialSwap();
+    }
+
+    /** Takes back what an interrupted swap has moved. Where the member has data again, what lies in the tablespace locations is theirs. */
+    void undoPartialSwap() throws IOException {
+        place.reunite(folder.data());
+        if (place.isVacant() && halfDone().work().isEmpty()) {
+            new TablespaceLinks(folder.data(), WORK).park();
+        }
     }
 
     private void reunite(String id) throws IOException {

@@ -160,9 +160,23 @@ public final class Restoration {
 
     private static void discard(PostgresSettings live, RestoreFolder folder)
             throws IOException, InterruptedException, RestoreFailure {
+        if (isSealed(folder)) {
+            new DataExchange(live).undoPartialSwap();
+        }
         Files.deleteIfExists(folder.state());
         RestoreCopy.remove(live, folder);
         FileMoves.discard(folder.path());
+    }
+
+    /** A state that cannot be understood does not keep its copy from being removed. */
+    private static boolean isSealed(RestoreFolder folder) throws IOException {
+        try {
+            return RestoreState.read(folder.state())
+                    .filter(state -> state.stage() == Stage.SEALED)
+                    .isPresent();
+        } catch (RestoreFailure e) {
+            return false;
+        }
     }
 
     /** Removes the copy, and keeps what it takes to make it again. It goes first: on a full disk no state can be written. */

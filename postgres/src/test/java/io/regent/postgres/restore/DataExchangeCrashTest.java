@@ -3,6 +3,7 @@ package io.regent.postgres.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
+import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SampleSettings;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.ReservedArea;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +94,22 @@ class DataExchangeCrashTest {
         }
     }
 
+    /** As on a member that was away during the abort, and gets the next order first. */
+    @Test
+    void a_half_swapped_copy_that_is_discarded_leaves_nothing_in_the_way_of_the_old_data() throws Exception {
+        for (int changes = 0; ; changes++) {
+            var member = new Member(true);
+            setAside(member.exchange(NEVER));
+            member.crashes(changes, DataExchangeCrashTest::swap);
+            if (member.exchange(NEVER).isSwapped(ID)) {
+                return;
+            }
+            Restoration.discard(member.settings(NEVER));
+            abort(member.exchange(NEVER));
+            member.assertHasOnly(member.old);
+        }
+    }
+
     /** What a server on the directory would read. */
     private static Map<String, String> files(Path data) throws IOException {
         var files = new TreeMap<String, String>();
@@ -146,7 +164,11 @@ class DataExchangeCrashTest {
         }
 
         DataExchange exchange(int changes) throws IOException {
-            return new DataExchange(SampleSettings.in(new CrashingFiles(mountPoints, changes).wrap(home), Map.of()));
+            return new DataExchange(settings(changes));
+        }
+
+        PostgresSettings settings(int changes) {
+            return SampleSettings.in(new CrashingFiles(mountPoints, changes).wrap(home), Map.of());
         }
 
         boolean crashes(int changes, Step step) throws IOException, RestoreFailure {

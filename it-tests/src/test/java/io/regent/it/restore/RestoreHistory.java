@@ -127,9 +127,15 @@ final class RestoreHistory {
             case "table" -> ledger.createOrDropTable();
             case "database" -> ledger.createOrDropDatabase();
             case "segment" -> repository.archiveNow();
-            case "backup" -> repository.backUp();
+            case "backup" -> backUp();
             default -> changeLeader();
         }
+    }
+
+    /** pgBackRest refuses a primary whose control file has the old timeline, as it does until the first checkpoint after a promotion. */
+    private void backUp() throws SQLException {
+        restored.execute("CHECKPOINT");
+        repository.backUp();
     }
 
     /** What a lost primary has neither replicated nor archived is lost by design, so there is nothing of that kind. */

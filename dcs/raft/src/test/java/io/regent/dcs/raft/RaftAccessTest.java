@@ -67,10 +67,12 @@ class RaftAccessTest {
                         int length = socket.getInputStream().read();
                         socket.getInputStream().skipNBytes(3 + length);
                     } catch (IOException e) {
-                        return;
+                        // A client that timed out has closed its connection, and connects again.
                     }
                 }
             });
+            // On a loaded machine the first attempt ends like this, before it has sent anything.
+            new Socket(server.getInetAddress(), server.getLocalPort()).close();
             var settings = Map.<String, Object>of("partner_addrs", "127.0.0.1:" + server.getLocalPort());
 
             assertTold(settings, "a member of Patroni's own raft, which cannot be mixed with ours, see docs/dcs.md");

@@ -167,7 +167,7 @@ class RestoreTest {
         Outcome outcome = cli.run("restore", "demo", "--abort", "--force");
 
         assertThat(outcome.output()).contains("back on pg-1", "back on pg-3", "Success");
-        assertThat(outcome.errors()).contains("empty its data directory");
+        assertThat(outcome.errors()).contains("puts the old data back");
         assertThat(cli.get("config")).isEqualTo("{}");
     }
 

@@ -190,7 +190,7 @@ record RestoreDriver(RestoreJournal journal, RestoreMembers members, RestoreText
         for (MemberName member : everybody(cluster, record.member())) {
             if (cluster.member(member).isEmpty() && !record.mayHaveStarted()) {
                 terminal.warn(
-                        "%s has no living agent, and may have the restored data: empty its data directory before it starts again"
+                        "%s has no living agent, and may have the restored data: start its agent before the next restore or check, so that it puts the old data back"
                                 .formatted(member));
                 continue;
             }

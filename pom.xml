@@ -131,6 +131,11 @@
       </dependency>
       <dependency>
         <groupId>io.regent</groupId>
+        <artifactId>regent-agent-operation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
         <artifactId>regent-agent-decision</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -12,6 +12,7 @@
   <modules>
     <module>settings</module>
     <module>decision</module>
+    <module>operation</module>
     <module>daemon</module>
     <module>simulation</module>
     <module>distribution</module>

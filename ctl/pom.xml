@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>regent-agent-operation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>regent-restapi</artifactId>
     </dependency>
     <dependency>

@@ -392,6 +392,47 @@ paths:
         '409': {$ref: '#/components/responses/Refusal'}
         '411': {$ref: '#/components/responses/ErrorPage'}
         '413': {$ref: '#/components/responses/ErrorPage'}
+  /operation:
+    get:
+      tags: [status]
+      summary: The last restore and the last rolling restart
+      responses:
+        '200':
+          description: The state of each, with the messages of its runner; see operations.md.
+          content: {application/json: {schema: {type: object, properties: {restore: {type: object, additionalProperties: {}}, rollout: {type: object, additionalProperties: {}}}}}}
+        '503': {$ref: '#/components/responses/ErrorPage'}
+    post:
+      tags: [server]
+      summary: Start, resume or abort a restore or a rolling restart
+      security: [{basic: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: operations.md has the fields of each order.
+              required: [order]
+              additionalProperties: {}
+              properties:
+                operation: {type: string}
+                order: {type: string}
+                steps: {type: array, items: {type: string}}
+            example: {operation: rollout, order: plan}
+      responses:
+        '200':
+          description: The answer to plan or probe.
+          content: {application/json: {schema: {type: object, properties: {text: {type: string}, steps: {type: array, items: {type: string}}, accessible: {type: array, items: {type: string}}}}}}
+        '202':
+          description: The order is recorded, and the agents carry it out.
+          content: {application/json: {schema: {type: object, properties: {order: {type: string}}}}}
+        '400': {$ref: '#/components/responses/Refusal'}
+        '401': {$ref: '#/components/responses/NotAuthenticated'}
+        '403': {$ref: '#/components/responses/Refusal'}
+        '409': {$ref: '#/components/responses/Refusal'}
+        '411': {$ref: '#/components/responses/ErrorPage'}
+        '413': {$ref: '#/components/responses/ErrorPage'}
+        '503': {$ref: '#/components/responses/Refusal'}
   /restore-test:
     post:
       tags: [server]

@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>regent-agent-operation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>regent-agent-decision</artifactId>
     </dependency>
     <dependency>

@@ -6,7 +6,13 @@ const STATES = { done: 'done', running: 'under way', waiting: 'waits', stopped: 
 /** For so long one that is over stays on the page. */
 const TOLD = 3600 * 1000;
 
-const order = (name, more) => send('POST', 'console', { order: name, ...more });
+const request = (name, more) => send('POST', 'operation', { operation: 'rollout', order: name, ...more });
+
+async function order(name, success, more) {
+  const answer = await request(name, more);
+  return answer.ok ? { ...answer, text: success } : answer;
+}
+
 const isOpen = rollout => rollout?.state === 'running' || rollout?.state === 'stopped';
 
 export function rolloutActions({ rollout, members }) {
@@ -22,20 +28,21 @@ async function begin() {
   const title = 'Roll out what waits for restarts';
   const waiting = element('p', { role: 'status' }, 'The plan is being made …');
   openSheet(title, [waiting]);
-  const { ok, text: plan } = await order('plan rollout');
+  const { ok, text } = await request('plan');
   // who has closed it meanwhile, or opened something else, wants no plan
   if (!waiting.checkVisibility()) return;
   if (!ok) {
     waiting.className = 'answer refused';
-    say(waiting, plan);
+    say(waiting, text);
     return;
   }
+  const { text: plan, steps } = JSON.parse(text);
   ask({
     title,
     what: ['Each member is well again before the next one is touched, and the first failure ends it.'],
     fields: [element('pre', { className: 'plan', tabIndex: 0 }, plan)],
     label: 'Begin the roll-out',
-    run: () => order('run rollout', { plan }),
+    run: () => order('start', 'The roll-out is under way. It goes on when this page is closed.', { steps }),
   });
 }
 
@@ -44,12 +51,12 @@ function resume(rollout) {
   ask({
     title: 'Resume the roll-out',
     what: [
-      ...(rollout.state === 'running' ? [`This is for when the regentctl of ${rollout.resumed_by ?? rollout.by} is gone. If it still runs, it ends before its next step.`] : []),
+      ...(rollout.state === 'running' ? ['The agent of this member takes it over. Its present runner ends before its next step.'] : []),
       'The members that still wait for a restart get it, one after the other. This was left to do:',
     ],
     fields: [element('ol', { className: 'steps' }, ...left)],
     label: 'Go on',
-    run: () => order('resume rollout'),
+    run: () => order('resume', 'The roll-out goes on.'),
   });
 }
 
@@ -59,7 +66,7 @@ function abort(rollout) {
     what: [`It ends after the step that is under way. Nothing is taken back: members that have not restarted go on waiting for ${rollout.what}.`],
     label: 'Abort',
     danger: true,
-    run: () => order('abort rollout'),
+    run: () => order('abort', 'Success: the roll-out ends.'),
   });
 }
 

@@ -13,6 +13,7 @@ import io.regent.ctl.session.Terminal.Audience;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Misuse;
 import io.regent.dcs.DcsBackend;
+import io.regent.operation.model.OperationFailure;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -86,7 +87,7 @@ public final class Main {
         } catch (Misuse e) {
             terminal.complain(String.valueOf(e.getMessage()));
             return MISUSED;
-        } catch (Refusal e) {
+        } catch (Refusal | OperationFailure e) {
             terminal.complain("Error: " + e.getMessage());
             return REFUSED;
         } catch (Aborted e) {
@@ -104,7 +105,7 @@ public final class Main {
     /** The JVM would end with 130; scripts know 1. */
     private static void endInterrupted(AtomicBoolean ended, Terminal terminal) {
         if (!ended.get()) {
-            terminal.complain("Aborted!");
+            terminal.reportInterrupt();
             Runtime.getRuntime().halt(REFUSED);
         }
     }

@@ -135,7 +135,7 @@ class RestoreTest {
         open("starting", ",\"paused\":true,\"started\":true");
         members.answering("POST /restore", 200, "{\"result\":{\"too_late\":true}}");
 
-        assertThat(refusal("restore", "demo", "--abort", "--force"))
+        assertThat(refusal("restore", "demo", "--abort", "--force", "--timeout", "1"))
                 .contains("It is too late")
                 .doesNotContain("--abort");
 
@@ -221,7 +221,7 @@ class RestoreTest {
                 "rollout",
                 "{\"rollouts\":[{\"number\":7,\"by\":\"eve@db3\",\"state\":\"running\",\"what\":\"work: 1->2\"}]}");
 
-        assertThat(refusal("restore", "demo", "--to", "latest")).contains("A roll-out is under way");
+        assertThat(refusal("restore", "demo", "--to", "latest")).contains("a rolling restart is in progress");
         assertThat(cli.run("restore", "demo", "--to", "latest", "--check").code())
                 .isZero();
     }
@@ -233,5 +233,16 @@ class RestoreTest {
 
         assertThat(cli.answering("n").run("restore", "demo", "--confirm").errors())
                 .contains("slot pg_4 is absent", "nothing was changed");
+    }
+
+    @Test
+    void one_command_shows_and_aborts_the_restore_that_an_older_release_left_open() {
+        open("waiting", ",\"driver\":\"old\"");
+        cli.put("config", Json.compact(WriteHold.on(Map.of())));
+
+        assertThat(cli.run("operation", "status", "demo").output()).contains("waits on pg-2");
+        assertThat(cli.run("operation", "abort", "demo", "--force").output()).contains("has its old data");
+        assertThat(cli.get("config")).isEqualTo("{}");
+        assertThat(refusal("operation", "resume", "demo")).contains("No operation of demo is open");
     }
 }

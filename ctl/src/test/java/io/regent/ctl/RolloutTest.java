@@ -191,7 +191,7 @@ class RolloutTest {
         members.answering("pg-1", "GET /patroni", 200, STATUS);
         assertThat(cli.run("rollout", "run", "demo", "--force", "--timeout", "1")
                         .errors())
-                .contains("pg-1 gets no log from the other site");
+                .contains("pg-1 receives no WAL from the other site");
         assertThat(orders()).isEmpty();
 
         members.answering(
@@ -257,9 +257,9 @@ class RolloutTest {
 
         assertThat(cli.run("rollout", "run", "demo", "--force", "--timeout", "20")
                         .errors())
-                .startsWith("Error: eve@db3 has begun a roll-out (this). If nobody goes on with it: regentctl rollout");
+                .startsWith("Error: eve@db3 has begun a roll-out (this). Follow it with regentctl rollout");
         assertThat(cli.answering("y").run("rollout", "abort", "demo").output()).endsWith("""
-                        Success: the roll-out ends after this step, if its regentctl still runs: Restart pg-2, a standby
+                        Success: the roll-out ends after this step: Restart pg-2, a standby
                         Waiting for a restart: pg-1 (work: 1->2), pg-2 (work: 1->2), pg-3 (work: 1->2)
                         Take the change back: regentctl edit-config demo -p 'work=1'
                         """);
@@ -334,7 +334,7 @@ class RolloutTest {
 
         assertThat(cli.run("rollout", "run", "demo", "--force", "--timeout", "20")
                         .errors())
-                .isEqualTo("Error: /service/demo/rollout holds something else than roll-outs; delete it there\n");
+                .isEqualTo("Error: The key rollout of demo in the DCS was not written by Regent; delete it there\n");
         assertThat(cli.get("rollout")).isEqualTo("mine");
     }
 

@@ -19,9 +19,6 @@ public sealed interface ErrandAnswer {
         }
     }
 
-    /** It is done, or under way, and this is for people. */
-    record Said(String text) implements ErrandAnswer {}
-
     /** It was refused, or could not be done. */
     record Failed(String reason) implements ErrandAnswer {}
 }

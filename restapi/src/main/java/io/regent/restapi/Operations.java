@@ -72,6 +72,9 @@ public interface Operations {
     /** Has {@code regentctl} do something; blocks for about a minute at most. Of each kind only one at a time is possible. */
     ErrandAnswer run(Errand errand);
 
+    /** Gives the body of {@code POST /operation} to the engine, which validates it. Blocks for the DCS and for a request to each member. */
+    OperationAnswer operate(Map<String, Object> body);
+
     /** Keeps a restart for later; returns at once. */
     ScheduleAnswer scheduleRestart(ScheduledRestart restart);
 

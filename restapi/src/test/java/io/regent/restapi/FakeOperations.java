@@ -57,6 +57,7 @@ public final class FakeOperations implements Operations {
 
     public RestoreAnswer restore = new RestoreAnswer.Running(Optional.empty());
     public boolean hasScheduledRestart;
+    public volatile OperationAnswer plan = new OperationAnswer.Rejected(503, "The DCS is unreachable");
     public List<Member> workers = List.of();
     public Optional<String> readerAddressRefusal = Optional.empty();
     public Optional<String> poolerFault = Optional.empty();
@@ -226,5 +227,11 @@ public final class FakeOperations implements Operations {
         calls.add("reinitialize force=%s fromLeader=%s discardsNewerData=%s"
                 .formatted(request.force(), request.fromLeader(), request.discardsNewerData()));
         return reinitialize;
+    }
+
+    @Override
+    public OperationAnswer operate(Map<String, Object> body) {
+        calls.add(body.get("order") + " " + body.getOrDefault("steps", List.of()));
+        return "plan".equals(body.get("order")) ? plan : new OperationAnswer.Accepted("1");
     }
 }

@@ -42,6 +42,7 @@ import io.regent.agent.observation.SpaceProbe;
 import io.regent.agent.observation.StreamProbe;
 import io.regent.agent.observation.ViewObserver;
 import io.regent.agent.operation.ChangeSignal;
+import io.regent.agent.operation.HostedOperations;
 import io.regent.agent.operation.NodeOperations;
 import io.regent.agent.restore.RestoreOrders;
 import io.regent.agent.startup.MemberNameCheck;
@@ -226,7 +227,9 @@ public class Agent implements AutoCloseable {
         Citus citus = surroundings.citus().get();
         var reloader = new Reloader(components, server, citus);
         var restore = new RestoreOrders(components, surroundings.restoreFiles());
-        var operations = new NodeOperations(components, leadership, board, changes, peers, citus, restore, reload);
+        var hosted = new HostedOperations(components, peers, board);
+        var operations =
+                new NodeOperations(components, leadership, board, changes, peers, citus, restore, hosted, reload);
         var backups = new Backups(settings, board, surroundings.backups(), surroundings.clocks());
         var status = new PresentStatus(
                 clock,
@@ -236,6 +239,7 @@ public class Agent implements AutoCloseable {
                 components.addresses()::now,
                 turnTimer.delays()::known);
         try (callbacks;
+                hosted;
                 backups;
                 citus;
                 var _ = components.poolers();
@@ -264,6 +268,7 @@ public class Agent implements AutoCloseable {
                 reloader.apply();
                 open.turned();
                 backups.turned();
+                hosted.adoptOrphans();
             });
         }
     }

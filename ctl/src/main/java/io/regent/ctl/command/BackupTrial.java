@@ -1,17 +1,23 @@
 package io.regent.ctl.command;
 
-import io.regent.ctl.restore.MemberSurvey;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.operation.MemberCalls;
+import io.regent.operation.model.Submission;
+import io.regent.operation.restore.MemberSurvey;
+import io.regent.operation.restore.OrderReply;
 import io.regent.postgres.restore.plan.RestorePlan;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -24,20 +30,19 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
 
     /** Has the member of this host do it, which needs no password; on another host the one that would do a restore. */
     static BackupTrial run(RecordedCluster recorded, CommandContext commandContext) {
-        var members =
-                new RestoreMembers(recorded::read, Duration.ofSeconds(RestoreCommand.USUAL_TIMEOUT), commandContext);
+        var host = new CtlHost(recorded, commandContext);
         try {
             Cluster cluster = recorded.read();
             Member member = cluster.members().stream()
                     .filter(one -> one.apiUrl().isPresent()
                             && one.apiUrl().equals(commandContext.config().memberUrl()))
                     .findFirst()
-                    .or(() ->
-                            MemberSurvey.best(members.survey(cluster), cluster).map(MemberSurvey::member))
+                    .or(() -> MemberSurvey.best(new MemberCalls(host).survey(cluster), cluster)
+                            .map(MemberSurvey::member))
                     .or(() -> cluster.members().stream().findFirst())
                     .orElseThrow(() -> new Refusal("no member has a living agent"));
             long began = System.nanoTime();
-            Map<?, ?> result = members.test(member.name());
+            OrderReply.Done result = await(host, cluster, member.name());
             return passed(member, result, Duration.ofNanos(System.nanoTime() - began));
         } catch (Refusal refusal) {
             String reason = String.valueOf(refusal.getMessage());
@@ -45,9 +50,9 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
         }
     }
 
-    private static BackupTrial passed(Member member, Map<?, ?> result, Duration time) {
-        RestorePlan.Base backup = RestoreMembers.plan(result).backup();
-        List<?> databases = result.get("databases") instanceof List<?> list ? list : List.of();
+    private static BackupTrial passed(Member member, OrderReply.Done reply, Duration time) {
+        RestorePlan.Base backup = reply.plan().backup();
+        List<?> databases = reply.result().get("databases") instanceof List<?> list ? list : List.of();
         var document = new LinkedHashMap<String, Object>();
         document.put("member", member.name().value());
         document.put("backup", backup.name());
@@ -63,5 +68,28 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
                 "%s has restored backup %s of %s, read all of its tables and removed it, in %d s:\n%s\n"
                         .formatted(member.name(), backup.name(), backup.tool(), time.toSeconds(), counts),
                 Optional.empty());
+    }
+
+    /** The work may take any time, but the member must stay reachable. */
+    private static OrderReply.Done await(CtlHost host, Cluster cluster, MemberName member) {
+        Map<String, String> request = Map.of("ticket", UUID.randomUUID().toString());
+        long heard = host.nanos();
+        while (true) {
+            switch (OrderReply.of(
+                    new MemberCalls(host).post(cluster, member, "restore-test", request, Duration.ofSeconds(10)))) {
+                case OrderReply.Done done -> {
+                    return done;
+                }
+                case OrderReply.Running _ -> heard = host.nanos();
+                case OrderReply.Unavailable(String reason) -> {
+                    if (Deadline.after(heard, Submission.DEFAULT_TIMEOUT).passedAt(host.nanos())) {
+                        throw new Refusal(member + ": " + reason);
+                    }
+                }
+                case OrderReply.Refused(String reason) -> throw new Refusal(member + ": " + reason);
+                case OrderReply.Failed(String reason) -> throw new Refusal(member + ": " + reason);
+            }
+            host.sleep(Duration.ofMillis(250));
+        }
     }
 }

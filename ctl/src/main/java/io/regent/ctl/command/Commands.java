@@ -20,6 +20,7 @@ public final class Commands {
             new FlushCommand(),
             new HistoryCommand(),
             new ListCommand(),
+            new OperationCommand(),
             new PauseCommand(Direction.PAUSE),
             new PromoteClusterCommand(),
             new QueryCommand(),

@@ -12,7 +12,6 @@ import io.regent.settings.yaml.MalformedYaml;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of a document of settings, as they are written on a command line or in a file. Of what is hardly meant as it
@@ -67,7 +66,7 @@ final class ConfigChange {
                 above.isEmpty() ? List.of(name.split("\\.", -1)) : List.of(above.get(0), above.get(1), name);
         TypedText typed =
                 read(assignment.substring(equals + 1), String.join(".", path), COMMAND_LINE, "the value of " + name);
-        Map<String, Object> changed = with(document, path, typed.value());
+        Map<String, Object> changed = DocumentPatch.set(document, path, typed.value());
         tell(typed, changed);
         return changed;
     }
@@ -76,24 +75,6 @@ final class ConfigChange {
         Stream.concat(typed.warnings().stream(), ClusterSettings.respelled(changed, typed.origins()).stream())
                 .map(Fault::toString)
                 .forEach(terminal::warn);
-    }
-
-    /** Maps on the way are made where there are none, and go when they are left empty. */
-    private static Map<String, Object> with(Map<?, ?> document, List<String> path, @Nullable Object value) {
-        var changed = Maps.withTextKeys(document);
-        String key = path.getFirst();
-        Object below = value;
-        if (path.size() > 1) {
-            Map<?, ?> inner = changed.get(key) instanceof Map<?, ?> map ? map : Map.of();
-            Map<String, Object> filled = with(inner, path.subList(1, path.size()), value);
-            below = filled.isEmpty() ? null : filled;
-        }
-        if (below == null) {
-            changed.remove(key);
-        } else {
-            changed.put(key, below);
-        }
-        return changed;
     }
 
     /** The store holds JSON, which knows neither dates nor infinity. */

@@ -3,19 +3,20 @@ package io.regent.ctl.command;
 import io.regent.ctl.output.Column;
 import io.regent.ctl.output.Format;
 import io.regent.ctl.output.JsonText;
+import io.regent.ctl.output.RolloutText;
 import io.regent.ctl.output.Sheet;
 import io.regent.ctl.output.TabSeparated;
 import io.regent.ctl.output.Table;
 import io.regent.ctl.output.YamlText;
-import io.regent.ctl.restore.RestoreText;
-import io.regent.ctl.rollout.RolloutText;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.Rollouts;
+import io.regent.operation.restore.RestoreText;
 import java.time.ZoneId;
 import java.util.List;
 
@@ -53,7 +54,7 @@ final class HistoryCommand implements Command {
             Cluster known = cluster.read();
             commandContext.terminal().print(text(known.history(), format));
             if (format == Format.PRETTY) {
-                commandContext.terminal().print(RolloutText.history(RolloutJournal.in(known)));
+                commandContext.terminal().print(RolloutText.history(Rollouts.in(known)));
                 new RestoreText(cluster.name(), ZoneId.systemDefault())
                         .standing(RestoreRecord.in(known))
                         .ifPresent(commandContext.terminal()::say);

@@ -2,7 +2,6 @@ package io.regent.ctl.command;
 
 import io.regent.ctl.output.NamedCluster;
 import io.regent.ctl.output.Roles;
-import io.regent.ctl.rollout.RolloutRun;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.MemberApis;
 import io.regent.ctl.session.RecordedCluster;
@@ -17,7 +16,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.wire.Wire;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.RestAnswer;
@@ -184,13 +183,7 @@ final class LeaderChange implements AutoCloseable {
 
     /** Asks for the last time. */
     void confirm(FailoverRequest request) {
-        RestoreRecord.in(cluster).underWay().ifPresent(terminal()::warn);
-        RolloutJournal.in(cluster)
-                .last()
-                .filter(run -> run.is(RolloutRun.State.RUNNING))
-                .ifPresent(run -> terminal()
-                        .warn("A rolling restart by %s is in progress (%s)."
-                                .formatted(run.lastHand(), run.text("what"))));
+        OperationKind.openIn(cluster).forEach(terminal()::warn);
         String demoting = cluster.leader()
                 .map(leader -> ", demoting current leader " + leader)
                 .orElse("");

@@ -11,7 +11,7 @@ import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.RestAnswer;
 import java.time.Duration;

@@ -3,8 +3,6 @@ package io.regent.ctl.command;
 import io.regent.ctl.output.NamedCluster;
 import io.regent.ctl.output.NamedCluster.Part;
 import io.regent.ctl.output.Roles;
-import io.regent.ctl.rollout.RestartNeed;
-import io.regent.ctl.rollout.RestartOrder;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.MemberApis;
 import io.regent.ctl.session.RecordedCluster;
@@ -13,8 +11,14 @@ import io.regent.ctl.session.Terminal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.operation.MemberCalls;
+import io.regent.operation.model.MemberStatuses;
+import io.regent.operation.model.OperationFailure;
+import io.regent.operation.rollout.RestartNeed;
+import io.regent.operation.rollout.RestartOrder;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.RestAnswer.Replied;
 import java.time.Duration;
@@ -121,9 +125,24 @@ final class RestartCommand implements Command {
     /** A standby that does not know yet that its primary has less keeps what it had. */
     private static void awaitReplay(Part part, RecordedCluster recorded, CommandContext commandContext) {
         try {
-            new Readiness(part.group().map(recorded::group).orElse(recorded), part.cluster(), REPLAY, commandContext)
-                    .awaitReplay();
-        } catch (Refusal late) {
+            var host = new CtlHost(part.group().map(recorded::group).orElse(recorded), commandContext);
+            List<MemberName> expected =
+                    part.cluster().members().stream().map(Member::name).toList();
+            Deadline end = Deadline.after(host.nanos(), REPLAY);
+            MemberStatuses statuses = MemberStatuses.NONE;
+            while (true) {
+                Cluster now = host.read();
+                statuses = new MemberCalls(host).probe(now, statuses);
+                Optional<String> problem = statuses.problem(now, expected, MemberStatuses.CatchUp.REPLAYED);
+                if (problem.isEmpty()) {
+                    return;
+                }
+                if (end.passedAt(host.nanos())) {
+                    throw new Refusal("%s, after %d seconds".formatted(problem.get(), REPLAY.toSeconds()));
+                }
+                host.sleep(Duration.ofMillis(300));
+            }
+        } catch (Refusal | OperationFailure late) {
             commandContext.terminal().warn(String.valueOf(late.getMessage()));
         }
     }

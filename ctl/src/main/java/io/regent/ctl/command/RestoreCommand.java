@@ -7,6 +7,7 @@ import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.RecoveryTime;
+import io.regent.operation.model.Order;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class RestoreCommand implements Command {
     @Override
     public void run(Given arguments, CommandContext commandContext) {
         refuseMixture(arguments);
-        Optional<RestoreDialogue.Wish> wish = arguments.text(TO).map(target -> wish(target, arguments));
+        Optional<Order.StartRestore> wish = arguments.text(TO).map(target -> wish(target, arguments));
         Duration patience = Duration.ofSeconds(positive(arguments, TIMEOUT).orElse(USUAL_TIMEOUT));
         try (var recorded = ClusterNames.openOwn(arguments, commandContext)) {
             if (commandContext.config().group().isPresent() || recorded.readAll() instanceof NamedCluster.AllGroups) {
@@ -103,7 +104,7 @@ final class RestoreCommand implements Command {
                 });
     }
 
-    private static RestoreDialogue.Wish wish(String written, Given arguments) {
+    private static Order.StartRestore wish(String written, Given arguments) {
         RestoreTarget target = RestoreTarget.parse(written)
                 .or(() -> time(written).map(RestoreTarget.Time::new))
                 .orElseThrow(() -> new Refusal(
@@ -111,12 +112,19 @@ final class RestoreCommand implements Command {
         if (arguments.text(MEMBER).filter(String::isBlank).isPresent()) {
             throw new Refusal(MEMBER + ": an empty name is not allowed, it must be that of a member");
         }
-        return new RestoreDialogue.Wish(
-                target.text(),
+        return new Order.StartRestore(
+                target,
                 positive(arguments, TIMELINE).map(Timeline::new),
                 arguments.text(MEMBER).map(String::strip).map(MemberName::new),
                 arguments.has(BESIDE),
-                arguments.has(CHECK));
+                afterCheck(arguments));
+    }
+
+    private static Order.AfterCheck afterCheck(Given arguments) {
+        if (arguments.has(CHECK)) {
+            return Order.AfterCheck.NOTHING;
+        }
+        return arguments.has(CommonArguments.FORCE) ? Order.AfterCheck.RESTORE : Order.AfterCheck.ASK;
     }
 
     private static Optional<Instant> time(String written) {

@@ -15,6 +15,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.operation.model.AbsentMembers;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.RolePassword;
@@ -153,10 +154,9 @@ final class RotatePasswordCommand implements Command {
                             new Selection(recorded.named(cluster), recorded.place(), RoleFilter.LEADER).nobody()));
             String user = standing.user().orElse(role.word());
             tell(standing);
-            AbsentMembers.warn(
-                    cluster,
-                    terminal,
-                    "Give it the new password as next_password before it starts, or it cannot log in.");
+            AbsentMembers.warnings(
+                            cluster, "Give it the new password as next_password before it starts, or it cannot log in.")
+                    .forEach(terminal::warn);
             if (!isForced
                     && !terminal.confirm(
                             ("Give %s the new password now? Whoever else logs in as %1$s, as a backup may, needs it from"

@@ -7,6 +7,7 @@ import static io.regent.ctl.doctor.finding.Check.NO_CANDIDATE;
 import static io.regent.ctl.doctor.finding.Check.NO_LEADER;
 import static io.regent.ctl.doctor.finding.Check.PAUSED;
 import static io.regent.ctl.doctor.finding.Check.RESTORE_OPEN;
+import static io.regent.ctl.doctor.finding.Check.ROLLOUT_OPEN;
 import static io.regent.settings.ClusterSettings.DEFAULT_MAXIMUM_LAG_ON_FAILOVER;
 
 import io.regent.ctl.doctor.finding.Finding;
@@ -16,7 +17,8 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.TakeoverObstacle;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.RolloutRun;
 import io.regent.postgres.wal.ByteCount;
 import io.regent.settings.ShortLease;
 import java.time.Duration;
@@ -33,6 +35,7 @@ final class FailoverRules {
             FailoverRules::candidate,
             FailoverRules::waitingCommits,
             FailoverRules::restore,
+            FailoverRules::rollout,
             FailoverRules::paused,
             FailoverRules::failsafe,
             FailoverRules::lagLimit);
@@ -102,6 +105,16 @@ final class FailoverRules {
                         leader.name() + ": " + leader.problem().orElse("commits wait"),
                         new RemedyStep(
                                 "see what keeps the standbys away", seen.site().program() + " list")));
+    }
+
+    private static Optional<Finding> rollout(Observations seen) {
+        return seen.cluster()
+                .seen()
+                .flatMap(cluster -> RolloutRun.in(cluster).underWay())
+                .map(words -> new Finding(
+                        ROLLOUT_OPEN,
+                        words,
+                        new RemedyStep("see its steps", seen.site().program() + " operation status")));
     }
 
     private static Optional<Finding> restore(Observations seen) {

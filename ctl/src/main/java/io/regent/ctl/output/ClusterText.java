@@ -9,11 +9,12 @@ import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.restapi.summary.Advice;
+import io.regent.restapi.summary.ProgressText;
 import io.regent.restapi.summary.Troubles;
 import io.regent.restapi.summary.Troubles.Store;
 import java.util.Optional;
@@ -123,9 +124,11 @@ public final class ClusterText {
     /** What holds for the whole cluster. */
     private static String footer(Cluster cluster) {
         String paused = new Roles(cluster).isPaused() ? " Maintenance mode: on\n" : "";
-        String restore =
-                RestoreRecord.in(cluster).underWay().map(" %s\n"::formatted).orElse("");
-        return paused + restore + troubles(cluster) + underWay(cluster);
+        String operations = OperationKind.openIn(cluster).stream()
+                .map(ClusterText::onOneLine)
+                .map(" %s\n"::formatted)
+                .collect(Collectors.joining());
+        return paused + operations + troubles(cluster) + underWay(cluster);
     }
 
     /** What is being done, and what is planned. */

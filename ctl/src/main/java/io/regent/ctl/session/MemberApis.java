@@ -80,15 +80,20 @@ public final class MemberApis {
                 .orElseGet(() -> withoutAddress(member));
     }
 
-    /** Asks a member, once, for something that is told or done in a moment; for whoever asks again and again. */
+    /** Asks a member, once, for something that is done in a moment. */
     public RestAnswer ask(Member member, String endpoint, Map<String, ? extends @Nullable Object> document) {
         return member.apiUrl()
                 .map(url -> client.send(
                         MemberRequest.to(Method.POST, url, endpoint).with(document),
                         patience.connecting,
                         patience.reading))
-                .map(answer -> toldWhoIsMissing(member, answer))
+                .map(answer -> toldWhoIsMissing(member.name().value(), answer))
                 .orElseGet(() -> withoutAddress(member));
+    }
+
+    /** Sends a request without retries, for whoever polls. */
+    public RestAnswer sendOnce(MemberRequest request, Duration timeout) {
+        return toldWhoIsMissing(request.url(), client.send(request, patience.connecting, timeout));
     }
 
     /** Asks a member to do something, and waits for the end of it. */
@@ -108,14 +113,14 @@ public final class MemberApis {
                 .map(url -> MemberRequest.to(method, url, endpoint))
                 .map(request -> document.map(request::with).orElse(request))
                 .map(request -> send(request, ACTION_TIMEOUT))
-                .map(answer -> toldWhoIsMissing(member, answer))
+                .map(answer -> toldWhoIsMissing(member.name().value(), answer))
                 .orElseGet(() -> withoutAddress(member));
     }
 
-    private RestAnswer toldWhoIsMissing(Member member, RestAnswer answer) {
+    private RestAnswer toldWhoIsMissing(String member, RestAnswer answer) {
         if (answer instanceof RestAnswer.Replied(int status, String _, var _) && status == UNAUTHORIZED) {
             terminal.warn("%s wants to know who gives orders: use -c with its agent's file, or mend ctl.authentication"
-                    .formatted(member.name()));
+                    .formatted(member));
         }
         return answer;
     }

@@ -42,6 +42,7 @@ public final class Terminal {
     private final Supplier<Audience> audience;
     private final IntSupplier columns;
     private final LogLevel level;
+    private volatile String interruptNote = "";
 
     /** A terminal over three streams; whether a person looks, and how wide the screen is, is found out when it matters. */
     public Terminal(
@@ -220,6 +221,17 @@ public final class Terminal {
             throw new UncheckedIOException(e);
         }
         return WrittenText.of(left.toString().getBytes(StandardCharsets.ISO_8859_1), "The input");
+    }
+
+    /** Sets what Ctrl-C prints from now on in place of "Aborted!"; the empty text resets that. */
+    public void onInterrupt(String note) {
+        interruptNote = note;
+    }
+
+    /** Called when a signal ends the program. */
+    public void reportInterrupt() {
+        String note = interruptNote;
+        complain(note.isEmpty() ? "Aborted!" : note);
     }
 
     /** Lets time pass. */

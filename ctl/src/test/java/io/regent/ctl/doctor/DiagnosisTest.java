@@ -149,6 +149,11 @@ class DiagnosisTest {
                                         "{\"step\":\"swapping\",\"member\":\"pg-2\",\"copy\":true,\"paused\":true}"),
                         "is swapping on pg-2: clients cannot write",
                         "regent.yml restore"),
+                new Ill(
+                        Check.ROLLOUT_OPEN,
+                        ill -> ill.key(ClusterKey.ROLLOUT, "{\"rollouts\":[{\"by\":\"eve\",\"state\":\"running\"}]}"),
+                        "by eve is in progress",
+                        "operation status"),
                 new Ill(Check.PAUSED, ill -> ill.shared("pause", true), "pause", "resume demo"));
     }
 

@@ -21,7 +21,7 @@ public record ClusterKey(String path) {
 
     /** Which connection poolers hold their clients back, and for how long at most; there during a hand-over only. Other members leave it alone. */
     public static final ClusterKey POOLERS = new ClusterKey("poolers");
-    /** What {@code regentctl rollout} has done and has yet to do. No agent acts on it, so it is among {@link Cluster#others}. */
+    /** The journal of rolling restarts. The HA decision does not depend on it, so it is among {@link Cluster#others}. */
     public static final ClusterKey ROLLOUT = new ClusterKey("rollout");
 
     /** How far {@code regentctl restore} has come. Members read it when they get an order for it, so it is among {@link Cluster#others}. */

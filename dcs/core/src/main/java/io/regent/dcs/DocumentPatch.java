@@ -57,4 +57,22 @@ public final class DocumentPatch {
         map.forEach((key, value) -> result.put(String.valueOf(key), value));
         return result;
     }
+
+    /** The document with one value set, or removed by null. Maps on the path are created where missing, and removed when left empty. */
+    public static Map<String, Object> set(Map<?, ?> document, List<String> path, @Nullable Object value) {
+        var changed = withTextKeys(document);
+        String key = path.getFirst();
+        Object below = value;
+        if (path.size() > 1) {
+            Map<?, ?> inner = changed.get(key) instanceof Map<?, ?> map ? map : Map.of();
+            Map<String, Object> filled = set(inner, path.subList(1, path.size()), value);
+            below = filled.isEmpty() ? null : filled;
+        }
+        if (below == null) {
+            changed.remove(key);
+        } else {
+            changed.put(key, below);
+        }
+        return changed;
+    }
 }

@@ -146,9 +146,16 @@ public final class RolledCluster {
                     () -> Files.readString(log).contains("     Done after "));
         }
 
-        assertThat(rollout(members, "resume", "--timeout", "120").orFail())
-                .containsSubsequence(
-                        "Switch over from " + leader, "Switch back from", "Success: nothing is left to do");
+        WaitFor.until(
+                "the agents to finish it without regentctl",
+                PATIENCE.multipliedBy(2),
+                () -> !Rest.get(leader.url("/operation"))
+                        .json()
+                        .at("/rollout/state")
+                        .asText("running")
+                        .equals("running"));
+        assertThat(rollout(members, "status").orFail())
+                .containsSubsequence("Switch over from " + leader, "Switch back from", "It is done");
 
         assertThat(members.ctl("show-config", members.scope()).orFail()).doesNotContain("synchronous_node_count");
         assertAll(members, "max_connections", "60");

@@ -108,6 +108,8 @@ class RestoreAccidentsIT {
                 Files.writeString(old, "");
             }
         }
+        // Otherwise the agents would continue the confirmation when they return.
+        restored.refusal("--abort", "--timeout", "1");
     }
 
     private void assertEverythingIsBack() throws Exception {

@@ -48,10 +48,9 @@ public final class ConsoleOrder {
         return switch (order) {
             case "examine" -> reply(operations.run(Errand.DOCTOR));
             case "clusters" -> reply(clusters.look());
-            case "plan rollout" -> reply(operations.run(Errand.PLAN_ROLLOUT));
-            case "run rollout" -> rollOut(body);
-            case "resume rollout" -> reply(operations.run(Errand.RESUME_ROLLOUT));
-            case "abort rollout" -> reply(operations.run(Errand.ABORT_ROLLOUT));
+            case "plan rollout", "resume rollout", "abort rollout" ->
+                new OperationOrders(operations).rollout(order.replace(" rollout", ""));
+            case "run rollout" -> new OperationOrders(operations).startRollout(body);
             case "restart", "reload", "reinitialize" -> pass(Method.POST, order, body);
             case "forget restart" -> pass(Method.DELETE, "restart", body);
             default ->
@@ -62,24 +61,10 @@ public final class ConsoleOrder {
         };
     }
 
-    /** What is done is what was shown, unless the cluster changes in this very moment. */
-    private ApiReply rollOut(Map<String, Object> body) {
-        if (!(body.get("plan") instanceof String shown)) {
-            return new Sentence(400, "plan: is missing, it must be the answer to the order plan rollout");
-        }
-        ErrandAnswer plan = operations.run(Errand.PLAN_ROLLOUT);
-        if (!(plan instanceof ErrandAnswer.Said(String now))) {
-            return reply(plan);
-        }
-        return now.equals(shown)
-                ? reply(operations.run(Errand.RUN_ROLLOUT))
-                : new Sentence(409, "the plan has changed meanwhile, look at it again");
-    }
-
     private static ApiReply reply(ErrandAnswer answer) {
         return switch (answer) {
             case ErrandAnswer.Report(var report) -> new Document(200, report);
-            case ErrandAnswer.Said(String text) -> new Sentence(200, text);
+
             case ErrandAnswer.Failed(String reason) -> new Sentence(503, reason);
         };
     }

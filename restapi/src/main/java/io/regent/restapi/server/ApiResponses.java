@@ -7,6 +7,7 @@ import io.regent.dcs.MonotonicClock;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
+import io.regent.dcs.operation.OperationStatus;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.Operations;
 import io.regent.restapi.PresentStatusSource;
@@ -28,6 +29,7 @@ import io.regent.restapi.operations.ClusterEvents;
 import io.regent.restapi.operations.ConfigOperation;
 import io.regent.restapi.operations.ConsoleOrder;
 import io.regent.restapi.operations.FailsafeConsent;
+import io.regent.restapi.operations.OperationOrders;
 import io.regent.restapi.operations.Passwords;
 import io.regent.restapi.operations.PoolerPointing;
 import io.regent.restapi.operations.Reinitialize;
@@ -85,6 +87,7 @@ final class ApiResponses {
     private final CitusEvents citus;
     private final Passwords passwords;
     private final Restore restore;
+    private final OperationOrders orders;
     private final PoolerPointing poolers;
     private final PreparedDocument<ByteBuffer> prepared = new PreparedDocument<>(
             (snapshot, now) -> ByteBuffer.wrap(PatroniJson.written(NodeDocument.of(snapshot, now))));
@@ -121,6 +124,7 @@ final class ApiResponses {
         this.poolers = new PoolerPointing(operations);
         this.passwords = new Passwords(operations);
         this.restore = new Restore(operations);
+        this.orders = new OperationOrders(operations);
         this.startedAt = ProcessHandle.current().info().startInstant().orElseGet(time::instant);
     }
 
@@ -321,6 +325,14 @@ final class ApiResponses {
 
     CitusEvents citus() {
         return citus;
+    }
+
+    ApiReply operation() {
+        return fromFreshReading(cluster -> new Document(OK, OperationStatus.document(cluster)));
+    }
+
+    OperationOrders orders() {
+        return orders;
     }
 
     Restore restore() {

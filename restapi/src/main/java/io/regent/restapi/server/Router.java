@@ -115,6 +115,7 @@ final class Router implements HttpHandler, AutoCloseable {
                 replyLater(exchange, segment, wantsLast(exchange) ? apiResponses::lastCluster : apiResponses::cluster);
             case CONFIG -> replyNowOrLater(exchange, segment, apiResponses.knownConfig(), apiResponses::config);
             case HISTORY -> replyNowOrLater(exchange, segment, apiResponses.knownHistory(), apiResponses::history);
+            case OPERATION -> replyLater(exchange, segment, apiResponses::operation);
             case CONSOLE -> console(exchange, path);
             case HEALTH_CHECK ->
                 writer(exchange).shared(apiResponses.healthCode(path, query(exchange)), apiResponses.preparedStatus());
@@ -312,6 +313,7 @@ final class Router implements HttpHandler, AutoCloseable {
         CLUSTER,
         CONFIG,
         HISTORY,
+        OPERATION,
         CONSOLE,
         HEALTH_CHECK;
 

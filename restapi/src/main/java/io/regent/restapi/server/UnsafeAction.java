@@ -20,12 +20,14 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
 
     private static final String CONSOLE = "console";
     private static final String RESTORE_TEST = "restore-test";
+    private static final String OPERATION = "operation";
 
     /**
      * What is not for strangers, even where no password is set. They could try passwords that PostgreSQL lets nobody try from where they are, and
-     * orders of the console go to other members with the credentials of this one, and the test of a restore tells what is in the databases.
+     * operations and console orders go to other members with the credentials of this one, and the test of a restore tells what is in the databases.
      */
-    static final Set<String> NOT_FOR_STRANGERS = Set.of(PASSWORD_CHECK, PASSWORD_CHANGE, CONSOLE, RESTORE_TEST);
+    static final Set<String> NOT_FOR_STRANGERS =
+            Set.of(PASSWORD_CHECK, PASSWORD_CHANGE, CONSOLE, RESTORE_TEST, OPERATION);
 
     /**
      * The actions by method and first path segment. Nobody stops an agent with {@code POST /sigterm}, nor does the original.
@@ -49,6 +51,7 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
         actions.put(
                 "POST reinitialize", new UnsafeAction(RequestBody.OPTIONAL, apiResponses.reinitialize()::reinitialize));
         actions.put("POST " + CONSOLE, new UnsafeAction(RequestBody.DECLARED, apiResponses.consoleOrder()::give));
+        actions.put("POST " + OPERATION, new UnsafeAction(RequestBody.MANDATORY, apiResponses.orders()::give));
         actions.put("POST restore", new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::order));
         actions.put("POST " + RESTORE_TEST, new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::test));
         actions.put("POST failsafe", new UnsafeAction(RequestBody.MANDATORY, apiResponses.consent()::vote));

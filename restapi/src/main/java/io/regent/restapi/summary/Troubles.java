@@ -11,7 +11,7 @@ import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.WritesBlocked;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.SlotName;
 import io.regent.restapi.summary.Trouble.Next;
 import io.regent.restapi.summary.Trouble.Severity;

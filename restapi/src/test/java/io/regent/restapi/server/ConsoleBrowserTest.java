@@ -24,6 +24,7 @@ import io.regent.restapi.ErrandAnswer;
 import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.FakeStatus;
+import io.regent.restapi.OperationAnswer;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.TestSettings;
 import io.regent.restapi.client.RestAnswer;
@@ -206,14 +207,12 @@ class ConsoleBrowserTest {
                 Roll-out in demo: max_connections: 100->200
                   1. Restart pg-2, a standby.
                      Connections to pg-2 end. Writers notice nothing.""";
-        agent.errands.put(Errand.PLAN_ROLLOUT, new ErrandAnswer.Said(plan));
-        agent.errands.put(Errand.RUN_ROLLOUT, new ErrandAnswer.Said("The roll-out is under way."));
-        agent.errands.put(Errand.ABORT_ROLLOUT, new ErrandAnswer.Said("Success: the roll-out ends"));
+        agent.plan = new OperationAnswer.Plan(List.of("restart pg-2"), plan);
         node = shown(ME, primary("pg-1"), with(standby("pg-2", 0), Map.of("pending_restart", true)));
         open();
         browser.press("Roll out");
         browser.awaitText("Writers notice nothing.");
-        assertThat(agent.calls).doesNotContain("RUN_ROLLOUT");
+        assertThat(agent.calls).noneMatch(call -> call.startsWith("start"));
         pictures("plan");
         browser.press("Begin the roll-out");
         browser.awaitText("The roll-out is under way.");
@@ -229,6 +228,7 @@ class ConsoleBrowserTest {
         browser.press("Abort the roll-out");
         browser.press("Abort");
         browser.awaitText("Success: the roll-out ends");
+        assertThat(agent.calls).containsSubsequence("start [restart pg-2]", "abort []");
     }
 
     @Test

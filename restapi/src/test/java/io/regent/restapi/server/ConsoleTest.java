@@ -11,6 +11,7 @@ import io.regent.restapi.ErrandAnswer;
 import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.FakeStatus;
+import io.regent.restapi.OperationAnswer;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.client.RestAnswer;
 import java.io.IOException;
@@ -178,15 +179,15 @@ class ConsoleTest {
 
     @Test
     void a_rollout_begins_only_with_the_plan_that_was_shown() {
-        agent.errands.put(Errand.PLAN_ROLLOUT, new ErrandAnswer.Said("1. Restart pg-2"));
-        agent.errands.put(Errand.RUN_ROLLOUT, new ErrandAnswer.Said("under way"));
+        agent.plan = new OperationAnswer.Plan(List.of("restart pg-2"), "1. Restart pg-2");
 
         assertThat(code(order("{\"order\": \"run rollout\"}"))).isEqualTo(400);
         assertThat(code(order("{\"order\": \"run rollout\", \"plan\": \"1. Restart pg-3\"}")))
                 .isEqualTo(409);
-        assertThat(agent.calls).doesNotContain("RUN_ROLLOUT");
+        assertThat(agent.calls).noneMatch(call -> call.startsWith("start"));
         assertThat(order("{\"order\": \"run rollout\", \"plan\": \"1. Restart pg-2\"}"))
-                .endsWith("under way");
+                .endsWith("The agents carry out the order.");
+        assertThat(agent.calls).contains("start [restart pg-2]");
     }
 
     @ParameterizedTest

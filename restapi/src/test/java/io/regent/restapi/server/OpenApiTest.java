@@ -19,12 +19,11 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.wal.Lsn;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.ConfigAnswer;
-import io.regent.restapi.Errand;
-import io.regent.restapi.ErrandAnswer;
 import io.regent.restapi.FailsafeReply;
 import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.FakeStatus;
+import io.regent.restapi.OperationAnswer;
 import io.regent.restapi.ReinitializeAnswer;
 import io.regent.restapi.RestartAnswer;
 import io.regent.restapi.RestoreAnswer;
@@ -156,6 +155,9 @@ class OpenApiTest {
         if (DESCRIPTION.knows(operation, "plan")) {
             bodies.add(sized("{\"order\": \"run rollout\", \"plan\": \"an old one\"}"));
         }
+        if (DESCRIPTION.knows(operation, "steps")) {
+            bodies.add(sized("{\"operation\": \"rollout\", \"order\": \"start\"}"));
+        }
         return bodies;
     }
 
@@ -201,7 +203,7 @@ class OpenApiTest {
         return List.of(
                 agent -> {
                     agent.others = _ -> new RestAnswer.Replied(200, "restarted successfully");
-                    agent.errands.put(Errand.PLAN_ROLLOUT, new ErrandAnswer.Said("a new one"));
+                    agent.plan = new OperationAnswer.Plan(List.of("settings"), "a new one");
                     agent.config = new ConfigAnswer.Missing();
                     agent.restore = new RestoreAnswer.Done(Map.of("room", 1));
                     agent.restart = new RestartAnswer.Busy("reinitialize");
@@ -211,6 +213,7 @@ class OpenApiTest {
                 agent -> {
                     agent.others = _ -> new RestAnswer.Unanswered("timeout");
                     agent.config = new ConfigAnswer.Conflict();
+                    agent.plan = new OperationAnswer.Rejected(409, "a restore is open");
                     agent.restore = new RestoreAnswer.Refused("The cluster is not paused");
                     agent.passwordChange = new Outcome.Failed("cannot execute ALTER ROLE in a read-only transaction");
                     agent.poolerFault = Optional.of("its file cannot be written");

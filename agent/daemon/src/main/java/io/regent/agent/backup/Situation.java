@@ -6,7 +6,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.backup.ClusterBackups;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.restapi.StatusSnapshot;

@@ -19,7 +19,6 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.ReadAnswer;
-import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.LoginRole;
@@ -38,6 +37,7 @@ import io.regent.restapi.ErrandAnswer;
 import io.regent.restapi.FailoverAnswer;
 import io.regent.restapi.FailsafeCaller;
 import io.regent.restapi.FailsafeReply;
+import io.regent.restapi.OperationAnswer;
 import io.regent.restapi.Operations;
 import io.regent.restapi.ReinitializeAnswer;
 import io.regent.restapi.ReinitializeRequest;
@@ -76,6 +76,7 @@ public final class NodeOperations implements Operations {
     private final Poolers poolers;
     private final Errands errands;
     private final RestoreOrders restore;
+    private final HostedOperations hosted;
     private final Runnable reload;
     private final ReaderConsent readerConsent;
     private final LiveSettings settings;
@@ -93,6 +94,7 @@ public final class NodeOperations implements Operations {
             PeerPoll peers,
             Citus citus,
             RestoreOrders restore,
+            HostedOperations hosted,
             Runnable reload) {
         this.store = agentComponents.store();
         this.voter = agentComponents.voter();
@@ -111,9 +113,9 @@ public final class NodeOperations implements Operations {
         this.errands = new Errands(
                 agentComponents.settings().source(),
                 System.getenv(),
-                Errands.programBeside(System.getProperty("java.class.path", "")),
-                this::rollouts);
+                Errands.programBeside(System.getProperty("java.class.path", "")));
         this.restore = restore;
+        this.hosted = hosted;
         this.reload = reload;
         this.readerConsent = agentComponents.addresses().readerConsent();
         this.settings = agentComponents.settings();
@@ -180,20 +182,12 @@ public final class NodeOperations implements Operations {
 
     @Override
     public ErrandAnswer run(Errand errand) {
-        ErrandAnswer answer = errands.run(errand);
-        if (errand == Errand.RUN_ROLLOUT || errand == Errand.RESUME_ROLLOUT || errand == Errand.ABORT_ROLLOUT) {
-            // the page shows the record as the loop has read it
-            wakeLoop.run();
-        }
-        return answer;
+        return errands.run(errand);
     }
 
-    private Optional<String> rollouts() {
-        return store.read() instanceof ReadAnswer.Seen(Cluster cluster)
-                ? Optional.of(Optional.ofNullable(cluster.others().get(ClusterKey.ROLLOUT))
-                        .map(Versioned::value)
-                        .orElse(""))
-                : Optional.empty();
+    @Override
+    public OperationAnswer operate(Map<String, Object> body) {
+        return hosted.give(body);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.regent.agent.restore;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.View;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.StopMode;

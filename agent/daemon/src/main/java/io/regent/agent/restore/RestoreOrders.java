@@ -7,8 +7,8 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
-import io.regent.dcs.wire.RestoreRecord;
-import io.regent.dcs.wire.RestoreRecord.Step;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord.Step;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.restapi.RestoreAnswer;
@@ -87,7 +87,7 @@ public final class RestoreOrders {
                 return running();
             }
             String what = order == RestoreOrder.REMOVE
-                    ? "remove " + record.field("remove")
+                    ? "remove " + record.removal()
                     : "%s of %s to %s%s"
                             .formatted(
                                     order.word(),
@@ -153,7 +153,7 @@ public final class RestoreOrders {
 
     private boolean isAskedFor(RestoreOrder order, RestoreRecord record) {
         MemberName me = components.settings().file().name();
-        boolean mine = record.field("member").equals(me.value());
+        boolean mine = record.isOn(me);
         return switch (order) {
             case SURVEY -> true;
             case CHECK -> mine && record.isAt(Step.CHECKING);
@@ -164,7 +164,7 @@ public final class RestoreOrders {
             case FINISH -> mine && record.isAt(Step.FINISHING);
             case PUT_BACK -> record.isAt(Step.PUTTING_BACK);
             case DISCARD -> record.isAt(Step.ABORTING);
-            case REMOVE -> !record.field("remove").isEmpty();
+            case REMOVE -> !record.removal().isEmpty();
         };
     }
 }

@@ -6,7 +6,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.WorkProgress;
@@ -59,7 +59,7 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
                 return Map.of("too_late", !exchange.putBack(id(record.id())));
             }
             case DISCARD -> exchange.discard(record.id());
-            case REMOVE -> files.remove(id(record.field("remove")));
+            case REMOVE -> files.remove(id(record.removal()));
         }
         components.turnTimer().wake();
         return Map.of();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.dcs.MemberName;
 import io.regent.dcs.backup.Catalogue;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.backup.BackupOrder;
 import java.time.Duration;
@@ -109,7 +109,7 @@ class BackupDutyTest {
     @Test
     void nor_while_a_restore_is_open_beside_it() {
         cluster.restore = RestoreRecord.begin("20270103-131500", new MemberName("pg-2"), "ann@pg-1", true)
-                .with("copy", true)
+                .restoring()
                 .at(RestoreRecord.Step.WAITING);
         cluster.pass(A_WHILE);
         assertThat(cluster.tool.orders()).isEmpty();

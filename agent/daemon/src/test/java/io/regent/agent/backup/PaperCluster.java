@@ -15,7 +15,7 @@ import io.regent.dcs.Versioned;
 import io.regent.dcs.backup.BackupNote;
 import io.regent.dcs.backup.Catalogue;
 import io.regent.dcs.backup.ClusterBackups;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.backup.Coverage.ExpectedLog;

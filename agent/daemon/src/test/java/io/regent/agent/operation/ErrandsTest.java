@@ -6,7 +6,6 @@ import io.regent.Script;
 import io.regent.restapi.Errand;
 import io.regent.restapi.ErrandAnswer.Failed;
 import io.regent.restapi.ErrandAnswer.Report;
-import io.regent.restapi.ErrandAnswer.Said;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With a script in the place of regentctl, and a file in the place of the record of roll-outs. */
+/** With a script in the place of regentctl. */
 class ErrandsTest {
 
     @TempDir
@@ -45,23 +44,11 @@ class ErrandsTest {
 
     @Test
     void it_has_the_configuration_of_the_agent_also_where_that_is_in_the_environment() throws IOException {
-        assertThat(errands("echo \"$* $PATRONI_SCOPE $KUBERNETES_SERVICE_HOST $REGENT_JAVA_OPTS\"")
-                        .run(Errand.PLAN_ROLLOUT))
-                .isEqualTo(new Said("-c /etc/regent.yml rollout plan demo 127.0.0.1"));
-    }
-
-    @Test
-    void a_rollout_is_answered_when_it_has_begun_or_was_refused() throws IOException {
-        Errands refusing = errands("echo 'Error: it is paused' >&2; exit 1");
-        var refused = new Failed("regentctl rollout run failed: exit code 1: Error: it is paused");
-        assertThat(refusing.run(Errand.RUN_ROLLOUT)).isEqualTo(refused);
-        assertThat(refusing.run(Errand.RUN_ROLLOUT)).isEqualTo(refused);
-
-        Errands errands = errands("touch '%1$s'; while [ -e '%1$s' ]; do sleep 0.1; done".formatted(record()));
-        assertThat(errands.run(Errand.RUN_ROLLOUT))
-                .isEqualTo(new Said("The roll-out is under way. It goes on when this page is closed."));
-        assertThat(errands.run(Errand.RUN_ROLLOUT))
-                .isEqualTo(new Failed("regentctl rollout run runs already, for somebody else"));
+        assertThat(errands("echo \"$* $PATRONI_SCOPE $KUBERNETES_SERVICE_HOST $REGENT_JAVA_OPTS.\"; exit 1")
+                        .run(Errand.CLUSTERS))
+                .isEqualTo(
+                        new Failed(
+                                "regentctl clusters failed: exit code 1: -c /etc/regent.yml clusters -f json demo 127.0.0.1 ."));
     }
 
     @Test
@@ -76,15 +63,10 @@ class ErrandsTest {
         return new Errands(
                 Optional.of(Path.of("/etc/regent.yml")),
                 Map.of("PATRONI_SCOPE", "demo", "KUBERNETES_SERVICE_HOST", "127.0.0.1", "REGENT_JAVA_OPTS", "-Xmx1g"),
-                program(),
-                () -> Optional.of(String.valueOf(Files.exists(record()))));
+                program());
     }
 
     private Path program() {
         return folder.resolve("regentctl");
-    }
-
-    private Path record() {
-        return folder.resolve("record");
     }
 }

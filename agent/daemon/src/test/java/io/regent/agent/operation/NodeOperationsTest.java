@@ -57,14 +57,16 @@ class NodeOperationsTest {
     void build() {
         node = new FakeNode(data);
         var nobody = new MemberClient(new ClientAccess(Optional.empty(), ClientTls.DEFAULT));
+        var peers = new PeerPoll(node.clock, node.agentComponents.keeper(), () -> nobody);
         operations = new NodeOperations(
                 node.agentComponents,
                 node.leadership,
                 node.board,
                 changes,
-                new PeerPoll(node.clock, node.agentComponents.keeper(), () -> nobody),
+                peers,
                 Citus.NONE,
                 new RestoreOrders(node.agentComponents, new LocalRestoreFiles(node.settings, node.clock)),
+                new HostedOperations(node.agentComponents, peers, node.board),
                 reloads::incrementAndGet);
     }
 

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Await;
 import io.regent.agent.fake.FakeNode;
-import io.regent.dcs.wire.RestoreRecord;
-import io.regent.dcs.wire.RestoreRecord.Step;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord.Step;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +68,8 @@ class RestoreOrdersTest {
 
     @Test
     void none_that_is_meant_for_another_member() {
-        record(begun().with("member", "somebody-else").at(Step.SWAPPING));
+        record(RestoreRecord.begin(ID, new MemberName("somebody-else"), "ann@pg-1", true)
+                .at(Step.SWAPPING));
 
         assertThat(orders.give(RestoreOrder.SWAP, "a"))
                 .isEqualTo(new RestoreAnswer.Refused(
@@ -87,7 +90,7 @@ class RestoreOrdersTest {
 
     @Test
     void a_name_from_the_store_leads_to_no_other_directory() {
-        record(RestoreRecord.NONE.with("remove", "../data"));
+        record(RestoreRecord.NONE.removing("../data", List.of()));
 
         assertThat(end(RestoreOrder.REMOVE, "a"))
                 .isEqualTo(new RestoreAnswer.Failed("'../data' is not the name of a restore, like 20270103-140500"));

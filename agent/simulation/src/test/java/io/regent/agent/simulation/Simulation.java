@@ -1,7 +1,6 @@
 package io.regent.agent.simulation;
 
 import io.regent.agent.simulation.fault.SimulatedPlan;
-import io.regent.agent.simulation.oracle.Healthy;
 import io.regent.agent.simulation.oracle.Idle;
 import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.Wiring;
@@ -32,7 +31,7 @@ final class Simulation {
             if (stage.runFor(simulatedPlan.length())) {
                 stage.heal();
                 // a cluster that takes base backups every few minutes is never idle
-                if (recovers() && !stage.world().wiring().backups()) {
+                if (stage.recovers(CALM) && !stage.world().wiring().backups()) {
                     beIdle();
                 }
             }
@@ -43,23 +42,6 @@ final class Simulation {
     /** What happened. */
     String story() {
         return stage.story();
-    }
-
-    /** Whether the cluster becomes whole in time, and stays so. */
-    private boolean recovers() {
-        long end = stage.world().now() + RECOVERY.toNanos();
-        var healthy = new Healthy();
-        while (stage.complaint().isEmpty()) {
-            boolean whole = stage.runUntil(
-                    () -> healthy.complaint(stage.world()).isEmpty(),
-                    Duration.ofNanos(end - stage.world().now()));
-            if (!whole) {
-                healthy.complaint(stage.world()).ifPresent(stage::complain);
-            } else if (!stage.runUntil(() -> healthy.complaint(stage.world()).isPresent(), CALM)) {
-                return stage.complaint().isEmpty();
-            }
-        }
-        return false;
     }
 
     private void beIdle() {

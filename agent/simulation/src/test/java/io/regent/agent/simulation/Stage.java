@@ -6,6 +6,7 @@ import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.fault.Mischief;
 import io.regent.agent.simulation.fault.SimulatedFault;
 import io.regent.agent.simulation.fault.SimulatedPlan;
+import io.regent.agent.simulation.oracle.Healthy;
 import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.Archiver;
 import io.regent.agent.simulation.world.Replication;
@@ -66,7 +67,16 @@ final class Stage implements AutoCloseable {
 
     /** Lets something happen to a node now. */
     void happen(Kind kind, MemberName node, Duration lasting) {
-        mischief.happen(new SimulatedFault(Duration.ZERO, lasting, kind, Optional.of(node), node));
+        happen(kind, node, node, lasting);
+    }
+
+    /** @param other the other end of a line, or the candidate */
+    void happen(Kind kind, MemberName node, MemberName other, Duration lasting) {
+        mischief.happen(new SimulatedFault(Duration.ZERO, lasting, kind, Optional.of(node), other));
+    }
+
+    void after(Duration wait, Runnable action) {
+        world.scheduler().after(wait, Order.WORLD, SimulatedHost.ALWAYS_RUNNING, action);
     }
 
     void heal() {
@@ -91,6 +101,21 @@ final class Stage implements AutoCloseable {
             run(enough);
         }
         return reached.getAsBoolean();
+    }
+
+    /** Whether the cluster becomes whole in time, and stays so. */
+    boolean recovers(Duration calm) {
+        long end = world.now() + Simulation.RECOVERY.toNanos();
+        var healthy = new Healthy();
+        while (complaint.isEmpty()) {
+            boolean whole = runUntil(() -> healthy.complaint(world).isEmpty(), Duration.ofNanos(end - world.now()));
+            if (!whole) {
+                healthy.complaint(world).ifPresent(this::complain);
+            } else if (!runUntil(() -> healthy.complaint(world).isPresent(), calm)) {
+                return complaint.isEmpty();
+            }
+        }
+        return false;
     }
 
     /** Looks at everything after each event. */

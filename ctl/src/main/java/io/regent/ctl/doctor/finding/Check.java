@@ -34,6 +34,7 @@ public enum Check {
 
     PAUSED(WARNING, "The cluster is paused: nobody takes over when the leader fails"),
     RESTORE_OPEN(WARNING, "A restore is neither confirmed to its end nor aborted"),
+    ROLLOUT_OPEN(NOTICE, "A rolling restart is in progress or has stopped"),
     MEMBER_SILENT(WARNING, "The REST API of a member does not answer"),
     SERVER_SILENT(WARNING, "PostgreSQL could not be asked"),
     FAILSAFE_OFF(WARNING, "The primary stops when the DCS is away"),

@@ -46,8 +46,11 @@ final class SimulatedOperator {
         configure();
     }
 
-    /** An operator who finds no store, or no settings in it, tries again when there are some. */
+    /** An operator who finds no store, or no settings in it, tries again when there are some. The changes of an open operation are left alone. */
     void configure() {
+        if (world.operations().isOpen()) {
+            return;
+        }
         String wanted = Wire.config(world.document(ttl, synchronous, paused > 0));
         if (world.stored(ClusterKey.CONFIG)
                 .filter(config -> !config.equals(wanted))

@@ -16,6 +16,7 @@ public final class BoundedLoad implements Oracle {
 
     private long[] before = new long[0];
     private long windowEnds;
+    private int operationSteps;
 
     @Override
     public Optional<String> complaint(World world) {
@@ -32,12 +33,15 @@ public final class BoundedLoad implements Oracle {
             }
         }
         before = present;
+        operationSteps = world.operations().steps().size();
         windowEnds = world.now() + WINDOW.toNanos();
         return complaint;
     }
 
-    /** A short lease has ten times as many regular turns. */
-    private static long ceiling(World world) {
-        return world.wiring().ttl() < 20 ? 2 * CEILING : CEILING;
+    /** A short lease has ten times as many regular turns, and the runner of an operation polls several times a second. */
+    private long ceiling(World world) {
+        boolean operating =
+                world.operations().isOpen() || world.operations().steps().size() > operationSteps;
+        return world.wiring().ttl() < 20 || operating ? 2 * CEILING : CEILING;
     }
 }

@@ -3,7 +3,8 @@ package io.regent.agent.simulation.oracle;
 import io.regent.agent.simulation.server.Wal;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
-import io.regent.dcs.wire.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.RolloutRun;
 import io.regent.postgres.wal.Lsn;
 import java.util.Comparator;
 import java.util.Map;
@@ -12,13 +13,14 @@ import java.util.TreeMap;
 
 /**
  * O19: an operation ends as its journal says. After an abort the primary has the old data. After a restore it continues the recovery target, and a
- * member keeps the old data. The configuration is as before. Asked when the cluster is healthy again.
+ * member keeps the old data. After a rolling restart no restart is pending. The configuration is as before. Asked when the cluster is healthy again.
  */
 public final class PromisedOutcome implements Oracle {
 
     private final Wal old;
     private final Map<String, Object> config;
     private final int earlierRestores;
+    private final long lastRollout;
 
     /** Remembers a healthy cluster. Its old data are what all members have: a failover may lose more, unless O2 forbids that. */
     public PromisedOutcome(World world) {
@@ -28,12 +30,20 @@ public final class PromisedOutcome implements Oracle {
                 .orElseThrow();
         this.config = config(world);
         this.earlierRestores = world.operations().endedRestores().size();
+        this.lastRollout = world.operations().rollout().number();
     }
 
     @Override
     public Optional<String> complaint(World world) {
         if (!config(world).equals(config)) {
             return Optional.of("O19: the operation has left the configuration " + config(world));
+        }
+        RolloutRun rollout = world.operations().rollout();
+        if (rollout.number() > lastRollout
+                && rollout.is(RolloutRun.State.DONE)
+                && world.operations().presentForRollout().stream()
+                        .anyMatch(name -> world.node(name).server().isRestartPending())) {
+            return Optional.of("O19: the rolling restart is done, and a restart is still pending");
         }
         Wal primary = wal(world.node(world.leader().orElseThrow()));
         Optional<RestoreRecord> done = world.operations().endedRestores().stream()

@@ -56,6 +56,7 @@ public final class Server {
     private boolean clientsGone;
     private boolean hung;
     private boolean outdated;
+    private boolean restartPending;
     private Optional<LoginFailure> loginFailure = Optional.empty();
     private boolean streaming;
     private boolean promoting;
@@ -248,6 +249,15 @@ public final class Server {
 
     public void hang(boolean hangs) {
         hung = hangs;
+    }
+
+    /** A setting has changed that the running postmaster cannot take over. */
+    public void changeSetting() {
+        restartPending = phase != Phase.DOWN;
+    }
+
+    public boolean isRestartPending() {
+        return restartPending;
     }
 
     public void installUpdate() {
@@ -505,6 +515,7 @@ public final class Server {
         promoting = false;
         hung = false;
         outdated = false;
+        restartPending = false;
         commits.end();
         listener.wrote("PostgreSQL is down at " + whole().wal().position() + ", "
                 + whole().state().text());

@@ -94,6 +94,13 @@ public final class ServerObservation {
         return new PostgresState.Unresponsive(role, start(server), control, reason, false);
     }
 
+    private static List<PendingRestart> pendingRestart(Server server) {
+        if (server.isOutdated()) {
+            return List.of(new PendingRestart(PendingRestart.RELEASE, "15.4", "15.5"));
+        }
+        return server.isRestartPending() ? List.of(new PendingRestart("shared_buffers", "128MB", "1GB")) : List.of();
+    }
+
     private static OffsetDateTime start(Server server) {
         return EPOCH.plusNanos(server.startedAt());
     }
@@ -127,7 +134,7 @@ public final class ServerObservation {
                 new SyncFacts(server.commits().names(), server.commits().isGiven(), CommitLevel.FLUSHED),
                 senders(server),
                 slots(server, end),
-                server.isOutdated() ? List.of(new PendingRestart(PendingRestart.RELEASE, "15.4", "15.5")) : List.of(),
+                pendingRestart(server),
                 false,
                 Optional.empty()));
     }

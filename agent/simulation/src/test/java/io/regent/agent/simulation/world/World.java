@@ -51,7 +51,7 @@ public final class World {
     private final SimulatedNetwork simulatedNetwork = new SimulatedNetwork();
     private final MemoryDcs dcs = new MemoryDcs(scheduler::now);
     private final Chronicle chronicle = new Chronicle(scheduler);
-    private final OperationLog operations = new OperationLog();
+    private final OperationLog operations = new OperationLog(chronicle);
     private final SimulatedLedger simulatedLedger = new SimulatedLedger();
     private final SortedMap<MemberName, SimulatedNode> nodes = new TreeMap<>();
     private final List<SimulatedNode> all;
@@ -82,8 +82,8 @@ public final class World {
         audit.onChange(key -> {
             storeChanges++;
             lastStoreChange = key.path();
-            if (key.equals(ClusterKey.RESTORE)) {
-                operations.changed(cluster());
+            if (key.equals(ClusterKey.RESTORE) || key.equals(ClusterKey.ROLLOUT)) {
+                operations.changed(key, cluster());
             }
             if (key.equals(ClusterKey.CONFIG) || key.equals(ClusterKey.SYNC)) {
                 lookForPromise();

@@ -1,0 +1,156 @@
+package io.regent.agent.operation;
+
+import io.regent.agent.execution.AgentComponents;
+import io.regent.agent.execution.PeerPoll;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.OperationKind;
+import io.regent.dcs.operation.OperationRecord;
+import io.regent.operation.Engine;
+import io.regent.operation.MemberCalls;
+import io.regent.operation.NewMessages;
+import io.regent.operation.model.OperationFailure;
+import io.regent.operation.model.Order;
+import io.regent.operation.model.OrderJson;
+import io.regent.operation.model.Submission;
+import io.regent.operation.rollout.RolloutPreview;
+import io.regent.restapi.OperationAnswer;
+import io.regent.restapi.StatusSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs long operations in this agent, each on a thread of its own: those ordered here, and those whose owner is gone. */
+public final class HostedOperations implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HostedOperations.class);
+
+    private final AgentHost host;
+    private final Engine engine;
+
+    /** Threads by the order that they run. */
+    private final Map<String, Thread> runners = new ConcurrentHashMap<>();
+
+    /** Between the write of an order and the start of its runner, the operation looks orphaned. */
+    private final AtomicInteger admitting = new AtomicInteger();
+
+    public HostedOperations(AgentComponents components, PeerPoll peers, StatusSource status) {
+        this.host = new AgentHost(components, peers, status);
+        this.engine = new Engine(host);
+    }
+
+    /** Answers {@code POST /operation}. */
+    OperationAnswer give(Map<String, Object> body) {
+        try {
+            if (OrderJson.PROBE.equals(body.get("order"))) {
+                return new OperationAnswer.Accessible(new MemberCalls(host)
+                        .accessible(host.read()).stream().map(MemberName::value).toList());
+            }
+            MemberName me = host.member().orElseThrow();
+            Submission submission = OrderJson.parse(body, me + "-" + host.nanos(), "api@" + me);
+            if (OrderJson.PLAN.equals(body.get("order")) && submission.order() instanceof Order.StartRollout order) {
+                RolloutPreview plan = engine.preview(order, host.read());
+                return new OperationAnswer.Plan(
+                        plan.stepNames(),
+                        Stream.of(List.of(plan.text()), plan.warnings(), plan.obstacles())
+                                .flatMap(List::stream)
+                                .collect(Collectors.joining("\n")));
+            }
+            submit(submission);
+            return new OperationAnswer.Accepted(submission.id());
+        } catch (OperationFailure failure) {
+            int status = switch (failure.reason()) {
+                case INVALID_ORDER -> 400;
+                case CLUSTER_STATE -> 409;
+                case DCS -> 503;
+            };
+            return new OperationAnswer.Rejected(status, failure.getMessage());
+        }
+    }
+
+    private void submit(Submission submission) {
+        OperationKind kind = submission.order().kind();
+        admitting.incrementAndGet();
+        try {
+            engine.submit(submission).ifPresent(execution -> {
+                LOG.info("Operation {}: order {} of {} is accepted", kind.word(), submission.id(), submission.by());
+                start(kind, execution, () -> Optional.of(execution));
+            });
+        } finally {
+            admitting.decrementAndGet();
+        }
+        // The console shows the journal as the HA cycle has read it.
+        host.components().turnTimer().look();
+    }
+
+    /** Takes over orphaned operations. Called after each HA cycle, and does not block. */
+    public void adoptOrphans() {
+        host.status()
+                .snapshot()
+                .dcs()
+                .lastRead()
+                .filter(_ -> admitting.get() == 0)
+                .ifPresent(cluster -> {
+                    for (OperationKind kind : OperationKind.values()) {
+                        OperationRecord<?> state = kind.in(cluster);
+                        if (engine.isOrphaned(state, cluster)) {
+                            start(kind, state.execution(), () -> engine.takeOver(kind, state.execution()));
+                        }
+                    }
+                });
+    }
+
+    private void start(OperationKind kind, Execution seen, Supplier<Optional<Execution>> acquire) {
+        String name = kind.word() + " " + seen.order();
+        Thread thread = host.components().clocks().monotonic().thread("operation", () -> {
+            try {
+                run(kind, seen.messageCount(), acquire);
+            } finally {
+                runners.remove(name);
+            }
+        });
+        if (runners.putIfAbsent(name, thread) == null) {
+            thread.start();
+        }
+    }
+
+    private void run(OperationKind kind, int logged, Supplier<Optional<Execution>> acquire) {
+        try {
+            Optional<Execution> mine = acquire.get();
+            if (mine.isPresent()) {
+                var log = new NewMessages(
+                        logged,
+                        text -> LOG.info("Operation {}: {}", kind.word(), text.strip()),
+                        text -> LOG.warn("Operation {}: {}", kind.word(), text));
+                engine.run(
+                        kind,
+                        mine.get(),
+                        log.andThen(execution -> execution
+                                .failure()
+                                .ifPresent(reason -> LOG.warn("Operation {} has stopped: {}", kind.word(), reason))));
+            }
+        } catch (OperationFailure failure) {
+            LOG.warn(
+                    "Operation {} is interrupted, and is retried after the next HA cycle: {}",
+                    kind.word(),
+                    failure.getMessage());
+        } catch (InterruptedException e) {
+            LOG.info("Operation {} is left to the next agent", kind.word());
+        } catch (RuntimeException e) {
+            LOG.error("Operation {} has a fault, and is retried after the next HA cycle", kind.word(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        new TreeMap<>(runners).values().forEach(Thread::interrupt);
+    }
+}

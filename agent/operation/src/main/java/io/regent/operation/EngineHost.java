@@ -1,0 +1,40 @@
+package io.regent.operation;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Precondition;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.RestAnswer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** What the engine needs of the program in which it runs. The calls to the DCS throw {@code OperationFailure} with the reason {@code DCS}. */
+public interface EngineHost {
+
+    /** What names the cluster on a command line. */
+    String clusterName();
+
+    /** The member whose agent this is; empty in {@code regentctl}. */
+    Optional<MemberName> member();
+
+    Cluster read();
+
+    /** Returns false when the precondition does not hold. */
+    boolean write(ClusterKey key, String value, Precondition precondition);
+
+    /** Returns false when the precondition does not hold. */
+    boolean delete(ClusterKey key, Precondition precondition);
+
+    /** Sends a request once. */
+    RestAnswer send(MemberRequest request, Duration timeout);
+
+    /** A monotonic clock, for time limits. */
+    long nanos();
+
+    /** The wall clock, for what people read. */
+    Instant now();
+
+    void sleep(Duration time) throws InterruptedException;
+}

@@ -1,0 +1,75 @@
+package io.regent.operation;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.operation.model.MemberStatuses;
+import io.regent.operation.restore.MemberSurvey;
+import io.regent.operation.restore.OrderReply;
+import io.regent.postgres.restore.plan.RestoreOrder;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.transport.json.Json;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The engine's requests to the REST APIs of the members. */
+public record MemberCalls(EngineHost host) {
+
+    private static final Duration PROMPTLY = Duration.ofSeconds(2);
+
+    /** A survey adds up the size of the data directory. */
+    private static final Duration SURVEY_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Map<String, String> SURVEY = Map.of("order", RestoreOrder.SURVEY.word(), "ticket", "survey");
+
+    public RestAnswer post(Cluster cluster, MemberName name, String endpoint, Map<String, ?> body, Duration timeout) {
+        return cluster.member(name)
+                .map(member -> send(
+                        member,
+                        url -> MemberRequest.to(MemberRequest.Method.POST, url, endpoint)
+                                .with(body),
+                        timeout))
+                .orElseGet(() -> new RestAnswer.Unreachable("it has no living agent"));
+    }
+
+    /** Asks all members for their status, as the next probe of a wait. */
+    public MemberStatuses probe(Cluster cluster, MemberStatuses before) {
+        var answers = new HashMap<MemberName, MemberStatuses.Status>();
+        for (Member member : cluster.members()) {
+            if (send(member, MemberRequest::status, PROMPTLY) instanceof RestAnswer.Replied replied) {
+                Json.parseObject(replied.body())
+                        .ifPresent(json -> answers.put(member.name(), MemberStatuses.Status.of(json)));
+            }
+        }
+        return before.updated(answers, cluster);
+    }
+
+    /** What each member reports of itself as a place for a restore. */
+    public List<MemberSurvey> survey(Cluster cluster) {
+        return cluster.members().stream()
+                .map(member -> MemberSurvey.of(
+                        member, OrderReply.of(post(cluster, member.name(), "restore", SURVEY, SURVEY_TIMEOUT))))
+                .toList();
+    }
+
+    /** The members that accept this host's address and credentials. They judge those before the body, so an empty order tests them without an effect. */
+    public List<MemberName> accessible(Cluster cluster) {
+        return cluster.members().stream()
+                .map(Member::name)
+                .filter(member -> post(cluster, member, "restore", Map.of("order", ""), PROMPTLY.multipliedBy(2))
+                                instanceof RestAnswer.Replied replied
+                        && replied.status() != 401
+                        && replied.status() != 403)
+                .toList();
+    }
+
+    private RestAnswer send(Member member, Function<String, MemberRequest> request, Duration timeout) {
+        return member.apiUrl()
+                .map(url -> host.send(request.apply(url), timeout))
+                .orElseGet(() -> new RestAnswer.Unreachable("it has published no api_url"));
+    }
+}

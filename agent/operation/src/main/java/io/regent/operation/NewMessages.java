@@ -1,0 +1,35 @@
+package io.regent.operation;
+
+import io.regent.dcs.operation.Execution;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Passes on each message of one order once, however often its execution is read. */
+public final class NewMessages implements Consumer<Execution> {
+
+    private final Consumer<String> info;
+    private final Consumer<String> warning;
+    private int passed;
+    private Optional<String> activity = Optional.empty();
+
+    /** @param passed how many messages to skip */
+    public NewMessages(int passed, Consumer<String> info, Consumer<String> warning) {
+        this.passed = passed;
+        this.info = info;
+        this.warning = warning;
+    }
+
+    @Override
+    public void accept(Execution execution) {
+        for (Execution.Message message : execution.messages()) {
+            if (message.number() > passed) {
+                passed = message.number();
+                (message.warning() ? warning : info).accept(message.text());
+            }
+        }
+        if (!execution.activity().equals(activity)) {
+            activity = execution.activity();
+            activity.map("     "::concat).ifPresent(info);
+        }
+    }
+}

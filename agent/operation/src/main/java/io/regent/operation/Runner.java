@@ -1,0 +1,192 @@
+package io.regent.operation;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.Precondition;
+import io.regent.dcs.Status;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.OperationRecord;
+import io.regent.dcs.wire.ConfigText;
+import io.regent.dcs.wire.Wire;
+import io.regent.operation.model.Facts;
+import io.regent.operation.model.MemberStatuses;
+import io.regent.operation.model.Move;
+import io.regent.operation.model.Operation;
+import io.regent.operation.model.OperationFailure;
+import io.regent.postgres.wal.Lsn;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Reads the cluster, asks the operation for its next move and makes it, until the operation has no work or another runner owns it. */
+final class Runner<S extends OperationRecord<S>> {
+
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(150);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(10);
+    private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(2);
+    private static final int ATTEMPTS = 5;
+
+    private final Operation<S> operation;
+    private final EngineHost host;
+    private final Execution mine;
+
+    private long savedAt;
+    private long progressAt;
+    private long reportedAt;
+    private int refusals;
+    private MemberStatuses statuses = MemberStatuses.NONE;
+
+    Runner(Operation<S> operation, EngineHost host, Execution mine) {
+        this.operation = operation;
+        this.host = host;
+        this.mine = mine;
+    }
+
+    void run(Consumer<Execution> listener) throws InterruptedException {
+        resetWait();
+        while (true) {
+            Cluster cluster = persistently(host::read);
+            S state = operation.stateIn(cluster);
+            if (!state.execution().driver().equals(mine.driver())) {
+                return;
+            }
+            listener.accept(state.execution());
+            if (!state.hasWork()) {
+                return;
+            }
+            try {
+                make(
+                        operation.next(state, new Facts(host.clusterName(), cluster, host.now(), since(progressAt))),
+                        state,
+                        cluster);
+            } catch (OperationFailure failure) {
+                if (failure.reason() != OperationFailure.Reason.DCS) {
+                    stop(state, failure.getMessage());
+                } else {
+                    awaitDcs(failure, progressAt);
+                }
+            }
+        }
+    }
+
+    private void make(Move<S> move, S state, Cluster cluster) throws InterruptedException {
+        switch (move) {
+            case Move.Save<S>(S next) -> {
+                save(state, next);
+                resetWait();
+            }
+            case Move.Stop<S>(String reason) -> stop(state, reason);
+            case Move.Wait<S>(String reason, Duration limit) -> {
+                if (since(progressAt).compareTo(limit) >= 0) {
+                    stop(state, "%s, after %d seconds".formatted(reason, limit.toSeconds()));
+                } else {
+                    pause(state, "Waiting: " + reason);
+                }
+            }
+            case Move.Working<S>(String progress) -> {
+                progressAt = host.nanos();
+                pause(state, progress);
+            }
+            case Move.Retry<S>(String reason) -> {
+                if (++refusals == ATTEMPTS) {
+                    stop(state, reason);
+                } else {
+                    host.sleep(BETWEEN_ATTEMPTS);
+                }
+            }
+            case Move.Configure<S>(var config, var then) ->
+                make(configure(config, cluster) ? then : conflict(), state, cluster);
+            case Move.ResetReplicationState<S>(var lsn, var then) ->
+                make(resetReplicationState(lsn, cluster) ? then : conflict(), state, cluster);
+            case Move.Post<S>(var member, var endpoint, var body, var timeout, var then) ->
+                make(then.apply(new MemberCalls(host).post(cluster, member, endpoint, body, timeout)), state, cluster);
+            case Move.Probe<S>(var then) -> {
+                statuses = new MemberCalls(host).probe(cluster, statuses);
+                make(then.apply(statuses), state, cluster);
+            }
+        }
+    }
+
+    private Move<S> conflict() {
+        return new Move.Wait<>("others keep changing the same key in the DCS", mine.timeout());
+    }
+
+    /** The revision is that of the reading which showed this runner as the owner, so a runner that was frozen cannot overwrite its successor. */
+    private boolean configure(Map<String, Object> config, Cluster cluster) {
+        String text = Wire.config(new DynamicConfig(config));
+        ConfigText.excess(text).ifPresent(reason -> {
+            throw OperationFailure.refused("The configuration is not stored, no member would read it: " + reason);
+        });
+        return host.write(ClusterKey.CONFIG, text, OperationJournal.unchanged(cluster.config()));
+    }
+
+    private boolean resetReplicationState(Optional<Lsn> lsn, Cluster cluster) {
+        var anyway = new Precondition.Anything();
+        return (cluster.sync().isEmpty() || host.delete(ClusterKey.SYNC, OperationJournal.unchanged(cluster.sync())))
+                && (cluster.failover().isEmpty()
+                        || host.delete(ClusterKey.FAILOVER, OperationJournal.unchanged(cluster.failover())))
+                && host.delete(ClusterKey.LEGACY_OPTIME, anyway)
+                && host.delete(ClusterKey.STATUS, anyway)
+                && (lsn.isEmpty() || host.write(ClusterKey.STATUS, Wire.status(Status.NONE.at(lsn.get())), anyway));
+    }
+
+    private void stop(S state, String reason) throws InterruptedException {
+        save(state, operation.stopped(state, reason, host.now()));
+        resetWait();
+    }
+
+    /** Outlasts a DCS outage, because a request that has taken effect must not be sent again. */
+    private void save(S basis, S next) throws InterruptedException {
+        persistently(() -> new OperationJournal<>(operation, host)
+                .update((stored, _) -> stored.equals(basis) ? Optional.of(next) : Optional.empty()));
+    }
+
+    /** Polls less often the longer a step takes. */
+    private void pause(S state, String activity) throws InterruptedException {
+        if (since(reportedAt).compareTo(BETWEEN_REPORTS) >= 0
+                && !state.execution().activity().equals(Optional.of(activity))) {
+            save(state, state.with(state.execution().busyWith(activity)));
+            reportedAt = host.nanos();
+        }
+        host.sleep(Collections.min(
+                List.of(LONGEST_PAUSE, SHORTEST_PAUSE.plus(since(savedAt).dividedBy(20)))));
+    }
+
+    private <T> T persistently(Supplier<T> call) throws InterruptedException {
+        long began = host.nanos();
+        while (true) {
+            try {
+                return call.get();
+            } catch (OperationFailure failure) {
+                awaitDcs(failure, began);
+                // Members get their full time once the DCS is back.
+                progressAt = host.nanos();
+            }
+        }
+    }
+
+    private void awaitDcs(OperationFailure failure, long began) throws InterruptedException {
+        if (failure.reason() != OperationFailure.Reason.DCS || since(began).compareTo(mine.timeout()) >= 0) {
+            throw failure;
+        }
+        host.sleep(LONGEST_PAUSE);
+    }
+
+    private void resetWait() {
+        savedAt = host.nanos();
+        progressAt = savedAt;
+        reportedAt = savedAt;
+        refusals = 0;
+        statuses = MemberStatuses.NONE;
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(host.nanos() - nanos);
+    }
+}

@@ -1,0 +1,28 @@
+package io.regent.operation.model;
+
+import io.regent.dcs.Cluster;
+import io.regent.postgres.SlotName;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Members without a key in the DCS whose replication slot the leader still retains. An operation cannot reach them, and they may return. */
+public final class AbsentMembers {
+
+    private AbsentMembers() {}
+
+    /**
+     * A line for each, to be shown before the operator is asked.
+     *
+     * @param consequence what the operation means for such a member
+     */
+    public static List<String> warnings(Cluster cluster, String consequence) {
+        Set<String> present = cluster.members().stream()
+                .map(member -> SlotName.of(member.name().value()))
+                .collect(Collectors.toSet());
+        return cluster.status().retainSlots().stream()
+                .filter(slot -> !present.contains(slot))
+                .map(slot -> "The member with the replication slot %s is absent. %s".formatted(slot, consequence))
+                .toList();
+    }
+}

@@ -1,0 +1,29 @@
+package io.regent.operation.model;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.operation.OperationKind;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One operation at a time may change the cluster; checks and plans are not subject to this.
+ *
+ * <p>No DCS write covers two keys, so two orders at the same moment can both be admitted. Each runner therefore asks again before every move: the rolling
+ * restart stops, and the restore waits until it has.
+ */
+public final class Exclusion {
+
+    private Exclusion() {}
+
+    /** Which other operation is in the way, and how to end it. */
+    public static Optional<String> obstacle(OperationKind wanted, String name, Cluster cluster) {
+        return Stream.of(OperationKind.values())
+                .filter(other -> other != wanted && other.in(cluster).isExclusive())
+                .findFirst()
+                .map(other -> switch (other) {
+                    case RESTORE -> "a restore is open; confirm or abort it first: regentctl restore " + name;
+                    case ROLLOUT ->
+                        "a rolling restart is in progress; wait for it, or abort it: regentctl rollout abort " + name;
+                });
+    }
+}

@@ -1,0 +1,58 @@
+package io.regent.operation.model;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Versioned;
+import io.regent.settings.LeaseTiming;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * All that a move may depend on, besides the state of its operation.
+ *
+ * @param name what names the cluster on a command line
+ * @param waited for how long the operation has made no progress
+ */
+public record Facts(String name, Cluster cluster, Instant now, Duration waited) {
+
+    /** The dynamic configuration. One that cannot be read must not be changed in part, so the operation fails then. */
+    public Map<String, Object> config() {
+        return readableConfig()
+                .orElseThrow(() -> OperationFailure.refused(
+                        "The DCS has no configuration of %s that can be read".formatted(name)));
+    }
+
+    public Optional<Map<String, Object>> readableConfig() {
+        return cluster.config()
+                .map(Versioned::value)
+                .filter(config -> config.excess().isEmpty())
+                .map(DynamicConfig::document);
+    }
+
+    /** The dynamic configuration with a top-level setting changed or removed. */
+    public Map<String, Object> configWith(String setting, Optional<?> value) {
+        var changed = new LinkedHashMap<>(config());
+        changed.compute(setting, (_, _) -> value.orElse(null));
+        return changed;
+    }
+
+    /** Whether every agent has had an HA cycle since the last progress. */
+    public boolean hasWaitedOneCycle() {
+        return waited.compareTo(LeaseTiming.requested(config()).loopWait().plusSeconds(2)) >= 0;
+    }
+
+    public boolean isPaused() {
+        return ClusterModes.of(cluster).paused();
+    }
+
+    public List<MemberName> members() {
+        return cluster.members().stream().map(Member::name).toList();
+    }
+}

@@ -1,0 +1,148 @@
+package io.regent.operation.model;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The members' answers to {@code GET /patroni}.
+ *
+ * @param answers of the members that are reachable
+ * @param marks the LSN of each leader when the current wait first saw it. Standbys are compared with that, because a busy primary is always ahead
+ */
+public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Long> marks) {
+
+    /** Before the first probe of a wait. */
+    public static final MemberStatuses NONE = new MemberStatuses(Map.of(), Map.of());
+
+    /** How far a standby has to be with the leader's WAL. */
+    public enum CatchUp {
+        RECEIVED,
+        /** Only then does it know the settings of its primary. */
+        REPLAYED
+    }
+
+    /** One answer. */
+    public record Status(
+            String state,
+            Optional<String> stuck,
+            Optional<String> problem,
+            Optional<String> replication,
+            long timeline,
+            long lsn,
+            long replayed,
+            int majorVersion) {
+
+        public static Status of(Map<String, Object> json) {
+            Map<?, ?> wal = json.get("xlog") instanceof Map<?, ?> map ? map : Map.of();
+            return new Status(
+                    text(json, "state").orElse("unknown"),
+                    text(json, "stuck"),
+                    text(json, "problem"),
+                    text(json, "replication_state"),
+                    number(json, "timeline"),
+                    Math.max(
+                            number(wal, "location"),
+                            Math.max(number(wal, "received_location"), number(wal, "replayed_location"))),
+                    number(wal, "replayed_location"),
+                    (int) (number(json, "server_version") / 10_000));
+        }
+
+        private static Optional<String> text(Map<?, ?> json, String field) {
+            return Optional.ofNullable(json.get(field)).map(String::valueOf);
+        }
+
+        private static long number(Map<?, ?> json, String field) {
+            return json.get(field) instanceof Number number ? number.longValue() : 0;
+        }
+
+        private boolean isRunning() {
+            return state.equals(MemberState.RUNNING.words());
+        }
+    }
+
+    /** The result of the next probe of the same wait. */
+    public MemberStatuses updated(Map<MemberName, Status> fresh, Cluster cluster) {
+        var known = new HashMap<>(marks);
+        cluster.leader()
+                .ifPresent(leader -> Optional.ofNullable(fresh.get(leader))
+                        .filter(Status::isRunning)
+                        .ifPresent(status -> known.putIfAbsent(leader, status.lsn())));
+        return new MemberStatuses(fresh, known);
+    }
+
+    /** The leader's major version of PostgreSQL. */
+    public int majorVersion(Cluster cluster) {
+        return cluster.leader()
+                .map(answers::get)
+                .map(Status::majorVersion)
+                .filter(version -> version > 0)
+                .orElseThrow(() -> OperationFailure.refused("The leader does not report its version of PostgreSQL"));
+    }
+
+    /** Why the cluster is not healthy; empty when all expected members are there, one is the leader, and the others stream and have caught up. */
+    public Optional<String> problem(Cluster cluster, List<MemberName> expected, CatchUp catchUp) {
+        return expected.stream()
+                .filter(name -> cluster.member(name).isEmpty())
+                .findFirst()
+                .map(name -> name + " has no living agent")
+                .or(() -> cluster.leaderMember()
+                        .map(leader -> problemUnder(leader.name(), cluster, catchUp))
+                        .orElse(Optional.of("there is no leader")));
+    }
+
+    private Optional<String> problemUnder(MemberName leader, Cluster cluster, CatchUp catchUp) {
+        Status leading = answers.get(leader);
+        if (leading == null || !leading.isRunning()) {
+            return Optional.of(unhealthy(leader));
+        }
+        long mark = marks.getOrDefault(leader, leading.lsn());
+        if (catchUp == CatchUp.REPLAYED && ClusterModes.of(cluster).standbyCluster()) {
+            if (leading.replication().isEmpty()) {
+                return Optional.of(leader + " receives no WAL from the other site");
+            }
+            if (leading.replayed() < mark) {
+                return Optional.of(leader + " has not caught up");
+            }
+        }
+        return cluster.members().stream()
+                .filter(member -> !member.name().equals(leader))
+                .flatMap(member -> problemOfStandby(member, leading.timeline(), mark, catchUp).stream())
+                .findFirst();
+    }
+
+    private Optional<String> problemOfStandby(Member member, long timeline, long mark, CatchUp catchUp) {
+        Status status = answers.get(member.name());
+        if (status == null || !status.isRunning() || status.stuck().isPresent()) {
+            return Optional.of(unhealthy(member.name()));
+        }
+        if (!member.tags().nostream()
+                && !status.replication().orElse("streaming").equals("streaming")) {
+            return Optional.of(member.name() + " does not stream");
+        }
+        long reached = catchUp == CatchUp.REPLAYED ? status.replayed() : status.lsn();
+        return status.timeline() == timeline && reached >= mark
+                ? Optional.empty()
+                : Optional.of(member.name() + " has not caught up");
+    }
+
+    private String unhealthy(MemberName member) {
+        Status status = answers.get(member);
+        return status == null
+                ? member + " is unreachable"
+                : "%s is not healthy (%s)%s"
+                        .formatted(
+                                member,
+                                status.state(),
+                                status.stuck()
+                                        .or(status::problem)
+                                        .map(": "::concat)
+                                        .orElse(""));
+    }
+}

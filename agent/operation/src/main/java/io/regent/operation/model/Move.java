@@ -1,0 +1,50 @@
+package io.regent.operation.model;
+
+import io.regent.dcs.MemberName;
+import io.regent.postgres.wal.Lsn;
+import io.regent.restapi.client.RestAnswer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** What the runner does next. After a move without a {@code then} it reads the cluster and asks the operation again. */
+public sealed interface Move<S> {
+
+    /** Records progress in the journal. */
+    record Save<S>(S state) implements Move<S> {}
+
+    /** Waits for a condition. The operation stops when it has made no progress for the limit. */
+    record Wait<S>(String reason, Duration limit) implements Move<S> {}
+
+    /** Waits for work that is making progress, however long it takes. */
+    record Working<S>(String progress) implements Move<S> {}
+
+    /** A request was refused for a reason that may pass. The operation stops after a few of these. */
+    record Retry<S>(String reason) implements Move<S> {}
+
+    /** Stops the operation until an operator resumes or aborts it. */
+    record Stop<S>(String reason) implements Move<S> {}
+
+    /** Replaces the dynamic configuration, unless that has changed since it was read. */
+    record Configure<S>(Map<String, Object> config, Move<S> then) implements Move<S> {}
+
+    /**
+     * Deletes the keys that hold for one WAL history only: the leader's LSN, the synchronous standbys, a requested failover.
+     *
+     * @param lsn published in their place
+     */
+    record ResetReplicationState<S>(Optional<Lsn> lsn, Move<S> then) implements Move<S> {}
+
+    /** Sends a POST request to a member. */
+    record Post<S>(
+            MemberName member,
+            String endpoint,
+            Map<String, String> body,
+            Duration timeout,
+            Function<RestAnswer, Move<S>> then)
+            implements Move<S> {}
+
+    /** Asks all members for their status, which is fresher than their keys in the DCS. */
+    record Probe<S>(Function<MemberStatuses, Move<S>> then) implements Move<S> {}
+}

@@ -1,0 +1,98 @@
+package io.regent.operation.restore;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What a member says of itself as a place for a restore.
+ *
+ * @param obstacle why its data cannot be exchanged
+ * @param tool that it has for backups
+ * @param room bytes that are free beside its data
+ * @param size bytes that its data have
+ * @param kept directories with the old data of restores
+ */
+public record MemberSurvey(
+        Member member, Optional<String> obstacle, Optional<String> tool, long room, long size, List<String> kept) {
+
+    public MemberSurvey {
+        kept = List.copyOf(kept);
+    }
+
+    /** Reads a member's answer. A member without a result has the reason as its obstacle. */
+    public static MemberSurvey of(Member member, OrderReply reply) {
+        return of(
+                member,
+                switch (reply) {
+                    case OrderReply.Done done -> done.result();
+                    case OrderReply.Running _ -> Map.of("obstacle", "It is busy");
+                    case OrderReply.Unavailable(String reason) -> Map.of("obstacle", reason);
+                    case OrderReply.Refused(String reason) -> Map.of("obstacle", reason);
+                    case OrderReply.Failed(String reason) -> Map.of("obstacle", reason);
+                });
+    }
+
+    private static MemberSurvey of(Member member, Map<?, ?> answer) {
+        return new MemberSurvey(
+                member,
+                Optional.ofNullable(answer.get("obstacle")).map(Object::toString),
+                Optional.ofNullable(answer.get("tool")).map(Object::toString),
+                answer.get("room") instanceof Number room ? room.longValue() : 0,
+                answer.get("size") instanceof Number size ? size.longValue() : 0,
+                answer.get("kept") instanceof List<?> kept
+                        ? kept.stream().map(String::valueOf).toList()
+                        : List.of());
+    }
+
+    public MemberName name() {
+        return member.name();
+    }
+
+    /** The same with no other old data than those of one restore. */
+    public MemberSurvey keeping(String id) {
+        String ending = ".*\\.before-restore-" + Pattern.quote(id) + "(\\.[^/]*)?";
+        return new MemberSurvey(
+                member,
+                obstacle,
+                tool,
+                room,
+                size,
+                kept.stream().filter(path -> path.matches(ending)).toList());
+    }
+
+    /** Why it cannot be the one that restores, and leads afterwards. */
+    public Optional<String> unfit() {
+        return obstacle.or(() -> tool.isPresent()
+                        ? Optional.empty()
+                        : Optional.of("It knows no backup tool: its file needs the section backup"))
+                .or(() -> member.tags().mayLead()
+                        ? Optional.empty()
+                        : Optional.of("Its tags do not let it lead, as the member that restores does afterwards"));
+    }
+
+    /** Whether its data fit twice, as they have to while the old ones are kept. */
+    public boolean hasRoomForCopy() {
+        return room >= size;
+    }
+
+    /**
+     * The best of those that are fit: one with room; then a standby that streams, which has the end of the log and no clients that write; then the
+     * leader.
+     */
+    public static Optional<MemberSurvey> best(List<MemberSurvey> all, Cluster cluster) {
+        return all.stream()
+                .filter(survey -> survey.unfit().isEmpty())
+                .min(Comparator.comparing((MemberSurvey survey) -> !survey.hasRoomForCopy())
+                        .thenComparing(survey -> !survey.member().isStreaming())
+                        .thenComparing(survey -> !cluster.isLedBy(survey.name()))
+                        .thenComparing(survey -> !survey.member.isRunning())
+                        .thenComparingInt(survey -> -survey.member.tags().failoverPriority())
+                        .thenComparing(MemberSurvey::name));
+    }
+}

@@ -1,0 +1,70 @@
+package io.regent.operation.restore;
+
+import io.regent.postgres.restore.plan.RestorePlan;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.summary.ProgressText;
+import io.regent.transport.json.Json;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** A member's answer to {@code POST /restore} or {@code POST /restore-test}. The same request is sent until the work has ended. */
+public sealed interface OrderReply {
+
+    /** The work has succeeded. */
+    record Done(Map<?, ?> result) implements OrderReply {
+
+        /** Of a check, a restore or a test. */
+        public RestorePlan plan() {
+            var fields = new HashMap<String, String>();
+            if (result.get("plan") instanceof Map<?, ?> plan) {
+                plan.forEach((name, value) -> fields.put(String.valueOf(name), String.valueOf(value)));
+            }
+            return RestorePlan.of(fields);
+        }
+    }
+
+    /** The work is in progress. */
+    record Running(Optional<String> progress) implements OrderReply {}
+
+    /** The member is unreachable or overloaded. */
+    record Unavailable(String reason) implements OrderReply {}
+
+    /** The state of the cluster, as the member sees it, does not allow the work. */
+    record Refused(String reason) implements OrderReply {}
+
+    /** Asking again does not help. */
+    record Failed(String reason) implements OrderReply {}
+
+    static OrderReply of(RestAnswer answer) {
+        if (!(answer instanceof RestAnswer.Replied replied)) {
+            return new Unavailable(words(answer));
+        }
+        Map<String, Object> body = Json.parseObject(replied.body()).orElse(Map.of());
+        return switch (replied.status()) {
+            case 200 ->
+                body.get("result") instanceof Map<?, ?> result
+                        ? new Done(result)
+                        : new Failed(String.valueOf(body.get("failure")));
+            case 202 ->
+                new Running(
+                        body.get("progress") instanceof Map<?, ?> progress
+                                ? ProgressText.of(progress)
+                                : Optional.empty());
+            case 409 -> new Refused(words(answer));
+            case 501 -> new Failed("Its agent knows no restore: it is Patroni, or an older Regent");
+            case 503 -> new Unavailable(words(answer));
+            default -> new Failed(words(answer));
+        };
+    }
+
+    /** Any answer, for the operator. */
+    static String words(RestAnswer answer) {
+        return switch (answer) {
+            case RestAnswer.Replied(int _, String body, var reason) ->
+                body.strip() + reason.map(": "::concat).orElse("");
+            case RestAnswer.Unreachable(String cause) -> "Its REST API is unreachable: " + cause;
+            case RestAnswer.Unanswered(String cause) -> "Its REST API has not answered: " + cause;
+        };
+    }
+}

@@ -1,0 +1,317 @@
+package io.regent.operation.restore;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberRole;
+import io.regent.dcs.WriteHold;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.RestoreRecord.Step;
+import io.regent.operation.model.Facts;
+import io.regent.operation.model.Move;
+import io.regent.postgres.restore.plan.RestoreOrder;
+import io.regent.postgres.restore.plan.RestorePlan;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The tasks of which the steps of a {@link Restore} consist, for one state and one reading of the cluster. */
+record RestoreTasks(RestoreRecord state, Facts facts) {
+
+    /** Members answer an order at once, and work on in the background. */
+    private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(15);
+
+    /**
+     * @param title unique within its step
+     * @param announced whether the operator reads the title and the time taken
+     * @param move gets the state in which this task is done
+     */
+    record Task(String title, boolean announced, Function<RestoreRecord, Move<RestoreRecord>> move) {
+
+        Task(String title, Function<RestoreRecord, Move<RestoreRecord>> move) {
+            this(title, true, move);
+        }
+    }
+
+    /** The next move of the first task that is not done, and after the last of them the change to the following state. */
+    Move<RestoreRecord> inTurn(List<Task> tasks, RestoreRecord following) {
+        return tasks.stream()
+                .filter(task -> !state.hasDone(task.title()))
+                .findFirst()
+                .map(this::move)
+                .orElseGet(() -> new Move.Save<>(following));
+    }
+
+    private Move<RestoreRecord> move(Task task) {
+        Execution execution = state.execution();
+        if (!state.task().equals(Optional.of(task.title()))) {
+            return new Move.Save<>(state.taskBegun(task.title())
+                    .with(task.announced() ? execution.stepBegun(task.title(), facts.now()) : execution));
+        }
+        return task.move().apply(state.taskDone().with(task.announced() ? execution.stepDone(facts.now()) : execution));
+    }
+
+    Task check() {
+        return new Task(
+                "Checking on %s whether %s can be brought to %s"
+                        .formatted(state.member(), facts.name(), text().target(state.target())),
+                done -> order(state.member(), RestoreOrder.CHECK, reply -> {
+                    RestorePlan plan = reply.plan();
+                    Execution reported = done.execution().say(text().plan(plan, state.capacity()));
+                    return done.with(RestoreText.uncertainEnd(plan, state.timeline(), cluster())
+                            .map(reported::warn)
+                            .orElse(reported));
+                }));
+    }
+
+    /** Without a leader, a member that has not read the write hold yet may be about to promote. */
+    Task holdWrites() {
+        return new Task(
+                "Keeping writers out",
+                done -> until(
+                        WriteHold.writer(cluster())
+                                .map(writer -> writer.name() + " may still accept writes"
+                                        + (facts.isPaused() ? ", because the cluster is paused" : ""))
+                                .or(() -> cluster().leader().isPresent() || facts.hasWaitedOneCycle()
+                                        ? Optional.empty()
+                                        : Optional.of("there is no leader")),
+                        done));
+    }
+
+    Task restore() {
+        return new Task(
+                "Restoring on " + state.member(),
+                done -> order(
+                        state.member(),
+                        RestoreOrder.RESTORE,
+                        reply -> done.with(done.execution().say(text().ready(state, reply)))));
+    }
+
+    Task pause() {
+        return new Task(
+                "Pausing the cluster",
+                done -> facts.isPaused()
+                        ? until(
+                                cluster().members().stream()
+                                        .filter(member -> !member.pause())
+                                        .findFirst()
+                                        .map(member -> member.name() + " has not noticed the pause"),
+                                done.oldDataEnded(
+                                        cluster().status().optime(), cluster().leader()))
+                        : new Move.Configure<>(facts.configWith("pause", Optional.of(true)), new Move.Save<>(state)));
+    }
+
+    Task seal() {
+        return ordered("Giving the copy a timeline of its own", state.member(), RestoreOrder.SEAL);
+    }
+
+    /** The last leader has to take part: in a pause its host keeps the virtual IP until its agent removes it. */
+    List<Task> setAside() {
+        return Stream.concat(state.lastLeader().stream(), participants())
+                .distinct()
+                .map(member -> ordered(
+                        "Stopping %s, and setting its data aside".formatted(member), member, RestoreOrder.SET_ASIDE))
+                .toList();
+    }
+
+    Task swap() {
+        return ordered(
+                "Putting the copy in the place of the data on " + state.member(), state.member(), RestoreOrder.SWAP);
+    }
+
+    /** In a pause a stopped primary starts on request, after it has acquired the leader lease. */
+    Task start() {
+        MemberName member = state.member();
+        return new Task("Starting %s as the primary".formatted(member), done -> {
+            boolean running = cluster().member(member).filter(Member::isRunning).isPresent();
+            if (cluster().leader().isPresent() && !cluster().isLedBy(member)) {
+                return awaitRelease();
+            }
+            if (WriteHold.isOn(facts.config())) {
+                return cluster().isLedBy(member) && !running
+                        ? awaitRelease()
+                        : new Move.ResetReplicationState<>(
+                                Optional.empty(),
+                                new Move.Configure<>(WriteHold.off(facts.config()), new Move.Save<>(state)));
+            }
+            if (hasPrimary()) {
+                return new Move.Save<>(done);
+            }
+            String reason = member + " does not lead";
+            return running || cluster().isLedBy(member)
+                    ? waitFor(reason)
+                    : new Move.Post<>(
+                            member,
+                            "restart",
+                            Map.of(),
+                            state.execution().timeout(),
+                            answer -> waitFor(reason + ": " + OrderReply.words(answer)));
+        });
+    }
+
+    /** Lifts the write hold and the pause. Writes an unchanged configuration too: the new revision defeats a late write of an earlier runner. */
+    Task release() {
+        return new Task(
+                "release",
+                false,
+                done -> new Move.Configure<>(
+                        WriteHold.off(state.hasPaused() ? facts.configWith("pause", Optional.empty()) : facts.config()),
+                        new Move.Save<>(done)));
+    }
+
+    /** The order also redirects the poolers, so an agent that is restarting is waited for. */
+    Task finish() {
+        return new Task(
+                "finish",
+                false,
+                done -> state.execution().members().contains(state.member())
+                        ? order(state.member(), RestoreOrder.FINISH, _ -> done)
+                        : cleanUp(RestoreOrder.FINISH, done));
+    }
+
+    /** The restoring member goes first, because only it knows whether the restored server has started. */
+    List<Task> putBack() {
+        var tasks = new ArrayList<Task>();
+        participants()
+                .forEach(member ->
+                        tasks.add(new Task("Putting the old data back on " + member, done -> putBack(member, done))));
+        if (state.mayHaveStarted()) {
+            // Members measure their replication lag against the published LSN, which may be that of the restored data
+            // by now.
+            tasks.add(new Task(
+                    "publish the old LSN",
+                    false,
+                    done -> cluster().leader().isPresent()
+                            ? awaitRelease()
+                            : new Move.ResetReplicationState<>(Optional.of(state.oldEnd()), new Move.Save<>(done))));
+        }
+        return tasks;
+    }
+
+    private Move<RestoreRecord> putBack(MemberName member, RestoreRecord done) {
+        boolean knownAbsent = cluster().member(member).isEmpty()
+                && !state.execution().members().contains(member);
+        if (knownAbsent
+                && !state.mayHaveStarted()
+                && !state.execution().members().isEmpty()) {
+            return skip(
+                    "%s has no living agent, and may have the restored data: start its agent before the next restore or check, so that it puts the old data back"
+                            .formatted(member));
+        }
+        return order(
+                member,
+                RestoreOrder.PUT_BACK,
+                reply -> Boolean.TRUE.equals(reply.result().get("too_late"))
+                        ? state.at(Step.STARTING).with(state.execution().warn(text().tooLate(member)))
+                        : done);
+    }
+
+    Task discard() {
+        return new Task(
+                "Removing the copy on " + state.member(), state.hasCopy(), done -> cleanUp(RestoreOrder.DISCARD, done));
+    }
+
+    Task awaitPrimary() {
+        boolean expected = state.keepsWritersOut() && state.hadLeader();
+        return new Task(
+                "Letting writers in",
+                expected,
+                done -> !expected
+                                || hasPrimary()
+                                || facts.isPaused()
+                                || ClusterModes.of(cluster()).standbyCluster()
+                        ? new Move.Save<>(done)
+                        : waitFor("no member accepts writes"));
+    }
+
+    List<Task> removeOldData() {
+        return state.removalMembers().stream()
+                .map(member -> ordered("Deleting on " + member, member, RestoreOrder.REMOVE))
+                .toList();
+    }
+
+    /** The restoring member, those that the operator saw when giving the order, and those that have appeared since. */
+    private Stream<MemberName> participants() {
+        return Stream.of(List.of(state.member()), state.execution().members(), facts.members())
+                .flatMap(List::stream)
+                .distinct();
+    }
+
+    /** What stays on a member that is gone is removed by its next restore. */
+    private Move<RestoreRecord> cleanUp(RestoreOrder order, RestoreRecord done) {
+        return cluster().member(state.member()).isPresent()
+                ? order(state.member(), order, _ -> done)
+                : skip("%s has no living agent, so the directory of the restore stays beside its data directory"
+                        .formatted(state.member()));
+    }
+
+    private Move<RestoreRecord> skip(String warning) {
+        return new Move.Save<>(state.taskDone().with(state.execution().warn(warning)));
+    }
+
+    private Task ordered(String title, MemberName member, RestoreOrder order) {
+        return new Task(title, done -> order(member, order, _ -> done));
+    }
+
+    /** A member answers a ticket that it knows with the result that it has, so the ticket changes with each task and each runner. */
+    private Move<RestoreRecord> order(
+            MemberName member, RestoreOrder order, Function<OrderReply.Done, RestoreRecord> then) {
+        String task = String.join(
+                " ",
+                state.execution().driver(),
+                order.word(),
+                Integer.toString(state.execution().messageCount()));
+        String ticket =
+                UUID.nameUUIDFromBytes(task.getBytes(StandardCharsets.UTF_8)).toString();
+        return new Move.Post<>(
+                member,
+                "restore",
+                Map.of("order", order.word(), "ticket", ticket),
+                ORDER_TIMEOUT,
+                answer -> switch (OrderReply.of(answer)) {
+                    case OrderReply.Done reply -> new Move.Save<>(then.apply(reply));
+                    case OrderReply.Running(var progress) ->
+                        new Move.Working<>(member + ": " + progress.orElse(order.word()));
+                    case OrderReply.Unavailable(String reason) -> waitFor(member + ": " + reason);
+                    case OrderReply.Refused(String reason) -> waitFor(member + ": " + reason);
+                    case OrderReply.Failed(String reason) -> new Move.Stop<>(member + ": " + reason);
+                });
+    }
+
+    /** A leader publishes its LSN when it releases the lease, so that has to come before a reset. */
+    private Move<RestoreRecord> awaitRelease() {
+        return waitFor(cluster().leader().orElseThrow() + " still holds the leader lease");
+    }
+
+    private Move<RestoreRecord> until(Optional<String> obstacle, RestoreRecord done) {
+        return obstacle.map(this::waitFor).orElseGet(() -> new Move.Save<>(done));
+    }
+
+    private Move<RestoreRecord> waitFor(String reason) {
+        return new Move.Wait<>(reason, state.execution().timeout());
+    }
+
+    private boolean hasPrimary() {
+        return cluster()
+                .leaderMember()
+                .filter(Member::isRunning)
+                .flatMap(Member::role)
+                .equals(Optional.of(MemberRole.PRIMARY));
+    }
+
+    private Cluster cluster() {
+        return facts.cluster();
+    }
+
+    private RestoreText text() {
+        return new RestoreText(facts.name(), state.execution().zone());
+    }
+}

@@ -1,0 +1,76 @@
+package io.regent.operation.rollout;
+
+import static io.regent.operation.model.OperationFailure.refused;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.OperationKind;
+import io.regent.dcs.operation.RolloutRun;
+import io.regent.operation.model.Exclusion;
+import io.regent.operation.model.Facts;
+import io.regent.operation.model.Order;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+
+/** Which orders a rolling restart accepts, and the state that follows from them. */
+public record RolloutAdmission(Facts facts, String by, Execution execution, IntSupplier majorVersion) {
+
+    /** The state under the order, or an {@code OperationFailure} that says why it is refused. */
+    public RolloutRun admit(Order.ForRollout order) {
+        RolloutRun last = RolloutRun.in(facts.cluster());
+        RolloutRun next = switch (order) {
+            case Order.StartRollout start -> start(start, last);
+            case Order.OnRollout _
+            when !last.isOpen() ->
+                throw refused("No roll-out of %s is under way or has stopped".formatted(facts.name()));
+            case Order.OnRollout decision ->
+                switch (decision) {
+                    case RESUME -> resume(last);
+                    case ABORT ->
+                        last.ended(RolloutRun.State.ABORTED, Optional.of(by + " has aborted the roll-out"), now());
+                };
+        };
+        return next.with(execution);
+    }
+
+    /** Refuses when no rolling restart can begin, whatever its goal. */
+    public static void refuseStart(String name, Cluster cluster) {
+        RolloutRun last = RolloutRun.in(cluster);
+        if (last.isExclusive()) {
+            throw refused("%s has begun a roll-out (%s). Follow it with regentctl rollout resume %s, or abort it"
+                    .formatted(last.lastBy(), last.what(), name));
+        }
+        List<String> hindrances = RolloutPlan.hindrances(name, cluster);
+        if (!hindrances.isEmpty()) {
+            throw refused("Nothing is rolled out: " + String.join("\n", hindrances));
+        }
+    }
+
+    private RolloutRun start(Order.StartRollout order, RolloutRun last) {
+        refuseStart(facts.name(), facts.cluster());
+        RolloutPreview preview = RolloutPreview.of(order, facts, majorVersion);
+        if (order.steps()
+                .filter(approved -> !approved.equals(preview.stepNames()))
+                .isPresent()) {
+            throw refused("Nothing is rolled out: the plan has changed since it was shown. Review it again");
+        }
+        if (preview.steps().isEmpty()) {
+            throw refused(preview.text());
+        }
+        return last.followedBy(
+                preview.goal(), preview.what(), new ParameterAssignments(order.parameters()).wayBack(facts), by, now());
+    }
+
+    private RolloutRun resume(RolloutRun last) {
+        Exclusion.obstacle(OperationKind.ROLLOUT, facts.name(), facts.cluster()).ifPresent(obstacle -> {
+            throw refused("Nothing is rolled out: " + obstacle);
+        });
+        return last.resumed(by).at(RolloutRun.Stage.PLAN);
+    }
+
+    private OffsetDateTime now() {
+        return OffsetDateTime.ofInstant(facts.now(), execution.zone());
+    }
+}

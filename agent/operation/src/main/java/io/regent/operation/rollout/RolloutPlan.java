@@ -1,0 +1,143 @@
+package io.regent.operation.rollout;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
+import io.regent.dcs.Versioned;
+import io.regent.dcs.operation.OperationKind;
+import io.regent.dcs.wire.Wire;
+import io.regent.operation.model.Exclusion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Which steps bring a cluster to where somebody wants it. */
+public final class RolloutPlan {
+
+    private RolloutPlan() {}
+
+    /**
+     * The steps after which nobody waits for a restart.
+     *
+     * @param needs of those who wait
+     * @param home who is to lead in the end; empty when that does not matter
+     */
+    public static List<RolloutStep> restarts(
+            Cluster cluster, Map<MemberName, RestartNeed> needs, Optional<MemberName> home) {
+        var steps = new ArrayList<RolloutStep>();
+        Optional<MemberName> leads = cluster.leader();
+        for (MemberName member : RestartOrder.of(cluster, needs)) {
+            if (!cluster.isLedBy(member)) {
+                steps.add(new RolloutStep.RestartStandby(member, holdsCommits(cluster, member)));
+                continue;
+            }
+            if (ClusterModes.of(cluster).standbyCluster()) {
+                steps.add(new RolloutStep.RestartStandbyLeader(member));
+                continue;
+            }
+            Optional<MemberName> successor = successor(cluster, Optional.empty());
+            boolean isFirst = needs.getOrDefault(member, RestartNeed.UNTOLD).isForPrimaryFirst();
+            if (isFirst || successor.isEmpty()) {
+                steps.add(new RolloutStep.RestartPrimary(
+                        member,
+                        isFirst ? "standbys must not have less than their primary" : "nobody else may take over"));
+            } else {
+                steps.add(new RolloutStep.SwitchOver(member, successor.get()));
+                leads = successor;
+            }
+        }
+        Optional<MemberName> last = leads;
+        home.flatMap(cluster::member)
+                .filter(member -> member.tags().mayLead())
+                .map(Member::name)
+                .filter(name -> last.isPresent() && !last.get().equals(name))
+                .ifPresent(name -> steps.add(new RolloutStep.SwitchBack(
+                        last.get(), name, ClusterModes.of(cluster).synchronous() == SynchronousMode.ON)));
+        return steps;
+    }
+
+    /** The steps after which all agents have the version. Members of Patroni stay what they are. */
+    public static List<RolloutStep> agents(Cluster cluster, String version) {
+        return Stream.concat(RestartOrder.standbys(cluster).stream(), cluster.leader().stream())
+                .flatMap(name -> cluster.member(name).stream())
+                .filter(member -> member.data().get("regent") instanceof String own && !own.equals(version))
+                .<RolloutStep>map(member -> new RolloutStep.ReplaceAgent(member.name(), version))
+                .toList();
+    }
+
+    /**
+     * Who takes over from the leader: one that may lead and has all commits, and rather one that follows the leader itself.
+     *
+     * @param preferred who does when it can
+     */
+    public static Optional<MemberName> successor(Cluster cluster, Optional<MemberName> preferred) {
+        boolean synchronous = isSynchronous(cluster);
+        return cluster.members().stream()
+                .filter(member -> !cluster.isLedBy(member.name()))
+                .filter(member -> member.tags().mayLead()
+                        && member.isRunning()
+                        && member.stuck().isEmpty())
+                .filter(member -> !synchronous || RestartOrder.isSynchronous(cluster, member.name()))
+                .min(Comparator.<Member, Boolean>comparing(member -> !preferred.equals(Optional.of(member.name())))
+                        .thenComparingInt(member -> -member.tags().failoverPriority())
+                        .thenComparing(member -> member.tags().replicatefrom().isPresent()))
+                .map(Member::name);
+    }
+
+    /**
+     * Why a roll-out cannot begin, each with what helps.
+     *
+     * @param name what names the cluster in a command line
+     */
+    public static List<String> hindrances(String name, Cluster cluster) {
+        var hindrances = new ArrayList<String>();
+        if (cluster.leaderMember().isEmpty()) {
+            hindrances.add("nobody leads %s; see why: regentctl explain".formatted(name));
+        }
+        if (ClusterModes.of(cluster).paused()) {
+            hindrances.add("%1$s is paused; end that first: regentctl resume %1$s".formatted(name));
+        }
+        Exclusion.obstacle(OperationKind.ROLLOUT, name, cluster).ifPresent(hindrances::add);
+        cluster.failover()
+                .map(Versioned::value)
+                .flatMap(FailoverRequest::scheduledAt)
+                .ifPresent(time ->
+                        hindrances.add("a switchover is scheduled for %s; call it off: regentctl flush %s switchover"
+                                .formatted(Wire.timestamp(time), name)));
+        for (Member member : cluster.members()) {
+            if (member.data().containsKey("scheduled_restart")) {
+                hindrances.add("%s has a scheduled restart; call it off: regentctl flush %s %s restart"
+                        .formatted(member.name(), name, member.name()));
+            }
+            unfit(member)
+                    .ifPresent(state -> hindrances.add(
+                            "%s is %s; see why: regentctl explain %s".formatted(member.name(), state, member.name())));
+        }
+        return hindrances;
+    }
+
+    private static Optional<String> unfit(Member member) {
+        return member.isRunning()
+                ? member.stuck().map("stuck: "::concat)
+                : Optional.of(member.state().orElse("in no known state"));
+    }
+
+    private static boolean holdsCommits(Cluster cluster, MemberName member) {
+        return RestartOrder.isSynchronous(cluster, member)
+                && isSynchronous(cluster)
+                && cluster.members().stream()
+                        .filter(other -> !cluster.isLedBy(other.name()))
+                        .filter(other -> !other.name().equals(member))
+                        .allMatch(other -> other.tags().nosync());
+    }
+
+    static boolean isSynchronous(Cluster cluster) {
+        return ClusterModes.of(cluster).synchronous() != SynchronousMode.OFF;
+    }
+}

@@ -1,0 +1,146 @@
+package io.regent.operation.rollout;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.RolloutRun;
+import io.regent.dcs.operation.Rollouts;
+import io.regent.operation.model.AbsentMembers;
+import io.regent.operation.model.Facts;
+import io.regent.operation.model.OperationFailure;
+import io.regent.operation.model.Order;
+import io.regent.postgres.catalogue.ParameterChange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a rolling restart has to do for its goal in the cluster as it is now.
+ *
+ * @param changes the parameters of the goal that differ from the configuration
+ * @param atRestart those of them that take effect at a restart only
+ */
+public record RolloutPreview(
+        RolloutRun.Goal goal, Facts facts, List<ParameterChange> changes, List<ParameterChange> atRestart) {
+
+    /** For an order, which is refused when it is invalid. The version of PostgreSQL is asked for only when it has parameters. */
+    public static RolloutPreview of(Order.StartRollout order, Facts facts, IntSupplier majorVersion) {
+        Cluster cluster = facts.cluster();
+        if (order.agents().isPresent() && (!order.parameters().isEmpty() || order.switchBack())) {
+            throw OperationFailure.invalid(
+                    "--agents goes with neither --pg nor --switch-back, roll them out one after the other");
+        }
+        if (order.switchBack() && RolloutPlan.isSynchronous(cluster)) {
+            cluster.leaderMember().filter(leader -> leader.tags().nosync()).ifPresent(leader -> {
+                throw OperationFailure.refused(
+                        "--switch-back is not allowed: %s has the tag nosync, and only a synchronous standby may take over"
+                                .formatted(leader.name()));
+            });
+        }
+        return toward(
+                new RolloutRun.Goal(
+                        order.parameters(), order.agents(), cluster.leader().filter(_ -> order.switchBack())),
+                facts,
+                majorVersion);
+    }
+
+    static RolloutPreview toward(RolloutRun.Goal goal, Facts facts, IntSupplier majorVersion) {
+        if (goal.parameters().isEmpty()) {
+            return new RolloutPreview(goal, facts, List.of(), List.of());
+        }
+        int version = majorVersion.getAsInt();
+        var assignments = new ParameterAssignments(goal.parameters());
+        assignments.refuseUnusable(facts.config(), version);
+        List<ParameterChange> changes = assignments.changes(facts.config(), version);
+        return new RolloutPreview(
+                goal,
+                facts,
+                changes,
+                changes.stream().filter(change -> change.needsRestart(version)).toList());
+    }
+
+    public List<RolloutStep> steps() {
+        if (goal.agents().isPresent()) {
+            return RolloutPlan.agents(facts.cluster(), goal.agents().get());
+        }
+        var steps = new ArrayList<>(RolloutPlan.restarts(facts.cluster(), needs(), goal.home()));
+        if (!changes.isEmpty()) {
+            steps.addFirst(new RolloutStep.Change(changes));
+        }
+        return steps;
+    }
+
+    /** By these an approved plan is recognized. */
+    public List<String> stepNames() {
+        return steps().stream().map(RolloutStep::name).toList();
+    }
+
+    /** The steps for people, with what clients notice and how long each took last time. */
+    public String text() {
+        List<RolloutStep> steps = steps();
+        if (steps.isEmpty()) {
+            return "Nothing is to be done: "
+                    + goal.agents().map("all agents of Regent are "::concat).orElse("no member waits for a restart");
+        }
+        Rollouts past = Rollouts.in(facts.cluster());
+        var text = new StringBuilder("Roll-out in %s: %s".formatted(facts.name(), what()));
+        for (int i = 0; i < steps.size(); i++) {
+            RolloutStep step = steps.get(i);
+            text.append("\n%3d. %s.\n     %s".formatted(i + 1, step.deed(), step.effect()));
+            past.lastTime(step.name())
+                    .ifPresent(
+                            seconds -> text.append(String.format(Locale.ROOT, " It took %.1f s last time.", seconds)));
+        }
+        return text.toString();
+    }
+
+    /** A line for each member that is known but absent. */
+    public List<String> warnings() {
+        return steps().isEmpty()
+                ? List.of()
+                : AbsentMembers.warnings(
+                        facts.cluster(), "It takes no part; check it with regentctl list when it returns.");
+    }
+
+    /** A line for each reason why it would be refused. */
+    public List<String> obstacles() {
+        return steps().isEmpty()
+                ? List.of()
+                : RolloutPlan.hindrances(facts.name(), facts.cluster()).stream()
+                        .map("It cannot begin now: "::concat)
+                        .toList();
+    }
+
+    /** The goal in words. */
+    String what() {
+        return goal.agents()
+                .map("agents "::concat)
+                .orElseGet(() -> Stream.concat(
+                                Stream.of(new RestartNeed(changes)).filter(_ -> !changes.isEmpty()),
+                                RestartNeed.in(facts.cluster()).values().stream())
+                        .map(RestartNeed::words)
+                        .distinct()
+                        .collect(Collectors.joining(", ")));
+    }
+
+    /** The pending restarts once the parameters are changed. */
+    private Map<MemberName, RestartNeed> needs() {
+        Map<MemberName, RestartNeed> needs = new LinkedHashMap<>(RestartNeed.in(facts.cluster()));
+        if (!atRestart.isEmpty()) {
+            facts.members().forEach(name -> needs.merge(name, new RestartNeed(atRestart), RolloutPreview::together));
+        }
+        return needs;
+    }
+
+    private static RestartNeed together(RestartNeed now, RestartNeed coming) {
+        var changes = new ArrayList<>(now.changes());
+        changes.removeIf(old ->
+                coming.changes().stream().anyMatch(change -> change.name().equals(old.name())));
+        changes.addAll(coming.changes());
+        return new RestartNeed(changes);
+    }
+}

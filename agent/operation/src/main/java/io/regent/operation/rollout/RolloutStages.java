@@ -1,0 +1,318 @@
+package io.regent.operation.rollout;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.RecordedStep;
+import io.regent.dcs.operation.RecordedStep.Action;
+import io.regent.dcs.operation.RolloutRun;
+import io.regent.dcs.operation.RolloutRun.Stage;
+import io.regent.operation.model.Facts;
+import io.regent.operation.model.MemberStatuses;
+import io.regent.operation.model.MemberStatuses.CatchUp;
+import io.regent.operation.model.Move;
+import io.regent.postgres.catalogue.ParameterChange;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.client.RestAnswer.Replied;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The move of each stage of a {@link Rollout}, for one state and one reading of the cluster. */
+record RolloutStages(RolloutRun run, Facts facts) {
+
+    /** An agent is replaced by a person, who may have other hosts to attend to first. */
+    private static final Duration BY_HAND = Duration.ofHours(1);
+
+    private static final Duration LEAST_REQUEST_TIMEOUT = Duration.ofMinutes(1);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
+
+    Move<RolloutRun> plan() {
+        return whenHealthy(CatchUp.RECEIVED, timeout(), statuses -> {
+            RolloutPreview preview = RolloutPreview.toward(run.goal(), facts, () -> statuses.majorVersion(cluster()));
+            return new Move.Save<>(run.planned(
+                            preview.steps().stream().map(RolloutStep::recorded).toList(),
+                            preview.atRestart().stream()
+                                    .map(ParameterChange::name)
+                                    .toList())
+                    .with(run.execution().withMembers(facts.members()))
+                    .at(Stage.PREPARE));
+        });
+    }
+
+    /** A standby can start with a lower limit only after it has replayed that its primary has it. */
+    Move<RolloutRun> prepare(RecordedStep step) {
+        boolean lowersLimit = (step.action() == Action.RESTART_STANDBY
+                        || (step.action() == Action.RESTART_LEADER && isStandbyCluster()))
+                && cluster()
+                        .member(step.member())
+                        .map(RestartNeed::of)
+                        .filter(RestartNeed::isForPrimaryFirst)
+                        .isPresent();
+        return whenHealthy(
+                lowersLimit ? CatchUp.REPLAYED : CatchUp.RECEIVED,
+                timeout(),
+                _ -> objection(step)
+                        .orElseGet(() -> new Move.Save<>(run.stepBegun(now(), synchronousStandbys())
+                                .with(run.execution().stepBegun(TIME.format(now()) + "  " + step.what(), facts.now()))
+                                .at(Stage.ACT))));
+    }
+
+    Move<RolloutRun> act(RecordedStep step) {
+        return objection(step).orElseGet(() -> switch (step.action()) {
+            case CHANGE_PARAMETERS ->
+                new Move.Configure<>(
+                        new ParameterAssignments(run.goal().parameters()).appliedTo(facts.config()),
+                        new Move.Save<>(run.parametersChanged().at(Stage.VERIFY)));
+            // The member itself refuses when it has been promoted since this reading.
+            case RESTART_STANDBY -> restart(step.member(), Map.of("role", "replica"));
+            case RESTART_LEADER -> restart(step.member(), Map.of());
+            case SWITCH_OVER -> switchOver(step.candidate());
+            case SWITCH_BACK -> switchBack(step.candidate());
+            case REPLACE_AGENT ->
+                acted(run.execution()
+                        .say("     Install %s on the host of %s%s and run there, as root: regent --replace"
+                                .formatted(
+                                        run.goal().agents().orElseThrow(),
+                                        step.member(),
+                                        cluster()
+                                                .member(step.member())
+                                                .flatMap(Member::address)
+                                                .map(address -> " (%s)".formatted(address.host()))
+                                                .orElse(""))));
+        });
+    }
+
+    Move<RolloutRun> verify(RecordedStep step) {
+        return switch (step.action()) {
+            // A member that overrides a parameter in its own file never reports a pending restart.
+            case CHANGE_PARAMETERS ->
+                allReportPendingRestart() || facts.hasWaitedOneCycle()
+                        ? done(Stage.PLAN)
+                        : new Move.Wait<>("not all members report a pending restart", BY_HAND);
+            case RESTART_STANDBY ->
+                doneUnless(
+                        timeout(),
+                        stillPending(step.member())
+                                .or(() -> unless(
+                                        synchronousStandbys() >= step.synchronousBefore(),
+                                        "commits have fewer synchronous standbys than before")));
+            case RESTART_LEADER -> doneUnless(timeout(), stillPending(step.member()));
+            case SWITCH_OVER ->
+                doneUnless(
+                        timeout(),
+                        unless(!cluster().isLedBy(step.member()), step.member() + " is still the leader")
+                                .or(() -> stillPending(step.member())));
+            case SWITCH_BACK ->
+                doneUnless(
+                        timeout(),
+                        unless(cluster().isLedBy(step.candidate()), step.candidate() + " is not the leader"));
+            case REPLACE_AGENT -> {
+                Optional<String> version = cluster()
+                        .member(step.member())
+                        .map(member -> member.data().get("regent"))
+                        .map(String::valueOf);
+                yield doneUnless(
+                        BY_HAND,
+                        unless(
+                                version.equals(run.goal().agents()),
+                                "%s still has the agent %s"
+                                        .formatted(step.member(), version.orElse("of another product"))));
+            }
+        };
+    }
+
+    /** A member that has appeared since the plan may have a pending restart. */
+    Move<RolloutRun> finish() {
+        if (!run.execution().members().containsAll(facts.members())) {
+            return new Move.Save<>(run.at(Stage.PLAN));
+        }
+        return new Move.Save<>(run.ended(RolloutRun.State.DONE, Optional.empty(), now()));
+    }
+
+    /** What to do in place of the step, when the cluster is not the one for which it was planned. */
+    private Optional<Move<RolloutRun>> objection(RecordedStep step) {
+        if (facts.isPaused()) {
+            return Optional.of(new Move.Wait<>(facts.name() + " is paused", timeout()));
+        }
+        if (cluster().leader().isEmpty()
+                || !facts.members().containsAll(run.execution().members())) {
+            return Optional.of(new Move.Save<>(run.at(Stage.PLAN)));
+        }
+        boolean rolesFit = switch (step.action()) {
+            case RESTART_STANDBY -> !cluster().isLedBy(step.member());
+            case RESTART_LEADER, SWITCH_OVER -> cluster().isLedBy(step.member());
+            case CHANGE_PARAMETERS, SWITCH_BACK, REPLACE_AGENT -> true;
+        };
+        return unless(rolesFit, "The leader is %s now, so the remaining steps are planned again".formatted(leader()))
+                .map(message ->
+                        new Move.Save<>(run.with(run.execution().say(message)).at(Stage.PLAN)));
+    }
+
+    /** The sentences that are matched here are Patroni's. */
+    private Move<RolloutRun> restart(MemberName member, Map<String, String> conditions) {
+        return post(member, "restart", conditions, run.execution(), refusal -> {
+            if (refusal.body().contains("still starting")) {
+                return acted(run.execution());
+            }
+            String reason = "%s did not restart: %s".formatted(member, words(refusal));
+            return refusal.body().contains("conditions are not satisfied")
+                    ? new Move.Retry<>(reason)
+                    : new Move.Stop<>(reason);
+        });
+    }
+
+    private Move<RolloutRun> switchBack(MemberName home) {
+        if (cluster().isLedBy(home)) {
+            return acted(run.execution());
+        }
+        return new AllSynchronous(run, facts)
+                .raiseFor(home)
+                .orElseGet(() -> whenHealthy(
+                        CatchUp.RECEIVED,
+                        timeout(),
+                        _ -> RolloutPlan.successor(cluster(), Optional.of(home)).equals(Optional.of(home))
+                                ? switchOver(home)
+                                : new Move.Wait<>(home + " is not eligible for promotion", timeout())));
+    }
+
+    /** The leader refuses a candidate that was slow to answer, so the request is repeated. */
+    private Move<RolloutRun> switchOver(MemberName planned) {
+        return RolloutPlan.successor(cluster(), Optional.of(planned))
+                .map(candidate -> {
+                    var request = new LinkedHashMap<String, String>();
+                    request.put("leader", leader().value());
+                    request.put("candidate", candidate.value());
+                    Execution reported = candidate.equals(planned)
+                            ? run.execution()
+                            : run.execution()
+                                    .say("     %s is not eligible for promotion now, so the candidate is %s"
+                                            .formatted(planned, candidate));
+                    return post(
+                            leader(),
+                            "switchover",
+                            request,
+                            reported,
+                            refusal -> new Move.Retry<>(
+                                    "the switchover to %s has failed: %s".formatted(candidate, words(refusal))));
+                })
+                .orElseGet(() -> new Move.Retry<>("no standby is eligible for a switchover from " + leader()));
+    }
+
+    /** A request without an answer may have taken effect. It is verified, and never sent again. */
+    private Move<RolloutRun> post(
+            MemberName member,
+            String endpoint,
+            Map<String, String> body,
+            Execution reported,
+            Function<Replied, Move<RolloutRun>> whenRefused) {
+        return new Move.Post<>(
+                member,
+                endpoint,
+                body,
+                Collections.max(List.of(timeout(), LEAST_REQUEST_TIMEOUT)),
+                answer -> switch (answer) {
+                    case Replied replied -> replied.status() == 200 ? acted(reported) : whenRefused.apply(replied);
+                    case RestAnswer.Unreachable(String cause) ->
+                        new Move.Retry<>("%s is unreachable: %s".formatted(member, cause));
+                    case RestAnswer.Unanswered(String cause) ->
+                        acted(reported.warn(
+                                "%s has not answered the request for a %s: %s".formatted(member, endpoint, cause)));
+                });
+    }
+
+    private static String words(Replied refusal) {
+        return "%s (%d)".formatted(refusal.reason().orElse(refusal.body()), refusal.status());
+    }
+
+    private boolean allReportPendingRestart() {
+        List<String> expected = run.restartParameters();
+        return expected.isEmpty()
+                || cluster().members().stream()
+                        .allMatch(member -> RestartNeed.of(member).changes().stream()
+                                .anyMatch(change -> expected.contains(change.name())));
+    }
+
+    /** A pending restart that the step should have cleared. A standby keeps a limit that its primary has yet to lower. */
+    private Optional<String> stillPending(MemberName member) {
+        boolean leads = cluster().isLedBy(member);
+        return cluster()
+                .member(member)
+                .filter(Member::pendingRestart)
+                .map(RestartNeed::of)
+                .filter(need -> leads
+                        || !need.isLeftToPrimary()
+                        || cluster()
+                                .leaderMember()
+                                .filter(Member::pendingRestart)
+                                .isEmpty())
+                .map(need -> leads && isStandbyCluster() && need.isLeftToPrimary()
+                        ? "%s must not have less than its primary (%s), roll it out at the other site first"
+                                .formatted(member, need.words())
+                        : "%s still has a pending restart (%s)".formatted(member, need.words()));
+    }
+
+    private Move<RolloutRun> whenHealthy(
+            CatchUp catchUp, Duration limit, Function<MemberStatuses, Move<RolloutRun>> then) {
+        return new Move.Probe<>(
+                statuses -> statuses.problem(cluster(), run.execution().members(), catchUp)
+                        .<Move<RolloutRun>>map(problem -> new Move.Wait<>(problem, limit))
+                        .orElseGet(() -> then.apply(statuses)));
+    }
+
+    private Move<RolloutRun> doneUnless(Duration limit, Optional<String> missing) {
+        return whenHealthy(
+                CatchUp.RECEIVED,
+                limit,
+                _ -> missing.isPresent() ? new Move.Wait<>(missing.get(), limit) : done(Stage.PREPARE));
+    }
+
+    private Move<RolloutRun> acted(Execution reported) {
+        return new Move.Save<>(run.with(reported).at(Stage.VERIFY));
+    }
+
+    private Move<RolloutRun> done(Stage next) {
+        return new Move.Save<>(run.stepEnded(
+                        RecordedStep.State.DONE, Optional.of(run.execution().stepSeconds(facts.now())))
+                .with(run.execution().stepDone(facts.now()))
+                .at(next));
+    }
+
+    private static Optional<String> unless(boolean holds, String text) {
+        return holds ? Optional.empty() : Optional.of(text);
+    }
+
+    private int synchronousStandbys() {
+        return (int) facts.members().stream()
+                .filter(member -> RestartOrder.isSynchronous(cluster(), member))
+                .count();
+    }
+
+    private boolean isStandbyCluster() {
+        return ClusterModes.of(cluster()).standbyCluster();
+    }
+
+    private MemberName leader() {
+        return cluster().leader().orElseThrow();
+    }
+
+    private Cluster cluster() {
+        return facts.cluster();
+    }
+
+    private Duration timeout() {
+        return run.execution().timeout();
+    }
+
+    private OffsetDateTime now() {
+        return OffsetDateTime.ofInstant(facts.now(), run.execution().zone());
+    }
+}

@@ -1,0 +1,127 @@
+package io.regent.operation.rollout;
+
+import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.RecordedStep;
+import io.regent.postgres.catalogue.ParameterChange;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** One step of a roll-out, after which the cluster is whole again. */
+public sealed interface RolloutStep {
+
+    /** The settings that all members share are changed. */
+    record Change(List<ParameterChange> changes) implements RolloutStep {
+
+        public Change {
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /**
+     * A standby restarts.
+     *
+     * @param holdsCommits whether commits have nobody else to wait for
+     */
+    record RestartStandby(MemberName member, boolean holdsCommits) implements RolloutStep {}
+
+    /**
+     * The primary restarts, and leads on.
+     *
+     * @param reason why nobody takes over from it
+     */
+    record RestartPrimary(MemberName member, String reason) implements RolloutStep {}
+
+    /** The leader of a standby cluster restarts, and leads on: a switchover would leave its server as it is. */
+    record RestartStandbyLeader(MemberName member) implements RolloutStep {}
+
+    /** The former primary restarts as a standby. */
+    record SwitchOver(MemberName from, MemberName to) implements RolloutStep {}
+
+    /**
+     * The lead goes back to who had it at first.
+     *
+     * @param chosenOnly whether only the standbys may take over that the leader has chosen to be synchronous
+     */
+    record SwitchBack(MemberName from, MemberName to, boolean chosenOnly) implements RolloutStep {}
+
+    /** Somebody replaces the agent on the member's host. */
+    record ReplaceAgent(MemberName member, String version) implements RolloutStep {}
+
+    /** What is done to whom, by which the same step of another roll-out is found. */
+    default String name() {
+        return switch (this) {
+            case Change _ -> "settings";
+            case RestartStandby(MemberName member, boolean _) -> "restart standby " + member;
+            case RestartPrimary(MemberName member, String _) -> "restart primary " + member;
+            case RestartStandbyLeader(MemberName member) -> "restart standby leader " + member;
+            case SwitchOver(MemberName from, MemberName to) -> "switchover %s %s".formatted(from, to);
+            case SwitchBack(MemberName from, MemberName to, boolean _) -> "switchover %s %s".formatted(from, to);
+            case ReplaceAgent(MemberName member, String _) -> "agent " + member;
+        };
+    }
+
+    /** What is done, for people. */
+    default String deed() {
+        return switch (this) {
+            case Change(List<ParameterChange> changes) ->
+                "Change the settings of all members: "
+                        + changes.stream().map(RestartNeed::words).collect(Collectors.joining(", "));
+            case RestartStandby(MemberName member, boolean _) -> "Restart %s, a standby".formatted(member);
+            case RestartPrimary(MemberName member, String reason) ->
+                "Restart %s, the primary, in its place: %s".formatted(member, reason);
+            case RestartStandbyLeader(MemberName member) -> "Restart %s, the standby leader".formatted(member);
+            case SwitchOver(MemberName from, MemberName to) ->
+                "Switch over from %s to %s; %s restarts as a standby".formatted(from, to, from);
+            case SwitchBack(MemberName from, MemberName to, boolean _) ->
+                "Switch back from %s to %s".formatted(from, to);
+            case ReplaceAgent(MemberName member, String version) ->
+                "Replace the agent of %s by %s".formatted(member, version);
+        };
+    }
+
+    /** What clients notice. */
+    default String effect() {
+        return switch (this) {
+            case Change _, ReplaceAgent _ -> "Clients notice nothing.";
+            case RestartStandby(MemberName member, boolean holdsCommits) ->
+                "Connections to %s end. %s"
+                        .formatted(
+                                member,
+                                holdsCommits
+                                        ? "Commits may wait until it is back, for no other standby is synchronous."
+                                        : "Writers notice nothing.");
+            case RestartPrimary(MemberName member, String _) ->
+                "Connections to %s end, and nobody can write until it is back.".formatted(member);
+            case RestartStandbyLeader(MemberName member) ->
+                "Connections to %s end, and nothing comes from the other site until it is back.".formatted(member);
+            case SwitchOver(MemberName from, MemberName _) -> ofSwitchover(from);
+            case SwitchBack(MemberName from, MemberName to, boolean chosenOnly) ->
+                ofSwitchover(from)
+                        + (chosenOnly
+                                ? " If %s is no synchronous standby, commits wait for all standbys until it leads."
+                                        .formatted(to)
+                                : "");
+        };
+    }
+
+    private static String ofSwitchover(MemberName from) {
+        return "Connections to %s end, and nobody can write for a moment.".formatted(from);
+    }
+
+    /** The step for the journal. */
+    default RecordedStep recorded() {
+        return switch (this) {
+            case Change _ -> recorded(RecordedStep.Action.CHANGE_PARAMETERS);
+            case RestartStandby step -> recorded(RecordedStep.Action.RESTART_STANDBY, step.member());
+            case RestartPrimary step -> recorded(RecordedStep.Action.RESTART_LEADER, step.member());
+            case RestartStandbyLeader step -> recorded(RecordedStep.Action.RESTART_LEADER, step.member());
+            case SwitchOver step -> recorded(RecordedStep.Action.SWITCH_OVER, step.from(), step.to());
+            case SwitchBack step -> recorded(RecordedStep.Action.SWITCH_BACK, step.from(), step.to());
+            case ReplaceAgent step -> recorded(RecordedStep.Action.REPLACE_AGENT, step.member());
+        };
+    }
+
+    private RecordedStep recorded(RecordedStep.Action action, MemberName... members) {
+        return RecordedStep.planned(name(), deed(), action, List.of(members));
+    }
+}

@@ -1,0 +1,203 @@
+package io.regent.operation.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Versioned;
+import io.regent.dcs.wire.ClusterReader;
+import io.regent.transport.json.Json;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Who restarts when, and who takes over from the primary. The leader is pg-1. */
+class RolloutPlanTest {
+
+    private static final MemberName PG_1 = new MemberName("pg-1");
+
+    private final Map<String, Map<String, Object>> members = new LinkedHashMap<>();
+    private final Map<ClusterKey, Versioned<String>> keys = new HashMap<>();
+
+    RolloutPlanTest() {
+        key("leader", "pg-1");
+        key("config", "{}");
+        for (String name : List.of("pg-1", "pg-2", "pg-3")) {
+            members.put(name, new LinkedHashMap<>(Map.of("state", "running", "regent", "1.0")));
+        }
+    }
+
+    /** All members wait for the same. */
+    static Stream<Arguments> orders() {
+        return Stream.of(
+                arguments(
+                        "a setting of each server for itself",
+                        Map.of("shared_buffers", "1GB->2GB"),
+                        List.of("restart standby pg-2", "restart standby pg-3", "switchover pg-1 pg-2")),
+                arguments(
+                        "a release that was installed",
+                        Map.of("server_version", "15.18->15.20"),
+                        List.of("restart standby pg-2", "restart standby pg-3", "switchover pg-1 pg-2")),
+                arguments(
+                        "no reason told",
+                        Map.of(),
+                        List.of("restart standby pg-2", "restart standby pg-3", "switchover pg-1 pg-2")),
+                arguments(
+                        "more connections",
+                        Map.of("max_connections", "100->200"),
+                        List.of("restart standby pg-2", "restart standby pg-3", "switchover pg-1 pg-2")),
+                arguments(
+                        "fewer connections",
+                        Map.of("max_connections", "200->100"),
+                        List.of("restart primary pg-1", "restart standby pg-2", "restart standby pg-3")),
+                arguments(
+                        "fewer connections, and a setting of each server for itself",
+                        Map.of("max_connections", "200->100", "shared_buffers", "1GB->2GB"),
+                        List.of(
+                                "restart standby pg-2",
+                                "restart primary pg-1",
+                                "restart standby pg-2",
+                                "restart standby pg-3")),
+                arguments(
+                        "fewer connections and more workers",
+                        Map.of("max_connections", "200->100", "max_worker_processes", "8->16"),
+                        List.of(
+                                "restart standby pg-2",
+                                "restart standby pg-3",
+                                "restart primary pg-1",
+                                "restart standby pg-2",
+                                "restart standby pg-3")));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("orders")
+    void what_changes_tells_who_is_first(String change, Map<String, String> values, List<String> expected) {
+        members.keySet().forEach(name -> pending(name, values));
+
+        assertThat(plan()).isEqualTo(expected);
+    }
+
+    @Test
+    void standbys_that_wait_alone_restart_alone() {
+        pending("pg-3", Map.of("max_connections", "200->100"));
+
+        assertThat(plan()).containsExactly("restart standby pg-3");
+    }
+
+    @Test
+    void a_standby_restarts_before_the_one_that_it_streams_from() {
+        members.keySet().forEach(name -> pending(name, Map.of()));
+        tag("pg-3", "replicatefrom", "pg-2");
+
+        assertThat(plan()).containsExactly("restart standby pg-3", "restart standby pg-2", "switchover pg-1 pg-2");
+    }
+
+    @Test
+    void a_synchronous_standby_is_last_and_takes_over() {
+        members.keySet().forEach(name -> pending(name, Map.of()));
+        key("config", "{\"synchronous_mode\":true}");
+        key("sync", "{\"leader\":\"pg-1\",\"sync_standby\":\"pg-2\"}");
+
+        assertThat(plan()).containsExactly("restart standby pg-3", "restart standby pg-2", "switchover pg-1 pg-2");
+    }
+
+    @Test
+    void a_primary_restarts_in_its_place_when_nobody_may_take_over() {
+        pending("pg-1", Map.of("max_connections", "100->200"));
+        tag("pg-2", "nofailover", true);
+        tag("pg-3", "failover_priority", 0);
+
+        assertThat(RolloutPlan.restarts(cluster(), RestartNeed.in(cluster()), Optional.of(PG_1)))
+                .containsExactly(new RolloutStep.RestartPrimary(PG_1, "nobody else may take over"));
+    }
+
+    @Test
+    void the_leader_of_a_standby_cluster_restarts_in_its_place() {
+        key("config", "{\"standby_cluster\":{\"host\":\"127.0.0.1\"}}");
+        pending("pg-1", Map.of("max_connections", "100->200"));
+        pending("pg-2", Map.of("max_connections", "100->200"));
+
+        assertThat(plan()).containsExactly("restart standby pg-2", "restart standby leader pg-1");
+    }
+
+    @Test
+    void the_lead_goes_back_on_request_also_when_only_that_is_left() {
+        pending("pg-1", Map.of());
+        assertThat(names(RolloutPlan.restarts(cluster(), RestartNeed.in(cluster()), Optional.of(PG_1))))
+                .containsExactly("switchover pg-1 pg-2", "switchover pg-2 pg-1");
+
+        member("pg-1").remove("pending_restart");
+        key("leader", "pg-3");
+        assertThat(names(RolloutPlan.restarts(cluster(), Map.of(), Optional.of(PG_1))))
+                .containsExactly("switchover pg-3 pg-1");
+    }
+
+    @Test
+    void agents_of_another_version_are_replaced_the_leaders_last() {
+        member("pg-3").remove("regent");
+
+        assertThat(names(RolloutPlan.agents(cluster(), "1.1"))).containsExactly("agent pg-2", "agent pg-1");
+        assertThat(RolloutPlan.agents(cluster(), "1.0")).isEmpty();
+    }
+
+    @Test
+    void what_speaks_against_a_beginning_is_told_with_what_helps() {
+        assertThat(RolloutPlan.hindrances("demo", cluster())).isEmpty();
+
+        key("config", "{\"pause\":true}");
+        key("failover", "{\"leader\":\"pg-1\",\"scheduled_at\":\"2030-01-01T10:00:00+00:00\"}");
+        member("pg-2").put("state", "stopped");
+        member("pg-3").put("scheduled_restart", Map.of("schedule", "2030-01-01T10:00:00+00:00"));
+
+        assertThat(RolloutPlan.hindrances("demo", cluster()))
+                .containsExactly(
+                        "demo is paused; end that first: regentctl resume demo",
+                        "a switchover is scheduled for 2030-01-01T10:00:00+00:00; call it off: regentctl flush demo"
+                                + " switchover",
+                        "pg-2 is stopped; see why: regentctl explain pg-2",
+                        "pg-3 has a scheduled restart; call it off: regentctl flush demo pg-3 restart");
+    }
+
+    private List<String> plan() {
+        return names(RolloutPlan.restarts(cluster(), RestartNeed.in(cluster()), Optional.empty()));
+    }
+
+    private static List<String> names(List<RolloutStep> steps) {
+        return steps.stream().map(RolloutStep::name).toList();
+    }
+
+    private Map<String, Object> member(String name) {
+        return Objects.requireNonNull(members.get(name), name);
+    }
+
+    private void pending(String member, Map<String, String> values) {
+        var reasons = new LinkedHashMap<String, Object>();
+        values.forEach((name, change) -> reasons.put(
+                name, Map.of("old_value", change.split("->", 2)[0], "new_value", change.split("->", 2)[1])));
+        member(member).put("pending_restart", true);
+        member(member).put("pending_restart_reason", reasons);
+    }
+
+    private void tag(String member, String name, Object value) {
+        member(member).put("tags", Map.of(name, value));
+    }
+
+    private void key(String path, String value) {
+        keys.put(new ClusterKey(path), new Versioned<>(value, 1));
+    }
+
+    private Cluster cluster() {
+        members.forEach((name, data) -> key("members/" + name, Json.compact(data)));
+        return ClusterReader.read(keys, 1);
+    }
+}

@@ -1,0 +1,246 @@
+package io.regent.ctl.command;
+
+import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.Operator;
+import io.regent.ctl.session.RecordedCluster;
+import io.regent.ctl.session.Refusal;
+import io.regent.ctl.session.Terminal;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.OperationKind;
+import io.regent.dcs.operation.OperationRecord;
+import io.regent.dcs.operation.OperationStatus;
+import io.regent.dcs.operation.RolloutRun;
+import io.regent.operation.Engine;
+import io.regent.operation.MemberCalls;
+import io.regent.operation.NewMessages;
+import io.regent.operation.model.OperationFailure;
+import io.regent.operation.model.Order;
+import io.regent.operation.model.OrderJson;
+import io.regent.operation.model.Submission;
+import io.regent.operation.restore.OrderReply;
+import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.transport.json.Json;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Submits orders to an agent and prints their progress. Where no agent can run an operation, it runs the same engine in this process. */
+final class OperationClient {
+
+    private static final Duration POLL = Duration.ofMillis(300);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The agent surveys all members before it admits a restore. */
+    private static final Duration ORDER_TIMEOUT = Duration.ofMinutes(5);
+
+    private final OperationKind kind;
+    private final Duration timeout;
+    private final CtlHost host;
+    private final Terminal terminal;
+    private final Optional<String> localAgent;
+
+    /** The last order that the operator knows of. */
+    private String known;
+
+    /** @param shown the reading on which the operator decides */
+    OperationClient(
+            OperationKind kind,
+            RecordedCluster recorded,
+            Cluster shown,
+            Duration timeout,
+            CommandContext commandContext) {
+        this.kind = kind;
+        this.timeout = timeout;
+        this.host = new CtlHost(recorded, commandContext);
+        this.terminal = commandContext.terminal();
+        this.localAgent = commandContext.config().memberUrl();
+        this.known = kind.in(shown).execution().order();
+    }
+
+    /** Refuses an order that would not be admitted, before the operator is asked. */
+    void check(Order order, Cluster cluster) {
+        new Engine(host).check(submission(order), cluster);
+    }
+
+    /** Gives an order, and returns the cluster when the operation has ended, has stopped, or waits for a decision. */
+    Cluster carryOut(Order order) {
+        Optional<Execution> local = submit(order);
+        if (local.isEmpty()) {
+            return watch();
+        }
+        terminal.onInterrupt("The operation ran in this regentctl, and is interrupted. Continue it: " + commands());
+        try {
+            new Engine(host).run(kind, local.get(), printer());
+            return outcome();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Refusal("The operation is interrupted. Continue it: " + commands());
+        } catch (OperationFailure failure) {
+            throw new Refusal(failure.getMessage() + "\nThe operation is interrupted. Continue it: " + commands());
+        } finally {
+            terminal.onInterrupt("");
+        }
+    }
+
+    /** Gives an order. Returns what this process has to run; empty when an agent runs it. */
+    Optional<Execution> submit(Order order) {
+        Submission submission = submission(order);
+        Cluster cluster = host.read();
+        Optional<MemberName> agent = agent(cluster);
+        agent.ifPresent(member -> send(submission, member, cluster));
+        Optional<Execution> local = agent.isPresent() ? Optional.empty() : new Engine(host).submit(submission);
+        known = submission.id();
+        return local;
+    }
+
+    private void send(Submission submission, MemberName agent, Cluster cluster) {
+        terminal.onInterrupt("%s may have accepted the order. See regentctl operation status %s"
+                .formatted(agent, host.clusterName()));
+        RestAnswer answer =
+                new MemberCalls(host).post(cluster, agent, "operation", OrderJson.of(submission), ORDER_TIMEOUT);
+        terminal.onInterrupt("");
+        int status = answer instanceof RestAnswer.Replied replied ? replied.status() : 503;
+        if (status == 400 || status == 409) {
+            throw new Refusal(OrderReply.words(answer));
+        }
+        if (status != 202 && !kind.in(host.read()).execution().order().equals(submission.id())) {
+            throw new Refusal("%s: %s\nThe order may still be recorded. See regentctl operation status %s"
+                    .formatted(agent, OrderReply.words(answer), host.clusterName()));
+        }
+    }
+
+    /** Whether a reachable agent is working on the operation, so that resuming it means watching it. */
+    boolean runsOnAgent(Cluster cluster) {
+        return kind.in(cluster).hasWork()
+                && askOwner(kind.in(cluster).execution(), cluster).isPresent();
+    }
+
+    /** Prints the progress of the last order, and returns as {@link #carryOut} does. */
+    Cluster watch() {
+        terminal.onInterrupt("The operation goes on in the agents. Follow it: " + commands());
+        Consumer<Execution> printer = printer();
+        Deadline silence = Deadline.after(host.nanos(), timeout);
+        Cluster cluster = Cluster.EMPTY;
+        while (true) {
+            Optional<OperationStatus> status = askOwner(kind.in(cluster).execution(), cluster);
+            if (status.isPresent()) {
+                silence = Deadline.after(host.nanos(), timeout);
+            }
+            if (status.filter(this::isRunning).isEmpty()) {
+                // The DCS has the last word, and names the next owner.
+                Optional<Cluster> read = tryRead();
+                cluster = read.orElse(cluster);
+                status = read.map(now -> OperationStatus.of(kind.in(now)));
+            }
+            status.map(OperationStatus::execution)
+                    .filter(execution -> execution.order().equals(known))
+                    .ifPresent(printer);
+            if (status.isPresent() && !isRunning(status.get())) {
+                terminal.onInterrupt("");
+                return outcome();
+            }
+            if (silence.passedAt(host.nanos())) {
+                throw new Refusal(
+                        "No agent has reported on the operation for %d seconds. It goes on when an agent and the DCS are available. Follow it: %s"
+                                .formatted(timeout.toSeconds(), commands()));
+            }
+            host.sleep(POLL);
+        }
+    }
+
+    private boolean isRunning(OperationStatus status) {
+        return status.state() == OperationStatus.State.RUNNING
+                && status.execution().order().equals(known);
+    }
+
+    private Optional<Cluster> tryRead() {
+        try {
+            return Optional.of(host.read());
+        } catch (OperationFailure unavailable) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<OperationStatus> askOwner(Execution execution, Cluster cluster) {
+        return execution
+                .owner()
+                .flatMap(cluster::member)
+                .flatMap(Member::apiUrl)
+                .map(url -> host.send(MemberRequest.to(MemberRequest.Method.GET, url, "operation"), STATUS_TIMEOUT))
+                .flatMap(answer -> answer instanceof RestAnswer.Replied replied
+                        ? OperationStatus.parse(replied.body(), kind)
+                        : Optional.empty());
+    }
+
+    private Cluster outcome() {
+        Cluster cluster = host.read();
+        OperationRecord<?> state = kind.in(cluster);
+        if (state.execution().order().equals(known)) {
+            return cluster;
+        }
+        throw new Refusal((state instanceof RolloutRun run && run.is(RolloutRun.State.ABORTED)
+                        ? run.reason()
+                        : "%s has taken the %s over"
+                                .formatted(state.lastBy().isEmpty() ? "Somebody else" : state.lastBy(), kind.word()))
+                + ", so it ends here");
+    }
+
+    /** An agent that accepts orders from here, and whose requests every member accepts that accepts those of this process. */
+    private Optional<MemberName> agent(Cluster cluster) {
+        if (cluster.members().isEmpty()
+                || !cluster.members().stream().allMatch(member -> member.data().containsKey("regent"))) {
+            return Optional.empty();
+        }
+        Optional<MemberName> agent = cluster.members().stream()
+                .sorted(Comparator.comparing((Member member) -> !member.apiUrl().equals(localAgent)))
+                .map(Member::name)
+                .filter(member -> canRun(member, cluster))
+                .findFirst();
+        if (agent.isEmpty()) {
+            terminal.warn(
+                    "No agent can run this operation, so keep this regentctl running. Agents must be of this version and accept each other's requests; orders from another host need restapi.authentication.");
+        }
+        return agent;
+    }
+
+    private boolean canRun(MemberName agent, Cluster cluster) {
+        var calls = new MemberCalls(host);
+        return calls.post(cluster, agent, "operation", Map.of("order", OrderJson.PROBE), PROBE_TIMEOUT)
+                        instanceof RestAnswer.Replied replied
+                && Json.parseObject(replied.body()).orElse(Map.of()).get("accessible") instanceof List<?> names
+                && (names.size() == cluster.members().size()
+                        || calls.accessible(cluster).stream()
+                                .map(MemberName::value)
+                                .allMatch(names::contains));
+    }
+
+    private Submission submission(Order order) {
+        return new Submission(
+                order,
+                UUID.randomUUID().toString(),
+                Operator.name(),
+                Optional.of(known),
+                timeout,
+                ZoneId.systemDefault());
+    }
+
+    private Consumer<Execution> printer() {
+        return new NewMessages(0, terminal::say, terminal::warn);
+    }
+
+    private String commands() {
+        return "regentctl operation resume %1$s\nAbort it: regentctl operation abort %1$s"
+                .formatted(host.clusterName());
+    }
+}

@@ -1,0 +1,80 @@
+package io.regent.ctl.command;
+
+import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.RecordedCluster;
+import io.regent.ctl.session.Refusal;
+import io.regent.ctl.usage.Given;
+import io.regent.ctl.usage.Syntax;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.operation.OperationKind;
+import io.regent.operation.model.Submission;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** {@code operation}: status, resume and abort of whichever long operation is open. */
+final class OperationCommand implements Command {
+
+    private static final String ACTION = "{status|resume|abort}";
+
+    @Override
+    public String name() {
+        return "operation";
+    }
+
+    @Override
+    public String purpose() {
+        return "Show, resume or abort the open restore or rolling restart";
+    }
+
+    @Override
+    public void describe(Syntax syntax) {
+        syntax.argument(ACTION, "1", "status", "resume", "abort");
+        CommonArguments.optionalCluster(syntax);
+        CommonArguments.group(syntax);
+        CommonArguments.force(syntax);
+        syntax.remarks(
+                "resume continues an operation that has stopped, and follows one that the agents are running.",
+                "Exit code: 0 done, 1 stopped or refused, 2 when the command line is wrong.");
+    }
+
+    @Override
+    public void run(Given arguments, CommandContext commandContext) {
+        String action = arguments.argument(ACTION).orElseThrow();
+        try (var recorded = ClusterNames.openOwn(arguments, commandContext)) {
+            Cluster cluster = recorded.read();
+            // A check or a stopped rolling restart can be open beside the operation that changes the cluster.
+            List<OperationDialogue> open = Stream.of(OperationKind.values())
+                    .filter(kind -> kind.in(cluster).isOpen())
+                    .sorted(Comparator.comparing(
+                            (OperationKind kind) -> !kind.in(cluster).isExclusive()))
+                    .map(kind -> dialogue(kind, recorded, arguments.has(CommonArguments.FORCE), commandContext))
+                    .toList();
+            String none = "No operation of %s is open".formatted(recorded.arguments());
+            switch (action) {
+                case "resume" ->
+                    open.stream()
+                            .findFirst()
+                            .orElseThrow(() -> new Refusal(none))
+                            .resume();
+                case "abort" ->
+                    open.stream()
+                            .findFirst()
+                            .orElseThrow(() -> new Refusal(none))
+                            .abort();
+                default -> {
+                    open.forEach(OperationDialogue::status);
+                    commandContext.terminal().print(open.isEmpty() ? none + "\n" : "");
+                }
+            }
+        }
+    }
+
+    private static OperationDialogue dialogue(
+            OperationKind kind, RecordedCluster recorded, boolean force, CommandContext commandContext) {
+        return switch (kind) {
+            case RESTORE -> new RestoreDialogue(recorded, Submission.DEFAULT_TIMEOUT, force, commandContext);
+            case ROLLOUT -> new RolloutDialogue(recorded, Submission.DEFAULT_TIMEOUT, force, commandContext);
+        };
+    }
+}

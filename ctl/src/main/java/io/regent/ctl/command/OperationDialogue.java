@@ -1,0 +1,61 @@
+package io.regent.ctl.command;
+
+import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.RecordedCluster;
+import io.regent.ctl.session.Refusal;
+import io.regent.ctl.session.Terminal;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.OperationKind;
+import io.regent.dcs.operation.OperationRecord;
+import java.time.Duration;
+
+/** What the operator is shown and asked around the orders of one kind of operation. */
+abstract class OperationDialogue {
+
+    final String name;
+    final boolean force;
+    final Terminal terminal;
+    final CtlHost host;
+    final OperationClient client;
+
+    /** The reading on which the operator decides. */
+    final Cluster cluster;
+
+    OperationDialogue(
+            OperationKind kind,
+            RecordedCluster recorded,
+            Duration timeout,
+            boolean force,
+            CommandContext commandContext) {
+        this.name = recorded.arguments();
+        this.force = force;
+        this.terminal = commandContext.terminal();
+        this.host = new CtlHost(recorded, commandContext);
+        this.cluster = recorded.read();
+        this.client = new OperationClient(kind, recorded, cluster, timeout, commandContext);
+    }
+
+    abstract void status();
+
+    abstract void resume();
+
+    abstract void abort();
+
+    final void showRunner(OperationRecord<?> state) {
+        if (state.hasWork()) {
+            Execution execution = state.execution();
+            terminal.say(execution
+                            .owner()
+                            .map("The agent of %s runs it."::formatted)
+                            .orElse("The regentctl of %s runs it, unless that has ended.".formatted(state.lastBy()))
+                    + execution.activity().map(" "::concat).orElse(""));
+        }
+    }
+
+    final void ask(String question) {
+        if (!force && !terminal.confirm(question)) {
+            throw new Refusal("Aborted, nothing was changed");
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.regent.ctl.output;
+
+import io.regent.dcs.operation.RecordedStep;
+import io.regent.dcs.operation.RolloutRun;
+import io.regent.dcs.operation.Rollouts;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Roll-outs as people read them. */
+public final class RolloutText {
+
+    private RolloutText() {}
+
+    /** A roll-out with its steps. */
+    public static String status(RolloutRun run) {
+        var rows = new ArrayList<List<Object>>();
+        for (RecordedStep step : run.steps()) {
+            rows.add(List.of(step.what(), step.stateWord(), seconds(step)));
+        }
+        String reason = run.reason();
+        return "Roll-out %d of %s, begun %s: %s%n%s%s"
+                .formatted(
+                        run.number(),
+                        people(run),
+                        run.began(),
+                        run.what(),
+                        Table.of(new Sheet(
+                                List.of(Column.left("Step"), Column.left("State"), Column.right("Seconds")), rows)),
+                        "It is %s%s%n".formatted(run.stateWord(), reason.isEmpty() ? "" : ": " + reason));
+    }
+
+    /** All that are known, a line each; nothing when there is none. */
+    public static String history(Rollouts rollouts) {
+        List<RolloutRun> runs = rollouts.runs();
+        if (runs.isEmpty()) {
+            return "";
+        }
+        var columns = List.of(
+                Column.left("Roll-out"),
+                Column.left("Begun"),
+                Column.left("By"),
+                Column.left("State"),
+                Column.right("Seconds"));
+        return Table.of(new Sheet(
+                columns,
+                runs.stream()
+                        .map(run -> List.<Object>of(
+                                run.what(), run.began(), people(run), run.stateWord(), "%.1f".formatted(run.seconds())))
+                        .toList()));
+    }
+
+    private static String people(RolloutRun run) {
+        String first = run.by();
+        return first.equals(run.lastBy()) ? first : first + ", " + run.lastBy();
+    }
+
+    private static String seconds(RecordedStep step) {
+        return step.seconds().map("%.1f"::formatted).orElse("");
+    }
+}

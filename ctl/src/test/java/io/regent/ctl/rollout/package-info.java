@@ -1,4 +1,0 @@
-@NullMarked
-package io.regent.ctl.rollout;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+package io.regent.dcs.operation;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The long operations. Each has a key of its own, because older agents read it there. */
+public enum OperationKind {
+    RESTORE,
+    ROLLOUT;
+
+    public String word() {
+        return StoredFields.word(this);
+    }
+
+    public ClusterKey key() {
+        return switch (this) {
+            case RESTORE -> ClusterKey.RESTORE;
+            case ROLLOUT -> ClusterKey.ROLLOUT;
+        };
+    }
+
+    /** The last operation of this kind. Where there was none, a record that is not open. */
+    public OperationRecord<?> in(Cluster cluster) {
+        return switch (this) {
+            case RESTORE -> RestoreRecord.in(cluster);
+            case ROLLOUT -> RolloutRun.in(cluster);
+        };
+    }
+
+    /** A sentence for each open operation. */
+    public static List<String> openIn(Cluster cluster) {
+        return Stream.of(values())
+                .flatMap(kind -> kind.in(cluster).underWay().stream())
+                .toList();
+    }
+}

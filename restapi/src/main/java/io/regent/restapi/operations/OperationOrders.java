@@ -1,0 +1,51 @@
+package io.regent.restapi.operations;
+
+import io.regent.restapi.OperationAnswer;
+import io.regent.restapi.Operations;
+import java.util.Map;
+
+/** {@code POST /operation}, and the orders for rolling restarts that {@code POST /console} accepts in its own form. */
+public record OperationOrders(Operations operations) {
+
+    public ApiReply give(Map<String, Object> body) {
+        return switch (operations.operate(body)) {
+            case OperationAnswer.Accepted(String order) -> new ApiReply.Document(202, Map.of("order", order));
+            case OperationAnswer.Plan(var steps, String text) ->
+                new ApiReply.Document(200, Map.of("steps", steps, "text", text));
+            case OperationAnswer.Accessible(var members) -> new ApiReply.Document(200, Map.of("accessible", members));
+            case OperationAnswer.Rejected(int status, String reason) -> new ApiReply.Sentence(status, reason);
+        };
+    }
+
+    /** @param order plan, resume or abort */
+    ApiReply rollout(String order) {
+        return asText(operations.operate(Map.of("operation", "rollout", "order", order)));
+    }
+
+    /** Starts the plan whose text the body has. */
+    ApiReply startRollout(Map<String, Object> body) {
+        if (!(body.get("plan") instanceof String shown)) {
+            return new ApiReply.Sentence(400, "plan: is missing, it must be the answer to the order plan rollout");
+        }
+        OperationAnswer answer = operations.operate(Map.of("operation", "rollout", "order", "plan"));
+        if (!(answer instanceof OperationAnswer.Plan plan)) {
+            return asText(answer);
+        }
+        if (!plan.text().equals(shown)) {
+            return new ApiReply.Sentence(409, "the plan has changed meanwhile, look at it again");
+        }
+        return asText(
+                plan.steps().isEmpty()
+                        ? plan
+                        : operations.operate(Map.of("operation", "rollout", "order", "start", "steps", plan.steps())));
+    }
+
+    private static ApiReply asText(OperationAnswer answer) {
+        return switch (answer) {
+            case OperationAnswer.Plan plan -> new ApiReply.Sentence(200, plan.text());
+            case OperationAnswer.Rejected rejected -> new ApiReply.Sentence(503, rejected.reason());
+            case OperationAnswer.Accepted _, OperationAnswer.Accessible _ ->
+                new ApiReply.Sentence(200, "The agents carry out the order.");
+        };
+    }
+}

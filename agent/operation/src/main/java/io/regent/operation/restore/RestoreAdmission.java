@@ -204,7 +204,8 @@ public final class RestoreAdmission {
     private RestoreRecord resume() {
         return switch (openStep()) {
             case WAITING -> state.restoring();
-            case CHECKING -> state.checking(state.isBeside(), false, state.capacity(), state.beforeCheck());
+            case CHECKING ->
+                state.checking(state.isBeside(), state.proceedsAfterCheck(), state.capacity(), state.beforeCheck());
             default -> state;
         };
     }

@@ -50,7 +50,7 @@ final class RemoveCommand implements Command {
     /** The whole prefix goes, and the table shows only what belongs to a cluster. */
     private static void tellOfStrangers(Cluster cluster, Terminal terminal) {
         List<String> strangers = cluster.others().keySet().stream()
-                .filter(key -> !key.equals(ClusterKey.ROLLOUT))
+                .filter(key -> !ClusterKey.OF_REGENT.contains(key))
                 .map(ClusterKey::path)
                 .sorted()
                 .toList();

@@ -27,12 +27,18 @@ public record ClusterKey(String path) {
     /** How far {@code regentctl restore} has come. Members read it when they get an order for it, so it is among {@link Cluster#others}. */
     public static final ClusterKey RESTORE = new ClusterKey("restore");
 
+    /** Exists while the cluster is a clone. It tells that to members without data, whatever the dynamic configuration says. */
+    public static final ClusterKey CLONE = new ClusterKey("clone");
+
     /** Where the leader's position was kept before {@link #STATUS}. */
     public static final ClusterKey LEGACY_OPTIME = new ClusterKey("optime/leader");
 
     /** All keys that a cluster may have beside the records of its members; its identity last. */
     public static final List<ClusterKey> OF_CLUSTER =
             List.of(FAILOVER, CONFIG, SYNC, FAILSAFE, HISTORY, STATUS, LEGACY_OPTIME, LEADER, INITIALIZE);
+
+    /** The keys that Patroni does not have. They are among {@link Cluster#others}. */
+    public static final List<ClusterKey> OF_REGENT = List.of(POOLERS, ROLLOUT, RESTORE, CLONE);
 
     private static final String MEMBERS = "members/";
 

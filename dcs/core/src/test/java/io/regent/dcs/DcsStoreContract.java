@@ -72,8 +72,8 @@ public abstract class DcsStoreContract extends StoreUnderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"rollout", "restore"})
-    void what_no_turn_reads_is_kept_beside_the_cluster_and_written_on_condition(String name) {
+    @ValueSource(strings = {"rollout", "restore", "clone"})
+    void a_key_of_regent_is_kept_beside_the_cluster_and_written_on_condition(String name) {
         var key = new ClusterKey(name);
         assertThat(one.write(key, "{\"a\":1}", ABSENT)).isInstanceOf(WriteAnswer.Done.class);
         assertThat(other.write(key, "{}", ABSENT)).isInstanceOf(WriteAnswer.Conflict.class);

@@ -61,10 +61,14 @@ class StagingCloneIT {
         Files.delete(calls());
         clone.nodes().getFirst().startAgent();
         clone.awaitLeader();
+        WaitFor.until(
+                "the dynamic configuration to be published",
+                PATIENCE,
+                () -> staging.ctl("show-config").output().contains("clone: true"));
+        clone.configure("{\"regent\":null,\"postgresql\":{\"parameters\":{\"archive_mode\":\"always\"}}}");
         clone.startAgents();
         staging.commit("INSERT INTO orders VALUES (2)");
 
-        clone.configure("{\"regent\":null,\"postgresql\":{\"parameters\":{\"archive_mode\":\"always\"}}}");
         for (Node node : clone.nodes()) {
             try (var connection = Sql.connect(node)) {
                 Sql.execute(connection, "ALTER SYSTEM SET archive_mode = always");

@@ -21,4 +21,9 @@ public record CloneMarker(Path dataDir) {
     public boolean exists() {
         return Files.exists(file());
     }
+
+    /** Whether there are data without the marker. A volume that is unmounted or unreadable proves nothing. */
+    public boolean isRemoved() {
+        return Files.notExists(file()) && Files.exists(dataDir.resolve("PG_VERSION"));
+    }
 }

@@ -24,7 +24,7 @@ final class DecisionSettings {
 
     private DecisionSettings() {}
 
-    static Settings of(AgentSettings file, ClusterSettings cluster, LeaseTiming timing) {
+    static Settings of(AgentSettings file, ClusterSettings cluster, LeaseTiming timing, boolean isClone) {
         ServerSettings.Rewind rewind = cluster.server().rewind();
         return new Settings(
                 timing,
@@ -57,8 +57,7 @@ final class DecisionSettings {
                         rewind.removeDataDirectoryOnFailure()),
                 file.tags(),
                 file.bootstrap().isThere(),
-                cluster.server().replicaCreation().worksWithoutLeader()
-                        && !cluster.regent().isClone(),
+                cluster.server().replicaCreation().worksWithoutLeader() && !isClone,
                 cluster.regent().fencing());
     }
 

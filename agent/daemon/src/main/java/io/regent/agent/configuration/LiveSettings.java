@@ -52,6 +52,7 @@ public final class LiveSettings {
     private final LeaseChoice leaseChoice = new LeaseChoice();
     private volatile InForce inForce;
     private volatile boolean standbyFeedback;
+    private volatile boolean hasCloneKey;
     private volatile Optional<String> refusalOfServer = Optional.empty();
     private volatile Optional<String> refusedParameters = Optional.empty();
     private volatile Optional<String> refusalOfSecrets = Optional.empty();
@@ -113,8 +114,17 @@ public final class LiveSettings {
 
     /** Whether the cluster is a clone, so that the configured backup repository is its source's. Reads the data directory. */
     public boolean isClone() {
-        return cluster().regent().isClone()
-                || new CloneMarker(file().postgresql().dataDir()).exists();
+        return isCloneInDcs() || new CloneMarker(file().postgresql().dataDir()).exists();
+    }
+
+    /** The same for a member without data, as of the last reading of the DCS. */
+    public boolean isCloneInDcs() {
+        return hasCloneKey || cluster().regent().isClone();
+    }
+
+    /** Whether the DCS has the key {@code clone}. Set at each reading. */
+    public void cloneKey(boolean exists) {
+        hasCloneKey = exists;
     }
 
     /** The timing of this member's lease: a short one where that is asked for and possible. */
@@ -160,7 +170,7 @@ public final class LiveSettings {
     /** What the decision may depend on. */
     public Settings forDecision() {
         InForce now = inForce;
-        return DecisionSettings.of(now.file(), now.cluster(), leaseChoice.timing(now.cluster()));
+        return DecisionSettings.of(now.file(), now.cluster(), leaseChoice.timing(now.cluster()), isCloneInDcs());
     }
 
     /** What is wanted of the watchdog, with the timing of the cluster, on the first bootstrap as well. */

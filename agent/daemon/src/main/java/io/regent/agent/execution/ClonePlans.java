@@ -15,7 +15,6 @@ final class ClonePlans {
 
     /**
      * The methods for a copy of the origin. The leader of a standby cluster may have methods of its own.
-     * The base backups that a clone cluster's methods would fetch are its source's, and lack the clone marker.
      *
      * @param fromLeader only a copy of that very server will do
      * @param replaces whether data that are there may be thrown away
@@ -27,10 +26,7 @@ final class ClonePlans {
                 .map(StandbyClusterSettings::createReplicaMethods)
                 .orElse(List.of());
         List<String> names = others.isEmpty() ? creation.methods() : others;
-        return plan(
-                creation,
-                fromLeader || settings.regent().isClone() ? List.of(ReplicaMethod.BASEBACKUP) : names,
-                replaces);
+        return plan(creation, fromLeader ? List.of(ReplicaMethod.BASEBACKUP) : names, replaces);
     }
 
     /** The methods while nobody leads; those that need a source are passed over. */

@@ -47,6 +47,7 @@ final class EndOfTurnWrites {
     private final Leadership leadership;
     private final DynamicConfigFile dynamicFile;
     private final UsableSlots usableSlots;
+    private final CloneKey cloneKey;
     private final SlotAlarm slotAlarm = new SlotAlarm();
 
     EndOfTurnWrites(
@@ -61,6 +62,7 @@ final class EndOfTurnWrites {
         this.leadership = leadership;
         this.dynamicFile = dynamicFile;
         this.usableSlots = usableSlots;
+        this.cloneKey = new CloneKey(agentComponents);
     }
 
     /**
@@ -80,6 +82,7 @@ final class EndOfTurnWrites {
             slot.chore("replay", this::resumeReplay);
         }
         keepDynamicFile(view);
+        cloneKey.reconcile(view);
         WriteAnswer status = endOfTurnTasks
                 .status()
                 .filter(wanted -> !wanted.equals(view.cluster().status()) && leadership.isHeld())

@@ -8,6 +8,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
 import io.regent.settings.VipSettings;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
@@ -33,6 +34,7 @@ public final class ObservationEffects implements ImmediateEffects {
                 agentComponents.turnTimer().answered();
                 Duration ttl = agentComponents.settings().cluster().timing().ttl();
                 agentComponents.voter().saw(cluster, ttl, reading.asked());
+                agentComponents.settings().cloneKey(cluster.others().containsKey(ClusterKey.CLONE));
                 agentComponents.settings().adopt(cluster.config());
                 chooseLease(cluster, reading.asked());
             }

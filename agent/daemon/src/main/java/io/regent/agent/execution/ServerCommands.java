@@ -154,7 +154,9 @@ final class ServerCommands {
                         .standbyCluster()
                         .filter(remote -> remote.hosts().isEmpty())
                         .isPresent();
-        ClonePlan plan = ClonePlans.of(settings.cluster(), source, fromLeader, replaces(view));
+        // In a clone cluster, other methods would fetch its source's base backups, which lack the clone marker.
+        ClonePlan plan =
+                ClonePlans.of(settings.cluster(), source, fromLeader || settings.isCloneInDcs(), replaces(view));
         slot.start(
                 Task.CLONE,
                 nowhere

@@ -21,6 +21,7 @@ record KeyPlace(ClusterKey key, ClusterObject part, List<String> fields) {
             new KeyPlace(ClusterKey.INITIALIZE, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.HISTORY, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.POOLERS, ClusterObject.CONFIG, List.of()),
+            new KeyPlace(ClusterKey.CLONE, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.ROLLOUT, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.RESTORE, ClusterObject.CONFIG, List.of()),
             new KeyPlace(

@@ -1,0 +1,50 @@
+package io.regent.agent.execution;
+
+import io.regent.agent.view.Lease;
+import io.regent.agent.view.View;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.Precondition;
+import io.regent.dcs.Versioned;
+import io.regent.postgres.control.CloneMarker;
+
+/** Keeps the key {@code clone} in the DCS for as long as the leader's data have the clone marker. */
+final class CloneKey {
+
+    private final AgentComponents components;
+    private final CloneMarker marker;
+
+    /** Spares ordinary clusters a disk access in every HA cycle. It stays set, so that a DCS that has lost the key gets it again. */
+    private boolean mayBeClone;
+
+    CloneKey(AgentComponents components) {
+        this.components = components;
+        this.marker = new CloneMarker(components.settings().file().postgresql().dataDir());
+        this.mayBeClone = marker.exists();
+    }
+
+    /** Called in each HA cycle that has read the DCS, which also repeats a failed write. */
+    void reconcile(View view) {
+        mayBeClone |= components.settings().isCloneInDcs();
+        if (!mayBeClone || !(view.lease() instanceof Lease.Mine)) {
+            return;
+        }
+        Versioned<String> key = view.cluster().others().get(ClusterKey.CLONE);
+        if (key == null) {
+            components.slot().chore("clone key", this::writeIfMarked);
+        } else if (!components.settings().cluster().regent().isClone()) {
+            components.slot().chore("clone key", () -> deleteIfUnmarked(key.revision()));
+        }
+    }
+
+    private void writeIfMarked() {
+        if (marker.exists()) {
+            components.store().write(ClusterKey.CLONE, "{}", new Precondition.Anything());
+        }
+    }
+
+    private void deleteIfUnmarked(long revision) {
+        if (marker.isRemoved()) {
+            components.store().delete(ClusterKey.CLONE, new Precondition.Unchanged(revision));
+        }
+    }
+}

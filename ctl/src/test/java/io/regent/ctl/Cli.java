@@ -85,6 +85,7 @@ final class Cli {
     private Runnable meanwhile = () -> {};
     private boolean isRead = true;
     private int columns;
+    private volatile Runnable interrupt = () -> {};
 
     /** A cluster as a file of keys and values says. */
     static Cli withKeys(String scenario) {
@@ -190,6 +191,11 @@ final class Cli {
         return this;
     }
 
+    /** Has the running program print what it prints at Ctrl-C. Unlike the real one, it goes on. */
+    void pressCtrlC() {
+        interrupt.run();
+    }
+
     Outcome run(String... arguments) {
         var output = new Screen();
         var errors = new Screen();
@@ -200,6 +206,7 @@ final class Cli {
                 () -> columns > 0 ? Audience.PERSON : Audience.PROGRAM,
                 () -> columns,
                 LogLevel.of(environment));
+        interrupt = terminal::reportInterrupt;
         int code = new Main(terminal, environment, List.of(new MemoryBackend(section, dcs, opened, cleared, seen)))
                 .run(List.of(arguments));
         return new Outcome(code, output.shown(), errors.shown());

@@ -3,8 +3,12 @@ package io.regent.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
+import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -395,6 +399,98 @@ class RolloutTest {
                         .run("switchover", "demo", "--leader", "pg-1", "--candidate", "pg-2", "--scheduled", "now")
                         .errors())
                 .contains("A rolling restart by eve@db3 is in progress (work: 1->2)");
+    }
+
+    @Test
+    void a_plan_that_changes_while_the_operator_reads_it_is_refused() {
+        cli.onPrompt("Begin the roll-out?", () -> cli.put("leader", "pg-3"));
+
+        Outcome outcome = cli.answering("y").run("rollout", "run", "demo");
+
+        assertThat(outcome.code()).isEqualTo(1);
+        assertThat(outcome.errors()).contains("the plan has changed since it was shown");
+        assertThat(cli.get("rollout")).isEmpty();
+        assertThat(orders()).isEmpty();
+    }
+
+    @Test
+    void regentctl_runs_it_when_a_member_accepts_regentctl_but_not_the_agents() {
+        agentsReach("pg-1", "pg-2");
+        members.answering("POST /restore", 400, "no such order");
+
+        Outcome outcome = cli.run("rollout", "run", "demo", "--force");
+
+        assertThat(outcome.code()).isZero();
+        assertThat(outcome.errors()).contains("keep this regentctl running");
+        assertThat(orders())
+                .noneMatch(order -> order.contains("\"start\""))
+                .contains("pg-3 POST /restart {\"role\":\"replica\"}");
+        assertThat(cli.get("leader")).isEqualTo("pg-2");
+    }
+
+    @Test
+    void an_agent_gets_the_order_and_the_approved_steps_when_regentctl_reaches_no_more_members() {
+        agentsReach("pg-1", "pg-2");
+        members.answering("POST /restore", 400, "no such order")
+                .answering("pg-3", "POST /restore", 403, "Access is denied")
+                .andThen("pg-1", "POST /operation", 409, "the plan has changed");
+
+        Outcome outcome = cli.answering("y").run("rollout", "run", "demo");
+
+        assertThat(outcome.errors()).startsWith("Error: the plan has changed");
+        assertThat(orders().getLast())
+                .startsWith("pg-1 POST /operation")
+                .contains("\"steps\":[\"restart standby pg-2\",");
+        assertThat(cli.get("rollout")).isEmpty();
+    }
+
+    @Test
+    void ctrl_c_says_how_to_continue_what_runs_in_regentctl() {
+        members.whenAsked(request -> {
+            act(request);
+            if (request.equals("pg-2 POST /restart")) {
+                cli.pressCtrlC();
+            }
+        });
+
+        assertThat(cli.run("rollout", "run", "demo", "--force").errors()).isEqualTo("""
+                The operation ran in this regentctl, and is interrupted. Continue it: regentctl operation resume demo
+                Abort it: regentctl operation abort demo
+                """);
+    }
+
+    @Test
+    void ctrl_c_says_whether_the_agents_may_have_the_order_or_go_on_with_it() {
+        agentsReach("pg-1", "pg-2", "pg-3");
+        members.andThen("pg-1", "POST /operation", 202, "{}").whenAsked(request -> {
+            Matcher id = Pattern.compile("\"id\":(\"[^\"]+\")")
+                    .matcher(members.requests().getLast());
+            if (id.find()) {
+                cli.pressCtrlC();
+                cli.put("rollout", """
+                        {"rollouts":[{"number":1,"state":"running","driver":"d","execution":{"driver":"d","order":%s,"owner":"pg-1"}}]}
+                        """.formatted(id.group(1)));
+            } else if (request.equals("pg-1 GET /operation")) {
+                cli.pressCtrlC();
+                cli.put("rollout", cli.get("rollout").replace("running", "done"));
+            }
+        });
+
+        assertThat(cli.run("rollout", "run", "demo", "--force").errors()).isEqualTo("""
+                pg-1 may have accepted the order. See regentctl operation status demo
+                The operation goes on in the agents. Follow it: regentctl operation resume demo
+                Abort it: regentctl operation abort demo
+                """);
+    }
+
+    /** All members run Regent, and these accept the requests of the agents. */
+    private void agentsReach(String... accessible) {
+        for (String name : List.of("pg-1", "pg-2", "pg-3")) {
+            cli.put(
+                    "members/" + name,
+                    cli.get("members/" + name).replace("\"conn_url", "\"regent\":\"0.0\",\"conn_url"));
+        }
+        members.answering("POST /operation", 200, Json.compact(Map.of("accessible", List.of(accessible))));
     }
 
     private List<String> orders() {

@@ -51,6 +51,54 @@ class ListOnScreenTest {
                         "     regentctl rollout run demo");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "everything"})
+    void a_running_rolling_restart_is_shown_with_or_without_a_pending_restart(String scenario) {
+        var cli = Cli.withKeys(scenario).onScreen(80).put("rollout", rollout("running"));
+
+        assertThat(cli.run("list", "demo").linesBesideTables())
+                .doesNotContain("     regentctl rollout run demo")
+                .endsWith(
+                        " A rolling restart by eve@db3 is in progress (agents of 2.0).",
+                        "   Next: See its progress:",
+                        "     regentctl operation status demo");
+        assertThat(cli.put("rollout", rollout("done")).run("list", "demo").output())
+                .doesNotContain("agents of 2.0");
+    }
+
+    @Test
+    void a_stopped_rolling_restart_is_shown_beside_a_restore() {
+        var cli = Cli.withKeys("everything")
+                .onScreen(200)
+                .put("rollout", rollout("stopped"))
+                .put("restore", "{\"step\":\"waiting\",\"member\":\"pg-2\",\"copy\":true,\"beside\":true}");
+
+        assertThat(cli.run("list", "demo").output())
+                .containsOnlyOnce("agents of 2.0")
+                .contains("regentctl restore demo", "regentctl rollout resume demo")
+                .doesNotContain("rollout run");
+    }
+
+    @Test
+    void the_check_of_a_restore_is_shown_while_it_is_open() {
+        String check = "{\"step\":\"%s\",\"member\":\"pg-2\",\"by\":\"eve@db3\",\"target\":\"latest\"}";
+        var cli = Cli.withKeys("plain").onScreen(200);
+
+        assertThat(cli.put("restore", check.formatted("checking"))
+                        .run("list", "demo")
+                        .output())
+                .contains("The check of a restore to latest, begun by eve@db3, is running");
+        assertThat(cli.put("restore", check.formatted("checked"))
+                        .run("list", "demo")
+                        .output())
+                .doesNotContain("restore");
+    }
+
+    private static String rollout(String state) {
+        return "{\"rollouts\":[{\"number\":7,\"by\":\"eve@db3\",\"state\":\"%s\",\"what\":\"agents of 2.0\"}]}"
+                .formatted(state);
+    }
+
     @Test
     void long_names_push_the_hosts_out() {
         var cli = new Cli().put("leader", "billing-production-1").onScreen(80);

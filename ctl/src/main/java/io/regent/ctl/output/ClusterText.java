@@ -10,6 +10,8 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.operation.OperationKind;
+import io.regent.dcs.operation.OperationStatus;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
@@ -17,6 +19,7 @@ import io.regent.restapi.summary.Advice;
 import io.regent.restapi.summary.ProgressText;
 import io.regent.restapi.summary.Troubles;
 import io.regent.restapi.summary.Troubles.Store;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -133,11 +136,25 @@ public final class ClusterText {
 
     /** What is being done, and what is planned. */
     private static String underWay(Cluster cluster) {
-        return progress(cluster)
+        return restoreCheck(cluster)
+                + progress(cluster)
                 + cluster.failover()
                         .map(Versioned::value)
                         .map(ClusterText::scheduled)
                         .orElse("");
+    }
+
+    /** A restore that has made no copy yet does not affect the cluster, so it is no warning. */
+    private static String restoreCheck(Cluster cluster) {
+        RestoreRecord restore = RestoreRecord.in(cluster);
+        if (!restore.isOpen() || restore.underWay().isPresent()) {
+            return "";
+        }
+        return " The check of a restore to %s, begun by %s, is %s. See regentctl operation status\n"
+                .formatted(
+                        restore.target(),
+                        restore.by(),
+                        OperationStatus.of(restore).state().name().toLowerCase(Locale.ROOT));
     }
 
     private static String troubles(Cluster cluster) {

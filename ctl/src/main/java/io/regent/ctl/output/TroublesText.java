@@ -2,8 +2,8 @@ package io.regent.ctl.output;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.operation.RolloutRun;
 import io.regent.restapi.summary.Advice;
-import io.regent.restapi.summary.RolloutProgress;
 import io.regent.restapi.summary.Trouble;
 import io.regent.restapi.summary.Trouble.Next;
 import io.regent.restapi.summary.Troubles;
@@ -35,14 +35,18 @@ final class TroublesText {
                 .filter(Member::pendingRestart)
                 .map(member -> member.name().value())
                 .collect(Collectors.joining(", "));
-        if (waiting.isEmpty()) {
-            return "";
+        String pending = waiting.isEmpty()
+                ? ""
+                : Wrapped.lines(" Settings wait for a restart of %s.".formatted(waiting), columns);
+        RolloutRun rollout = RolloutRun.in(cluster);
+        if (rollout.is(RolloutRun.State.RUNNING)) {
+            return pending
+                    + Wrapped.lines(
+                            " " + ClusterText.onOneLine(rollout.underWay().orElseThrow()), columns)
+                    + next(advice.runningRollout(), columns);
         }
-        boolean rolling =
-                RolloutProgress.of(cluster).filter(RolloutProgress::isRunning).isPresent();
-        String more = rolling ? " A roll-out is under way." : "";
-        return Wrapped.lines(" Settings wait for a restart of %s.%s".formatted(waiting, more), columns)
-                + (rolling ? "" : next(advice.rollout(), columns));
+        // A stopped one is among the troubles, with its own advice.
+        return pending.isEmpty() || rollout.isOpen() ? pending : pending + next(advice.rollout(), columns);
     }
 
     /** A command stands on a line of its own and is never broken, for it is copied. */

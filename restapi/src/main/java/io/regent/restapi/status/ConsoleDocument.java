@@ -86,7 +86,7 @@ public final class ConsoleDocument {
         }
         ClusterDocument.scheduledSwitchover(cluster)
                 .ifPresent(scheduled -> document.put("scheduled_switchover", scheduled));
-        RolloutProgress.of(cluster).ifPresent(rollout -> document.put("rollout", rollout.fields()));
+        RolloutProgress.of(cluster).ifPresent(rollout -> document.put("rollout", rollout));
         document.put(
                 "members",
                 cluster.members().stream()

@@ -67,6 +67,11 @@ public record Advice(String scope, Optional<Integer> group) {
         return new Next("Ask who has begun it. How to go on with it, or give it up:", command("restore"));
     }
 
+    /** For a rolling restart in progress. */
+    public Next runningRollout() {
+        return new Next("See its progress:", command("operation status"));
+    }
+
     /** For settings that wait for restarts. */
     public Next rollout() {
         return new Next("Restart one after the other:", command("rollout run"));

@@ -12,6 +12,7 @@ import io.regent.dcs.MemberState;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.RolloutRun;
 import io.regent.postgres.SlotName;
 import io.regent.restapi.summary.Trouble.Next;
 import io.regent.restapi.summary.Trouble.Severity;
@@ -85,7 +86,7 @@ public final class Troubles {
     public List<Trouble> all(Store store, Map<String, Instant> missing, Optional<WritesBlocked> blocked) {
         if (RestoreRecord.in(cluster).ownsPause()) {
             // servers are stopped on purpose, and the usual advice would get in the way
-            return withRestore().stream().toList();
+            return Stream.concat(withRestore().stream(), withRollout().stream()).toList();
         }
         return Stream.of(
                         blocked
@@ -295,8 +296,8 @@ public final class Troubles {
     }
 
     private Optional<Trouble> withRollout() {
-        return RolloutProgress.of(cluster)
-                .filter(RolloutProgress::hasStopped)
+        return Optional.of(RolloutRun.in(cluster))
+                .filter(rollout -> rollout.is(RolloutRun.State.STOPPED))
                 .map(rollout -> new Trouble(
                         WARNING,
                         "The roll-out (%s) has stopped: %s".formatted(rollout.what(), rollout.reason()),

@@ -117,6 +117,10 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
         return fields.text("began");
     }
 
+    public Optional<String> endedAt() {
+        return fields.optional("ended");
+    }
+
     /** Why it has stopped, or who has aborted it. */
     public String reason() {
         return fields.text("reason");

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 
 /** The last rolling restarts of a cluster, as the key {@code rollout} has them. */
 public record Rollouts(StoredFields fields) {
@@ -46,6 +47,20 @@ public record Rollouts(StoredFields fields) {
                 .filter(step -> step.name().equals(name))
                 .findFirst()
                 .flatMap(RecordedStep::seconds);
+    }
+
+    /** An estimate: each open step takes as long as last time, or else as long as the average step. Empty before any step is done. */
+    public OptionalDouble secondsLeft(RolloutRun run) {
+        OptionalDouble average = doneSteps().stream()
+                .mapToDouble(step -> step.seconds().orElse(0.0))
+                .average();
+        if (average.isEmpty()) {
+            return average;
+        }
+        return OptionalDouble.of(run.steps().stream()
+                .filter(step -> step.is(RecordedStep.State.RUNNING) || step.is(RecordedStep.State.WAITING))
+                .mapToDouble(step -> lastTime(step.name()).orElse(average.getAsDouble()))
+                .sum());
     }
 
     /** The value of the key with this run as the last one. Earlier ones lose their messages. */

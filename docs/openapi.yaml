@@ -433,6 +433,36 @@ paths:
         '411': {$ref: '#/components/responses/ErrorPage'}
         '413': {$ref: '#/components/responses/ErrorPage'}
         '503': {$ref: '#/components/responses/Refusal'}
+  /restore-check:
+    post:
+      tags: [server]
+      summary: Check a recovery target while a restore is open
+      security: [{basic: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ticket, target]
+              properties:
+                target: {type: string}
+                timeline: {type: string}
+                ticket: {type: string, description: 'The caller''s own, of 64 characters at the most; the same until the work has ended'}
+            example: {ticket: a1, target: latest}
+      responses:
+        '200':
+          description: The work has ended, with a result or with a failure.
+          content: {application/json: {schema: {type: object, properties: {result: {type: object, additionalProperties: {}}, failure: {type: string}}}}}
+        '202':
+          description: It is under way; ask again.
+          content: {application/json: {schema: {type: object, properties: {progress: {type: object, additionalProperties: {}}}}}}
+        '400': {$ref: '#/components/responses/Refusal'}
+        '401': {$ref: '#/components/responses/NotAuthenticated'}
+        '403': {$ref: '#/components/responses/Refusal'}
+        '409': {$ref: '#/components/responses/Refusal'}
+        '411': {$ref: '#/components/responses/ErrorPage'}
+        '413': {$ref: '#/components/responses/ErrorPage'}
   /restore-test:
     post:
       tags: [server]

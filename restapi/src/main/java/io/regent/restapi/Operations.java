@@ -10,6 +10,8 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
 import io.regent.postgres.restore.plan.RestoreOrder;
+import io.regent.postgres.restore.plan.RestoreTarget;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.RestAnswer;
 import java.time.Duration;
@@ -135,6 +137,9 @@ public interface Operations {
 
     /** The same for restoring the newest backup into a scratch folder, and counting what is in it. */
     RestoreAnswer testRestore(String ticket);
+
+    /** The same for checking a recovery target while a restore is open. */
+    RestoreAnswer checkRestore(RestoreTarget target, Optional<Timeline> timeline, String ticket);
 
     /** Begins to throw the local data away and to clone again; returns when that has begun. */
     ReinitializeAnswer reinitialize(ReinitializeRequest request);

@@ -13,6 +13,8 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
 import io.regent.postgres.restore.plan.RestoreOrder;
+import io.regent.postgres.restore.plan.RestoreTarget;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.RestAnswer;
 import java.time.Duration;
@@ -214,6 +216,12 @@ public final class FakeOperations implements Operations {
     @Override
     public RestoreAnswer testRestore(String ticket) {
         calls.add("test a restore for " + ticket);
+        return restore;
+    }
+
+    @Override
+    public RestoreAnswer checkRestore(RestoreTarget target, Optional<Timeline> timeline, String ticket) {
+        calls.add("check " + target.text() + " for " + ticket);
         return restore;
     }
 

@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.operation.model.MemberStatuses;
+import io.regent.operation.model.OperationFailure;
 import io.regent.operation.restore.MemberSurvey;
 import io.regent.operation.restore.OrderReply;
 import io.regent.postgres.restore.plan.RestoreOrder;
@@ -14,12 +15,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
 
 /** The engine's requests to the REST APIs of the members. */
 public record MemberCalls(EngineHost host) {
 
     private static final Duration PROMPTLY = Duration.ofSeconds(2);
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
 
     /** A survey adds up the size of the data directory. */
     private static final Duration SURVEY_TIMEOUT = Duration.ofMinutes(2);
@@ -34,6 +38,41 @@ public record MemberCalls(EngineHost host) {
                                 .with(body),
                         timeout))
                 .orElseGet(() -> new RestAnswer.Unreachable("it has no living agent"));
+    }
+
+    /** Whether the member's release does not have that endpoint. */
+    public boolean lacks(Cluster cluster, MemberName member, String endpoint) {
+        return post(cluster, member, endpoint, Map.of("ticket", ""), POLL_TIMEOUT) instanceof RestAnswer.Replied replied
+                && replied.status() == 501;
+    }
+
+    /**
+     * Has a member do read-only work outside the journal, and waits for its result. The work may take any time.
+     *
+     * @param timeout how long the member may be unreachable
+     */
+    public OrderReply.Done await(
+            Cluster cluster, MemberName member, String endpoint, Map<String, String> fields, Duration timeout)
+            throws InterruptedException {
+        var request = new HashMap<>(fields);
+        request.put("ticket", UUID.randomUUID().toString());
+        long heard = host.nanos();
+        while (true) {
+            switch (OrderReply.of(post(cluster, member, endpoint, request, POLL_TIMEOUT))) {
+                case OrderReply.Done done -> {
+                    return done;
+                }
+                case OrderReply.Running _ -> heard = host.nanos();
+                case OrderReply.Unavailable(String reason) -> {
+                    if (host.nanos() - heard >= timeout.toNanos()) {
+                        throw OperationFailure.refused(member + ": " + reason);
+                    }
+                }
+                case OrderReply.Refused(String reason) -> throw OperationFailure.refused(member + ": " + reason);
+                case OrderReply.Failed(String reason) -> throw OperationFailure.refused(member + ": " + reason);
+            }
+            host.sleep(POLL);
+        }
     }
 
     /** Asks all members for their status, as the next probe of a wait. */

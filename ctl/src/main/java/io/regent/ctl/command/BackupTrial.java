@@ -4,10 +4,9 @@ import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
-import io.regent.dcs.MemberName;
 import io.regent.operation.MemberCalls;
+import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Submission;
 import io.regent.operation.restore.MemberSurvey;
 import io.regent.operation.restore.OrderReply;
@@ -17,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -42,9 +40,13 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
                     .or(() -> cluster.members().stream().findFirst())
                     .orElseThrow(() -> new Refusal("no member has a living agent"));
             long began = System.nanoTime();
-            OrderReply.Done result = await(host, cluster, member.name());
+            OrderReply.Done result = new MemberCalls(host)
+                    .await(cluster, member.name(), "restore-test", Map.of(), Submission.DEFAULT_TIMEOUT);
             return passed(member, result, Duration.ofNanos(System.nanoTime() - began));
-        } catch (Refusal refusal) {
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Refusal("The restore test is interrupted");
+        } catch (Refusal | OperationFailure refusal) {
             String reason = String.valueOf(refusal.getMessage());
             return new BackupTrial(Map.of("failure", reason), "", Optional.of(reason));
         }
@@ -68,28 +70,5 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
                 "%s has restored backup %s of %s, read all of its tables and removed it, in %d s:\n%s\n"
                         .formatted(member.name(), backup.name(), backup.tool(), time.toSeconds(), counts),
                 Optional.empty());
-    }
-
-    /** The work may take any time, but the member must stay reachable. */
-    private static OrderReply.Done await(CtlHost host, Cluster cluster, MemberName member) {
-        Map<String, String> request = Map.of("ticket", UUID.randomUUID().toString());
-        long heard = host.nanos();
-        while (true) {
-            switch (OrderReply.of(
-                    new MemberCalls(host).post(cluster, member, "restore-test", request, Duration.ofSeconds(10)))) {
-                case OrderReply.Done done -> {
-                    return done;
-                }
-                case OrderReply.Running _ -> heard = host.nanos();
-                case OrderReply.Unavailable(String reason) -> {
-                    if (Deadline.after(heard, Submission.DEFAULT_TIMEOUT).passedAt(host.nanos())) {
-                        throw new Refusal(member + ": " + reason);
-                    }
-                }
-                case OrderReply.Refused(String reason) -> throw new Refusal(member + ": " + reason);
-                case OrderReply.Failed(String reason) -> throw new Refusal(member + ": " + reason);
-            }
-            host.sleep(Duration.ofMillis(250));
-        }
     }
 }

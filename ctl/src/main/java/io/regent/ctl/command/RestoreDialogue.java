@@ -13,9 +13,11 @@ import io.regent.operation.model.Order;
 import io.regent.operation.model.Order.OnRestore;
 import io.regent.operation.restore.MemberSurvey;
 import io.regent.operation.restore.RestoreText;
+import io.regent.operation.restore.SeparateCheck;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The questions and the results of a restore. */
@@ -23,11 +25,13 @@ final class RestoreDialogue extends OperationDialogue {
 
     private final RestoreText text;
     private final RestoreRecord seen;
+    private final Duration timeout;
 
     RestoreDialogue(RecordedCluster recorded, Duration timeout, boolean force, CommandContext commandContext) {
         super(OperationKind.RESTORE, recorded, timeout, force, commandContext);
         this.text = new RestoreText(name, ZoneId.systemDefault());
         this.seen = RestoreRecord.in(cluster);
+        this.timeout = timeout;
     }
 
     /** For commands that would undo what a restore relies on. */
@@ -53,7 +57,21 @@ final class RestoreDialogue extends OperationDialogue {
 
     /** Begins a restore, or gives the one that is open another target. */
     void restore(Order.StartRestore order) {
-        afterCheck(client.carryOut(order), order.then() == Order.AfterCheck.NOTHING);
+        boolean onlyCheck = order.then() == Order.AfterCheck.NOTHING;
+        Optional<String> report = onlyCheck && seen.isOpen() ? checkSeparately(order) : Optional.empty();
+        report.ifPresentOrElse(terminal::print, () -> afterCheck(client.carryOut(order), onlyCheck));
+    }
+
+    private Optional<String> checkSeparately(Order.StartRestore order) {
+        text.standing(seen).ifPresent(terminal::say);
+        terminal.say(
+                "Checking the recovery target " + text.target(order.target().text()));
+        try {
+            return new SeparateCheck(new MemberCalls(host), text).run(order, cluster, timeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Refusal("The check is interrupted");
+        }
     }
 
     private void afterCheck(Cluster now, boolean onlyCheck) {
@@ -81,8 +99,7 @@ final class RestoreDialogue extends OperationDialogue {
 
     private void askForCopy(RestoreRecord record) {
         if (!record.isBeside() && !record.hasCopy()) {
-            terminal.say(
-                    "To keep writers out the primary restarts as a standby: its sessions end, and unlogged tables are emptied. --beside leaves it alone.");
+            terminal.say(RestoreText.WRITE_HOLD);
         }
         ask(
                 record.isBeside()

@@ -131,6 +131,28 @@ class RestoreAccidentsIT {
     }
 
     @Test
+    @FullRun.Only
+    void a_check_disturbs_neither_the_copy_nor_a_confirmation() throws Exception {
+        String target = startAndMakeAMistake();
+        repository.archiveNow();
+        restored.killAt("Restoring on", "--to", target);
+        assertThat(restored.restore("--to", "latest", "--check").orFail())
+                .contains("xid " + target.substring("before:".length()));
+        String ready = restored.restore("--resume").orFail();
+        assertThat(askCopy(ready, STEPS)).isEqualTo("1,2");
+
+        Files.writeString(
+                restored.restoring(ready).dataDirectory().resolve("postgresql.auto.conf"),
+                "shared_preload_libraries = 'missing'\n");
+        restored.killAt("as the primary", "--confirm");
+
+        assertThat(restored.restore("--to", target, "--check").orFail()).contains("is confirmed", "Last commit");
+        for (Node node : cluster.nodes()) {
+            assertThat(RestoredCluster.beside(node)).doesNotContain(".restore-check");
+        }
+    }
+
+    @Test
     void all_machines_are_lost_at_every_step() throws Exception {
         String target = startAndMakeAMistake();
         restored.killAt("Checking on", "--to", target);

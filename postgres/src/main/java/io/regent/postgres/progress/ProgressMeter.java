@@ -29,6 +29,11 @@ public final class ProgressMeter {
         this.nanos = nanos;
     }
 
+    /** For work whose progress nobody asks for. */
+    public static Run unwatched(Work work) {
+        return new ProgressMeter(() -> 0).begin(work, Optional.empty());
+    }
+
     /** What runs; empty when nothing does. */
     public Optional<WorkProgress> now() {
         return current.get().map(Run::progress);

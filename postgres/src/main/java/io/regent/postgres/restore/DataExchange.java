@@ -25,6 +25,7 @@ public final class DataExchange {
 
     static final String WORK = ".restore";
     static final String TEST = ".restore-test";
+    static final String CHECK = ".restore-check";
 
     private static final String KEPT = ".before-restore-";
     private static final String REMOVED = ".removed";

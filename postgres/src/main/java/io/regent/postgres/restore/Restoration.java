@@ -2,6 +2,7 @@ package io.regent.postgres.restore;
 
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.WorkProgress;
 import io.regent.postgres.backup.Backup;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
@@ -52,12 +53,24 @@ public final class Restoration {
     private final RestoreFolder folder;
     private final RestoreCopy copy;
     private final ProgressMeter.Run run;
+    private final BackupPrefetch prefetch;
 
     /** What the tool has listed last; a listing takes seconds. */
     private Optional<List<Backup>> catalogue = Optional.empty();
 
     private Restoration(
             String id, PostgresSettings live, BackupTool tool, RestoreFolder folder, ProgressMeter.Run run) {
+        this(id, live, tool, folder, run, new BackupPrefetch(() -> () -> {}));
+    }
+
+    private Restoration(
+            String id,
+            PostgresSettings live,
+            BackupTool tool,
+            RestoreFolder folder,
+            ProgressMeter.Run run,
+            BackupPrefetch prefetch) {
+        this.prefetch = prefetch;
         this.id = id;
         this.live = live;
         this.tool = tool;
@@ -72,16 +85,74 @@ public final class Restoration {
         return new Restoration(id, live, tool, RestoreFolder.beside(live.dataDir(), DataExchange.WORK), run);
     }
 
+    /** The same restore with a prefetch that lasts from {@link #checkAndPrefetch} to {@link #restore}. */
+    public Restoration with(BackupPrefetch shared) {
+        return new Restoration(id, live, tool, folder, run, shared);
+    }
+
     /** Finds out whether the target can be reached, and how. A copy that is there stays as it is. */
     public RestorePlan check(RestoreWish wish) throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        return check(wish, _ -> {});
+    }
+
+    private RestorePlan check(RestoreWish wish, RestorePlanner.FirstChoice listener)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        prefetch.cancel();
         refuseOldVersion();
-        RestorePlan plan = plan(wish);
+        boolean isPrefetched = false;
+        RestorePlan plan;
+        try {
+            plan = plan(wish, listener);
+            isPrefetched = prefetch.isOf(plan.backup().name());
+        } finally {
+            if (!isPrefetched) {
+                prefetch.cancel();
+            }
+        }
         RestoreState state = state();
-        if (!isReachable(state, plan)) {
+        if (!isPrefetched && !isReachable(state, plan)) {
             refuseLackOfRoom(plan);
         }
         save(state.withChecked(plan));
         return plan;
+    }
+
+    /** Like {@link #check}, for a restore that is approved already: unless there is a copy, the likely base backup is fetched meanwhile. */
+    public RestorePlan checkAndPrefetch(RestoreWish wish)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        return check(wish, likely -> prefetch(likely, wish));
+    }
+
+    /** Only with space to spare, and not with tablespaces, whose locations the check has yet to accept. */
+    private void prefetch(BaseBackup likely, RestoreWish wish)
+            throws IOException, InterruptedException, RestoreFailure {
+        long room = folder.room();
+        Optional<Backup> backup = catalogue.orElse(List.of()).stream()
+                .filter(listed -> listed.name().equals(likely.name()) && !listed.hasTablespaces())
+                .findFirst();
+        if (backup.isPresent()
+                && state().stage() == Stage.EMPTY
+                && likely.told().bytes().orElse(room) + LOG_IN_REPLAY < room / 2) {
+            removeCopy();
+            var unwatched = new RestoreCopy(live, tool, folder, ProgressMeter.unwatched(WorkProgress.Work.RESTORE));
+            prefetch.start(
+                    likely.name(),
+                    () -> unwatched.fetch(backup, wish.system()),
+                    () -> RestoreCopy.remove(live, folder));
+        }
+    }
+
+    /** Like {@link #check}, in a directory of its own that is removed afterwards, so that it can run beside a restore. */
+    public static RestorePlan checkSeparately(PostgresSettings live, BackupTool tool, RestoreWish wish)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        var folder = RestoreFolder.beside(live.dataDir(), DataExchange.CHECK);
+        discard(live, folder);
+        try {
+            return new Restoration("check", live, tool, folder, ProgressMeter.unwatched(WorkProgress.Work.RESTORE))
+                    .plan(wish, _ -> {});
+        } finally {
+            discardEvenIfInterrupted(live, folder);
+        }
     }
 
     /** Brings the copy to the target, and leaves its server running. What a failure leaves of the copy is removed, for its disk may be the live server's. */
@@ -144,12 +215,16 @@ public final class Restoration {
             RestorePlan plan = trial.restore(newest).plan();
             return new Trial(plan, trial.copy.count());
         } finally {
-            // also when it was interrupted
-            boolean interrupted = Thread.interrupted();
-            discard(live, folder);
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+            discardEvenIfInterrupted(live, folder);
+        }
+    }
+
+    private static void discardEvenIfInterrupted(PostgresSettings live, RestoreFolder folder)
+            throws IOException, InterruptedException, RestoreFailure {
+        boolean interrupted = Thread.interrupted();
+        discard(live, folder);
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -181,6 +256,7 @@ public final class Restoration {
 
     /** Removes the copy, and keeps what it takes to make it again. It goes first: on a full disk no state can be written. */
     private void removeCopy() throws IOException, InterruptedException, RestoreFailure {
+        prefetch.cancel();
         RestoreCopy.remove(live, folder);
         save(state().at(Stage.EMPTY));
     }
@@ -199,13 +275,14 @@ public final class Restoration {
         Optional<RestorePlan> known = checked.isPresent()
                 ? checked.filter(plan -> !(plan.target() instanceof RestoreTarget.Latest))
                 : state.aim().filter(wish::isMetBy);
-        return known.isPresent() ? known.get() : plan(wish);
+        return known.isPresent() ? known.get() : plan(wish, _ -> {});
     }
 
-    private RestorePlan plan(RestoreWish wish) throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+    private RestorePlan plan(RestoreWish wish, RestorePlanner.FirstChoice listener)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         List<BaseBackup> backups = backups(wish);
         return new RestorePlanner(live, new WalArchive(tool, folder), LiveServers.ask(live, wish), wish, run)
-                .plan(backups);
+                .plan(backups, listener);
     }
 
     /**
@@ -221,6 +298,7 @@ public final class Restoration {
         boolean bare = new DataDirectory(live.dataDir()).content() != DataDirectory.Content.CLUSTER;
         if (state.stage() == Stage.EMPTY
                 && listed.map(all -> bare && !all.isEmpty()).orElse(true)) {
+            prefetch.cancel();
             save(RestoreState.fresh(id).fetched(copy.fetch(listed.map(List::getLast), wish.system())));
         }
         return listed.isEmpty()
@@ -246,20 +324,27 @@ public final class Restoration {
     private void aimAt(RestorePlan plan, RestoreWish wish)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         if (!isReachable(state(), plan)) {
-            removeCopy();
-            refuseLackOfRoom(plan);
-            String name = plan.backup().name();
-            if (!copy.fetch(listed(name), wish.system()).equals(name)) {
-                throw new RestoreFailure(
-                        "%s has delivered another backup than before; name the target again".formatted(tool.name()));
+            if (!copy.awaitFetch(prefetch, plan.backup().name())) {
+                fetch(plan, wish);
             }
-            save(state().fetched(name).aimingAt(plan));
+            save(state().fetched(plan.backup().name()).aimingAt(plan));
         }
         save(state().aimingAt(plan));
         new WalSpool(folder)
                 .reserve(
                         plan.recoveryTimeline(),
                         wish.newest().filter(plan.timeline()::isBefore).orElse(plan.timeline()));
+    }
+
+    private void fetch(RestorePlan plan, RestoreWish wish)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        removeCopy();
+        refuseLackOfRoom(plan);
+        String name = plan.backup().name();
+        if (!copy.fetch(listed(name), wish.system()).equals(name)) {
+            throw new RestoreFailure(
+                    "%s has delivered another backup than before; name the target again".formatted(tool.name()));
+        }
     }
 
     private Optional<Backup> listed(String name) throws InterruptedException, RestoreFailure, BackupFailure {
@@ -331,6 +416,7 @@ public final class Restoration {
                     && (known.get().stage() != Stage.RECOVERING || Files.exists(data.file("recovery.signal")));
             return whole ? known.get() : known.get().at(Stage.EMPTY);
         }
+        prefetch.cancel();
         discard(live, folder);
         FileMoves.make(folder.path());
         RestoreState fresh = RestoreState.fresh(id);

@@ -101,6 +101,14 @@ final class RestoreCopy {
                 : BaseBackup.labelled(tool.name(), folder.label()).name();
     }
 
+    /** Reports the progress of a prefetch, and returns whether it has made the copy that backup. */
+    boolean awaitFetch(BackupPrefetch prefetch, String backup) throws InterruptedException {
+        run.phase("fetching backup " + backup);
+        try (var _ = new DirectoryGrowth(new DirectoryTree(folder.data()), run)) {
+            return prefetch.delivers(backup);
+        }
+    }
+
     private void fetchFiles(Optional<Backup> backup)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         Optional<String> obstacle = LayoutObstacle.of(live.dataDir(), tool);

@@ -36,12 +36,20 @@ record RestorePlanner(
     /** What PostgreSQL allows, the usual one first. */
     private static final List<Integer> SEGMENT_MEGABYTES = List.of(16, 64, 32, 128, 256, 512, 1024, 8, 4, 2, 1);
 
+    /** Learns, before any WAL is read, which base backup is tried first. */
+    @FunctionalInterface
+    interface FirstChoice {
+        void is(BaseBackup backup) throws IOException, InterruptedException, RestoreFailure;
+    }
+
     /** @param backups the oldest first */
-    RestorePlan plan(List<BaseBackup> backups) throws IOException, InterruptedException, RestoreFailure {
+    RestorePlan plan(List<BaseBackup> backups, FirstChoice firstChoice)
+            throws IOException, InterruptedException, RestoreFailure {
         TimelineHistory history = history(backups, newest(backups));
         List<BaseBackup> usable = usable(backups, history);
         timelines().refuseForeign(history, usable.getLast().start().timeline());
         WalScan scan = scan(usable.getLast(), extent(backups, history, segmentBytes(usable.getLast())));
+        firstChoice.is(usable.getLast());
         Found found = find(wish.target(), usable, scan);
         boolean isLiteral = !(wish.target() instanceof Time || wish.target() instanceof Transaction);
         Found exact = isLiteral ? found : outsideDrops(found, usable, scan);

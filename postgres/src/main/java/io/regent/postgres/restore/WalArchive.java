@@ -39,7 +39,10 @@ record WalArchive(BackupTool tool, RestoreFolder folder) {
     Answer fetch(String name, Path file) throws IOException, InterruptedException {
         FileMoves.make(folder.scratch());
         Files.deleteIfExists(file);
-        Path data = FileMoves.make(folder.data());
+        // A directory into which a base backup is being fetched may be deleted at any time.
+        Path data = Files.exists(folder.data().resolve("global/pg_control"))
+                ? folder.data()
+                : FileMoves.make(folder.path().resolve("no-data"));
         String command = PLACEHOLDER
                 .matcher(tool.restoreCommand())
                 .replaceAll(placeholder -> Matcher.quoteReplacement(

@@ -1,16 +1,19 @@
 package io.regent.restapi.operations;
 
 import io.regent.postgres.restore.plan.RestoreOrder;
+import io.regent.postgres.restore.plan.RestoreTarget;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.Operations;
 import io.regent.restapi.RestoreAnswer;
 import io.regent.restapi.operations.ApiReply.Document;
 import io.regent.restapi.operations.ApiReply.Sentence;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code POST /restore} and {@code POST /restore-test}: work that may take hours. The caller sends the same request again until it has ended. */
+/** {@code POST /restore}, {@code /restore-check} and {@code /restore-test}: work that may take hours. The caller sends the same request again until it has ended. */
 public final class Restore {
 
     private static final int LONGEST_TICKET = 64;
@@ -31,6 +34,22 @@ public final class Restore {
                                 + Stream.of(RestoreOrder.values())
                                         .map(RestoreOrder::word)
                                         .collect(Collectors.joining(", "))));
+    }
+
+    /** Checks a recovery target beside the open restore. */
+    public ApiReply check(Map<String, Object> body) {
+        Optional<RestoreTarget> target = RestoreTarget.parse(String.valueOf(body.get("target")));
+        Optional<String> timeline = Optional.ofNullable(body.get("timeline")).map(String::valueOf);
+        if (target.isEmpty()) {
+            return new Sentence(400, "target is not allowed, it must be " + RestoreTarget.ALLOWED);
+        }
+        if (timeline.filter(number -> !number.matches("[1-9][0-9]{0,8}")).isPresent()) {
+            return new Sentence(400, "timeline is not allowed, it must be a number from 1 to 999999999");
+        }
+        return withTicket(
+                body,
+                ticket -> operations.checkRestore(
+                        target.get(), timeline.map(Integer::valueOf).map(Timeline::new), ticket));
     }
 
     /** Tries the newest backup. */

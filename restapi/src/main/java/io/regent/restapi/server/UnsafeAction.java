@@ -53,6 +53,7 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
         actions.put("POST " + CONSOLE, new UnsafeAction(RequestBody.DECLARED, apiResponses.consoleOrder()::give));
         actions.put("POST " + OPERATION, new UnsafeAction(RequestBody.MANDATORY, apiResponses.orders()::give));
         actions.put("POST restore", new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::order));
+        actions.put("POST restore-check", new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::check));
         actions.put("POST " + RESTORE_TEST, new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::test));
         actions.put("POST failsafe", new UnsafeAction(RequestBody.MANDATORY, apiResponses.consent()::vote));
         actions.put(

@@ -28,7 +28,9 @@ import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.restore.plan.RestoreOrder;
+import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.CitusEvent;
 import io.regent.restapi.ConfigAnswer;
@@ -287,6 +289,11 @@ public final class NodeOperations implements Operations {
     @Override
     public RestoreAnswer testRestore(String ticket) {
         return restore.test(ticket);
+    }
+
+    @Override
+    public RestoreAnswer checkRestore(RestoreTarget target, Optional<Timeline> timeline, String ticket) {
+        return restore.check(target, timeline, ticket);
     }
 
     @Override

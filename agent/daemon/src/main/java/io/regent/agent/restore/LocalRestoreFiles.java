@@ -9,6 +9,7 @@ import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.restore.BackupPrefetch;
 import io.regent.postgres.restore.DataExchange;
 import io.regent.postgres.restore.Restoration;
 import io.regent.postgres.restore.RestoreFailure;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The file work of a restore on this host, with the settings that are in force at each call. */
-public record LocalRestoreFiles(LiveSettings settings, MachineClock clock) implements RestoreFiles {
+public final class LocalRestoreFiles implements RestoreFiles {
 
     private static final String NO_TOOL =
             "No backup tool is known: there is no section backup, and none follows from bootstrap or create_replica_methods";
@@ -34,6 +35,16 @@ public record LocalRestoreFiles(LiveSettings settings, MachineClock clock) imple
 
     private interface Cleanup {
         void run() throws IOException, InterruptedException, RestoreFailure;
+    }
+
+    private final LiveSettings settings;
+    private final MachineClock clock;
+    private final BackupPrefetch prefetch;
+
+    public LocalRestoreFiles(LiveSettings settings, MachineClock clock) {
+        this.settings = settings;
+        this.clock = clock;
+        this.prefetch = new BackupPrefetch(() -> new RoomWatch(new DataExchange(live()), clock)::close);
     }
 
     @Override
@@ -48,10 +59,17 @@ public record LocalRestoreFiles(LiveSettings settings, MachineClock clock) imple
     }
 
     @Override
-    public RestorePlan check(String id, RestoreWish wish, ProgressMeter.Run run)
+    public RestorePlan check(String id, RestoreWish wish, boolean approved, ProgressMeter.Run run)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         Restoration restoration = restoration(id, run);
-        return withRoom(() -> restoration.check(wish), restoration::makeRoom);
+        return withRoom(
+                () -> approved ? restoration.checkAndPrefetch(wish) : restoration.check(wish), restoration::makeRoom);
+    }
+
+    @Override
+    public RestorePlan checkSeparately(RestoreWish wish)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        return withRoom(() -> Restoration.checkSeparately(live(), tool(), wish), () -> {});
     }
 
     @Override
@@ -76,6 +94,7 @@ public record LocalRestoreFiles(LiveSettings settings, MachineClock clock) imple
 
     @Override
     public void discard() throws IOException, InterruptedException, RestoreFailure {
+        prefetch.cancel();
         Restoration.discard(live());
     }
 
@@ -116,7 +135,7 @@ public record LocalRestoreFiles(LiveSettings settings, MachineClock clock) imple
         if (obstacle.isPresent()) {
             throw new RestoreFailure(obstacle.get());
         }
-        return Restoration.of(id, live(), tool(), run);
+        return Restoration.of(id, live(), tool(), run).with(prefetch);
     }
 
     /** @param makeRoom is done when the work was ended for want of room */

@@ -32,8 +32,16 @@ public interface RestoreFiles {
 
     Survey survey() throws IOException;
 
-    /** Finds the base backup and the WAL that lead to the recovery target. */
-    RestorePlan check(String id, RestoreWish wish, ProgressMeter.Run run)
+    /**
+     * Finds the base backup and the WAL that lead to the recovery target.
+     *
+     * @param approved whether the restore follows without a question, so that the base backup may be fetched meanwhile
+     */
+    RestorePlan check(String id, RestoreWish wish, boolean approved, ProgressMeter.Run run)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure;
+
+    /** The same without touching the files of a restore. It may run beside any other method. */
+    RestorePlan checkSeparately(RestoreWish wish)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure;
 
     /** Recovers the copy to the target. */

@@ -11,6 +11,8 @@ import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RestoreRecord.Step;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.plan.RestoreOrder;
+import io.regent.postgres.restore.plan.RestoreTarget;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -44,6 +46,7 @@ public final class RestoreOrders {
     private final AgentComponents components;
     private final ProgressMeter meter;
     private final RestoreWork work;
+    private final SeparateChecks checks = new SeparateChecks();
     private Optional<Present> present = Optional.empty();
 
     public RestoreOrders(AgentComponents components, RestoreFiles files) {
@@ -114,6 +117,19 @@ public final class RestoreOrders {
                                 false));
     }
 
+    /** The same for a check of another target. Like an order, it needs an open restore, so that a caller without access to the DCS causes no work at other times. */
+    public RestoreAnswer check(RestoreTarget target, Optional<Timeline> timeline, String ticket) {
+        return checks.known(ticket)
+                .orElseGet(() ->
+                        withCluster(cluster -> RestoreRecord.in(cluster).isOpen()
+                                ? checks.begin(
+                                        ticket,
+                                        new RestoreJob(
+                                                "separate check of " + target.text(),
+                                                () -> work.checkSeparately(target, timeline, cluster)))
+                                : new RestoreAnswer.Refused("No restore is open any more. Repeat the command")));
+    }
+
     /** Fields of the member's record, with how far the work is that runs. Returns at once. */
     public Map<String, Object> addedTo(Map<String, Object> fields) {
         var all = new LinkedHashMap<>(fields);
@@ -122,10 +138,14 @@ public final class RestoreOrders {
     }
 
     private RestoreAnswer unlessKnown(String ticket, Function<Cluster, RestoreAnswer> decide) {
-        return known(ticket).orElseGet(() -> switch (components.store().read()) {
+        return known(ticket).orElseGet(() -> withCluster(decide));
+    }
+
+    private RestoreAnswer withCluster(Function<Cluster, RestoreAnswer> decide) {
+        return switch (components.store().read()) {
             case ReadAnswer.Seen(Cluster cluster) -> decide.apply(cluster);
             case ReadAnswer.Unreachable(String cause) -> new RestoreAnswer.Refused("The DCS does not answer: " + cause);
-        });
+        };
     }
 
     private synchronized Optional<RestoreAnswer> known(String ticket) {

@@ -81,7 +81,11 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
         try (var run = meter.begin(WorkProgress.Work.RESTORE, Optional.empty())) {
             String id = id(record.id());
             return switch (order) {
-                case CHECK -> Map.of("plan", files.check(id, wish, run).fields());
+                case CHECK ->
+                    Map.of(
+                            "plan",
+                            files.check(id, wish, record.proceedsAfterCheck(), run)
+                                    .fields());
                 case RESTORE -> told(files.restore(id, wish, run));
                 default -> Map.of("timeline", files.seal(id, wish, run).number());
             };
@@ -97,6 +101,12 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
                 "user", live.authentication().superuser().username().orElse(System.getProperty("user.name")),
                 "os_user", System.getProperty("user.name"),
                 "goes_on", ready.goesOn());
+    }
+
+    Map<String, Object> checkSeparately(RestoreTarget target, Optional<Timeline> timeline, Cluster cluster)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        return Map.of(
+                "plan", files.checkSeparately(wish(target, timeline, cluster)).fields());
     }
 
     Map<String, Object> rehearse(Cluster cluster)

@@ -147,7 +147,7 @@ public final class RestoreAdmission {
         }
     }
 
-    private static String lines(List<MemberSurvey> surveys, Function<MemberSurvey, Optional<String>> finding) {
+    static String lines(List<MemberSurvey> surveys, Function<MemberSurvey, Optional<String>> finding) {
         return surveys.stream()
                 .flatMap(member ->
                         finding.apply(member).map(found -> "\n  %s: %s".formatted(member.name(), found)).stream())

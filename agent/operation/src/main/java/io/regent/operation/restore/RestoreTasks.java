@@ -65,7 +65,9 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                         .formatted(state.member(), facts.name(), text().target(state.target())),
                 done -> order(state.member(), RestoreOrder.CHECK, reply -> {
                     RestorePlan plan = reply.plan();
-                    Execution reported = done.execution().say(text().plan(plan, state.capacity()));
+                    boolean holdsUnasked = state.proceedsAfterCheck() && !state.isBeside() && !state.hasCopy();
+                    Execution reported = done.execution()
+                            .say(text().plan(plan, state.capacity()) + (holdsUnasked ? RestoreText.WRITE_HOLD : ""));
                     return done.with(RestoreText.uncertainEnd(plan, state.timeline(), cluster())
                             .map(reported::warn)
                             .orElse(reported));

@@ -27,6 +27,10 @@ import java.util.stream.Collectors;
  */
 public record RestoreText(String cluster, ZoneId zone) {
 
+    /** What the operator has to know before writes are stopped. */
+    public static final String WRITE_HOLD =
+            "To stop writes, the primary restarts read-only: its sessions end, and unlogged tables are emptied. --beside avoids that.";
+
     private static final String ROW = "  %-12s%s\n";
 
     /** The target as it was understood. */

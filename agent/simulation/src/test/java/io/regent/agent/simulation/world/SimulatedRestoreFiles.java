@@ -66,8 +66,13 @@ final class SimulatedRestoreFiles implements RestoreFiles {
     }
 
     @Override
-    public RestorePlan check(String id, RestoreWish wish, ProgressMeter.Run run)
+    public RestorePlan check(String id, RestoreWish wish, boolean approved, ProgressMeter.Run run)
             throws InterruptedException, RestoreFailure {
+        return checkSeparately(wish);
+    }
+
+    @Override
+    public RestorePlan checkSeparately(RestoreWish wish) throws InterruptedException, RestoreFailure {
         runTool();
         return route(wish).plan();
     }

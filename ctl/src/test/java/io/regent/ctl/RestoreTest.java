@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code restore} refuses, and what it says, over members that answer as they are told. The leader is pg-1. */
 class RestoreTest {
@@ -73,6 +74,38 @@ class RestoreTest {
         assertThat(outcome.errors()).contains("nothing was changed");
         assertThat(cli.get("config")).isEqualTo(config);
         assertThat(cli.get("restore")).contains("\"step\":\"checked\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restoring", "waiting", "swapping", "aborting"})
+    void a_check_leaves_an_open_restore_alone(String step) {
+        open(step, "");
+        String record = cli.get("restore");
+        members.answering("POST /restore-check", 200, FIT);
+
+        Outcome outcome = cli.run("restore", "demo", "--to", "latest", "--check");
+
+        assertThat(outcome.code()).as(outcome.toString()).isZero();
+        assertThat(outcome.output()).contains("xid 702", "pg-3, with");
+        assertThat(cli.get("restore")).isEqualTo(record);
+    }
+
+    @Test
+    void members_of_the_last_release_check_through_the_record() {
+        open("waiting", "");
+        members.answering("POST /restore-check", 501, "");
+
+        assertThat(cli.run("restore", "demo", "--to", "latest", "--check").output())
+                .contains("Checking on pg-2", "xid 702");
+        assertThat(cli.get("restore")).contains("\"step\":\"waiting\"", "before:704");
+    }
+
+    @Test
+    void a_pending_restart_of_the_primary_is_named_before_the_question() {
+        cli.put("members/pg-1", cli.get("members/pg-1").replaceFirst("[{]", "{\"pending_restart\":true,"));
+
+        assertThat(cli.answering("n").run("restore", "demo", "--to", "latest").errors())
+                .contains("pg-1 has a pending restart");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RestoreRecord.Step;
@@ -128,7 +129,12 @@ final class RestoreDialogue extends OperationDialogue {
         terminal.say(
                 """
                 %s goes back to the target %s. All that was written after it is gone from the cluster.
-                The servers of %s stop, and their old data are kept. %s leads on a new timeline, and the others copy it.""".formatted(name, text.target(seen.target()), Selection.names(cluster.members()), seen.member()));
+                The servers of %s stop, and their old data are kept. %s leads on a new timeline, and the others clone it.
+                All members get the ALTER SYSTEM settings that %4$s has now.""".formatted(name, text.target(seen.target()), Selection.names(cluster.members()), seen.member()));
+        cluster.leaderMember()
+                .flatMap(Member::timeline)
+                .map("To restore the abandoned WAL later, add --timeline %s"::formatted)
+                .ifPresent(terminal::say);
         AbsentMembers.warnings(
                         cluster,
                         "When it returns it has to be rewound or reinitialized, and its old data are not kept.")
@@ -178,6 +184,7 @@ final class RestoreDialogue extends OperationDialogue {
             terminal.say("Success: %s leads %s with the restored data. The others copy it now: regentctl list %2$s"
                     .formatted(record.member(), name));
             terminal.print(text.kept(survey(now)));
+            terminal.say("Transactions that were prepared at the target are open again: check pg_prepared_xacts.");
             terminal.say("Take a new backup. When the old data are not needed any more: %s --remove %s"
                     .formatted(text.command(), record.id()));
         }

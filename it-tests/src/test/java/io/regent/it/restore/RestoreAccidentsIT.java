@@ -153,6 +153,30 @@ class RestoreAccidentsIT {
     }
 
     @Test
+    @FullRun.Only
+    void abandoned_wal_is_pointed_out_and_its_backup_is_not_tested() throws Exception {
+        String target = startAndMakeAMistake();
+        String abandoned = restored.ask("SELECT now()");
+        restored.commit("INSERT INTO steps VALUES (4)");
+        repository.backUp();
+        restored.restore("--to", target).orFail();
+        restored.restore("--confirm").orFail();
+        restored.commit("INSERT INTO steps VALUES (5)");
+        restored.awaitAll(STEPS, "1,2,5");
+
+        assertThat(restored.ctl("doctor", cluster.scope(), "--restore-test").output())
+                .contains("1 tables, 1 rows");
+        String timeline = RestoredCluster.found(
+                "add --timeline (\\d+)",
+                restored.restore("--to", abandoned, "--check").orFail());
+        assertThat(askCopy(
+                        restored.restore("--to", abandoned, "--timeline", timeline, "--beside")
+                                .orFail(),
+                        STEPS))
+                .isEqualTo("1,2,3");
+    }
+
+    @Test
     void all_machines_are_lost_at_every_step() throws Exception {
         String target = startAndMakeAMistake();
         restored.killAt("Checking on", "--to", target);

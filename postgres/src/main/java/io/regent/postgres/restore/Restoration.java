@@ -209,7 +209,9 @@ public final class Restoration {
         var trial = new Restoration("test", live, tool, folder, run);
         discard(live, folder);
         try {
-            String name = RestorePlanner.newest(trial.backups(wish)).name();
+            String name = trial.planner(wish.to(new RestoreTarget.Latest()))
+                    .newestUsable(trial.backups(wish))
+                    .name();
             RestoreWish newest = wish.to(new RestoreTarget.EndOfBackup(name));
             trial.check(newest);
             RestorePlan plan = trial.restore(newest).plan();
@@ -281,8 +283,11 @@ public final class Restoration {
     private RestorePlan plan(RestoreWish wish, RestorePlanner.FirstChoice listener)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         List<BaseBackup> backups = backups(wish);
-        return new RestorePlanner(live, new WalArchive(tool, folder), LiveServers.ask(live, wish), wish, run)
-                .plan(backups, listener);
+        return planner(wish).plan(backups, listener);
+    }
+
+    private RestorePlanner planner(RestoreWish wish) throws InterruptedException {
+        return new RestorePlanner(live, new WalArchive(tool, folder), LiveServers.ask(live, wish), wish, run);
     }
 
     /**

@@ -57,6 +57,11 @@ record RestorePlanner(
         return plan(exact, history);
     }
 
+    /** The newest base backup in the cluster's history: one that a restore has abandoned does not count. */
+    BaseBackup newestUsable(List<BaseBackup> backups) throws IOException, InterruptedException, RestoreFailure {
+        return usable(backups, history(backups, newest(backups))).getLast();
+    }
+
     private static void refuseNewTablespace(Found found, List<BaseBackup> backups, TimelineHistory history)
             throws RestoreFailure {
         if (found.search().createdTablespace().isEmpty()) {
@@ -291,7 +296,7 @@ record RestorePlanner(
         String last = search.commits()
                 .last()
                 .map(commit -> "transaction %d at %s".formatted(commit.xid(), commit.time()))
-                .orElse("one in the backup");
+                .orElse("older than the base backup");
         String where = " of timeline %s, whose last commit is %s. All of it is restored by --to latest"
                 .formatted(history.current(), last);
         return switch (wish.target()) {

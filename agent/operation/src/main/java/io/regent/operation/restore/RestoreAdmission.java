@@ -142,8 +142,10 @@ public final class RestoreAdmission {
     private static void refuseObstacles(List<MemberSurvey> surveys) {
         String obstacles = lines(surveys, MemberSurvey::obstacle);
         if (!obstacles.isEmpty()) {
-            throw refused("Nothing is done, because every member has to set its data aside in the end, and not all can:"
-                    + obstacles + "\nA member whose agent is stopped takes no part.");
+            throw refused(
+                    "Nothing is done, because every member has to set its data aside in the end, and not all can:"
+                            + obstacles
+                            + "\nTo go on without a member, stop its agent and wait until regentctl list no longer shows it (up to ttl).");
         }
     }
 

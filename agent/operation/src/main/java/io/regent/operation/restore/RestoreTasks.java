@@ -68,9 +68,10 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                     boolean holdsUnasked = state.proceedsAfterCheck() && !state.isBeside() && !state.hasCopy();
                     Execution reported = done.execution()
                             .say(text().plan(plan, state.capacity()) + (holdsUnasked ? RestoreText.WRITE_HOLD : ""));
-                    return done.with(RestoreText.uncertainEnd(plan, state.timeline(), cluster())
-                            .map(reported::warn)
-                            .orElse(reported));
+                    for (String warning : new CheckWarnings(plan, state.timeline(), cluster()).all()) {
+                        reported = reported.warn(warning);
+                    }
+                    return done.with(reported);
                 }));
     }
 

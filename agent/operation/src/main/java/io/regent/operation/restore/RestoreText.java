@@ -1,7 +1,5 @@
 package io.regent.operation.restore;
 
-import io.regent.dcs.Cluster;
-import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.restore.plan.LogMark.Commit;
@@ -9,7 +7,6 @@ import io.regent.postgres.restore.plan.NearbyCommits;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.ByteCount;
-import io.regent.postgres.wal.Timeline;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -49,15 +46,6 @@ public record RestoreText(String cluster, ZoneId zone) {
                 .collect(Collectors.joining("\n"));
         return rows("Member", "%s, with %s free".formatted(place.name(), ByteCount.words(place.room())))
                 + rows("Warning", tight);
-    }
-
-    static Optional<String> uncertainEnd(RestorePlan plan, Optional<Timeline> timeline, Cluster now) {
-        return plan.target() instanceof RestoreTarget.Latest
-                        && (timeline.isPresent()
-                                || now.leaderMember().filter(Member::isRunning).isEmpty())
-                ? Optional.of(
-                        "Only a running leader on this timeline can confirm where the WAL ends. Without one, later commits may be missing: check the last commit.")
-                : Optional.empty();
     }
 
     /** How to inspect the copy, and what can follow. */
@@ -176,7 +164,7 @@ public record RestoreText(String cluster, ZoneId zone) {
     public String kept(List<MemberSurvey> all) {
         var lines = new ArrayList<String>();
         all.forEach(survey -> survey.kept().forEach(path -> lines.add(ROW.formatted(survey.name() + " ", path))));
-        return lines.isEmpty() ? "" : "Old data are kept:\n" + String.join("", lines);
+        return lines.isEmpty() ? "" : "Old data directories:\n" + String.join("", lines);
     }
 
     /** Why an abort is refused. */

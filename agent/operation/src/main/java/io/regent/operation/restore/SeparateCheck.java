@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Checks a recovery target while a restore is open. It writes nothing to the DCS, so that restore is not disturbed at any of its steps. */
 public record SeparateCheck(MemberCalls calls, RestoreText text) {
@@ -31,9 +32,8 @@ public record SeparateCheck(MemberCalls calls, RestoreText text) {
         RestorePlan plan =
                 calls.await(cluster, place.name(), ENDPOINT, body, timeout).plan();
         return Optional.of(text.plan(plan, RestoreText.capacity(place, surveys))
-                + RestoreText.uncertainEnd(plan, order.timeline(), cluster)
-                        .map("%s\n"::formatted)
-                        .orElse(""));
+                + new CheckWarnings(plan, order.timeline(), cluster)
+                        .all().stream().map("%s\n"::formatted).collect(Collectors.joining()));
     }
 
     /** Spares the restoring member's disk where another member can check. */

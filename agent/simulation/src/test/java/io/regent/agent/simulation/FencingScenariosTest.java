@@ -11,7 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.agent.decision.Rule;
+import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.oracle.Healthy;
+import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import java.time.Duration;
@@ -183,5 +185,28 @@ class FencingScenariosTest {
 
     private static Optional<SimulatedNode> writer(Stage stage) {
         return stage.world().nodes().stream().filter(SimulatedNode::canCommit).findFirst();
+    }
+
+    /** The fence is disarmed for a standby, and the kernel does not count the time in which its host is frozen. */
+    @Test
+    void the_supervisor_removes_the_vip_of_a_thawed_host_without_agent_and_primary() {
+        try (var restore = new ScriptedRestore(Oracle.safety())) {
+            Stage stage = restore.stage;
+            restore.configure(true, false);
+            SimulatedNode leader = Play.leader(stage);
+            stage.happen(Kind.CUT_FROM_STORE, leader.name(), Play.MINUTES);
+            assertThat(stage.runUntil(() -> !leader.supervision().isArmed(), Play.TTL))
+                    .isTrue();
+            assertThat(leader.hasSharedAddress()).isTrue();
+
+            leader.loseAgent();
+            stage.happen(Kind.FREEZE_MACHINE, leader.name(), Duration.ofMinutes(1));
+
+            assertThat(stage.runFor(Duration.ofMinutes(2)))
+                    .describedAs(stage::story)
+                    .isTrue();
+            assertThat(leader.hasSharedAddress()).isFalse();
+            assertThat(Play.leader(stage).hasSharedAddress()).isTrue();
+        }
     }
 }

@@ -25,6 +25,9 @@ final class MachineSupervisor implements SupervisorProcess {
     private long until;
     private long postmaster;
 
+    /** When the VIP has to be gone, by the clock of the host; 0 without one. */
+    private long addressEnd;
+
     MachineSupervisor(World world, SimulatedNode node) {
         this.world = world;
         this.node = node;
@@ -65,6 +68,7 @@ final class MachineSupervisor implements SupervisorProcess {
 
     private void ends() {
         runs = false;
+        addressEnd = 0;
         disarm();
     }
 
@@ -82,9 +86,16 @@ final class MachineSupervisor implements SupervisorProcess {
                 postmaster = Long.parseLong(words[2]);
                 watch(++arming);
             }
-            case "disarm" -> disarm();
+            case "disarm" -> {
+                disarm();
+                watchAddress();
+            }
             case "exit" -> ends();
-            case "agent", "grace", "address" -> {}
+            case "address" -> {
+                addressEnd = Long.parseLong(words[1]) * NANOS_PER_TICK;
+                watchAddress();
+            }
+            case "agent", "grace" -> {}
             default -> throw new IllegalArgumentException(line);
         }
     }
@@ -100,6 +111,25 @@ final class MachineSupervisor implements SupervisorProcess {
                 return;
             }
             act();
+        });
+    }
+
+    /** The script looks after the VIP only while it has no server to end. */
+    private void watchAddress() {
+        long end = addressEnd;
+        if (armed || end == 0) {
+            return;
+        }
+        world.scheduler().at(node.clock().virtual(end), Order.FENCE, node.machine(), () -> {
+            if (armed || addressEnd != end) {
+                return;
+            }
+            if (node.clock().nanos() < end) {
+                watchAddress();
+                return;
+            }
+            node.addresses().end();
+            addressEnd = 0;
         });
     }
 

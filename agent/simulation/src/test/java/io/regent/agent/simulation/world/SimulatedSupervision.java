@@ -59,6 +59,11 @@ public final class SimulatedSupervision {
         return !pausedBelief && world.now() >= since + GRACE.toNanos();
     }
 
+    /** Whether the supervisor has a deadline at which it ends the server. */
+    public boolean isArmed() {
+        return simulatedNode.supervisor().isArmed();
+    }
+
     /** How many cycles came to their end on this node. */
     public long cycles() {
         return cycles;

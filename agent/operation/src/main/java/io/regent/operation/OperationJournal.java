@@ -24,9 +24,14 @@ record OperationJournal<S extends OperationRecord<S>>(Operation<S> operation, En
      * @return what was written
      */
     Optional<S> update(BiFunction<S, Cluster, Optional<S>> change) {
+        return update(host.read(), change);
+    }
+
+    /** The same from a reading that the caller has. An outdated one costs a conflict. */
+    Optional<S> update(Cluster known, BiFunction<S, Cluster, Optional<S>> change) {
         ClusterKey key = operation.kind().key();
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Cluster cluster = host.read();
+            Cluster cluster = attempt == 0 ? known : host.read();
             Optional<Versioned<String>> stored =
                     Optional.ofNullable(cluster.others().get(key));
             if (stored.filter(value -> Json.parseObject(value.value()).isEmpty())

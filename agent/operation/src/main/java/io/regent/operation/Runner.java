@@ -67,7 +67,7 @@ final class Runner<S extends OperationRecord<S>> {
                         cluster);
             } catch (OperationFailure failure) {
                 if (failure.reason() != OperationFailure.Reason.DCS) {
-                    stop(state, failure.getMessage());
+                    stop(state, cluster, failure.getMessage());
                 } else {
                     awaitDcs(failure, progressAt);
                 }
@@ -78,24 +78,24 @@ final class Runner<S extends OperationRecord<S>> {
     private void make(Move<S> move, S state, Cluster cluster) throws InterruptedException {
         switch (move) {
             case Move.Save<S>(S next) -> {
-                save(state, next);
+                save(state, cluster, next);
                 resetWait();
             }
-            case Move.Stop<S>(String reason) -> stop(state, reason);
+            case Move.Stop<S>(String reason) -> stop(state, cluster, reason);
             case Move.Wait<S>(String reason, Duration limit) -> {
                 if (since(progressAt).compareTo(limit) >= 0) {
-                    stop(state, "%s, after %d seconds".formatted(reason, limit.toSeconds()));
+                    stop(state, cluster, "%s, after %d seconds".formatted(reason, limit.toSeconds()));
                 } else {
-                    pause(state, "Waiting: " + reason);
+                    pause(state, cluster, "Waiting: " + reason);
                 }
             }
             case Move.Working<S>(String progress) -> {
                 progressAt = host.nanos();
-                pause(state, progress);
+                pause(state, cluster, progress);
             }
             case Move.Retry<S>(String reason) -> {
                 if (++refusals == ATTEMPTS) {
-                    stop(state, reason);
+                    stop(state, cluster, reason);
                 } else {
                     host.sleep(BETWEEN_ATTEMPTS);
                 }
@@ -136,22 +136,22 @@ final class Runner<S extends OperationRecord<S>> {
                 && (lsn.isEmpty() || host.write(ClusterKey.STATUS, Wire.status(Status.NONE.at(lsn.get())), anyway));
     }
 
-    private void stop(S state, String reason) throws InterruptedException {
-        save(state, operation.stopped(state, reason, host.now()));
+    private void stop(S state, Cluster cluster, String reason) throws InterruptedException {
+        save(state, cluster, operation.stopped(state, reason, host.now()));
         resetWait();
     }
 
     /** Outlasts a DCS outage, because a request that has taken effect must not be sent again. */
-    private void save(S basis, S next) throws InterruptedException {
+    private void save(S basis, Cluster cluster, S next) throws InterruptedException {
         persistently(() -> new OperationJournal<>(operation, host)
-                .update((stored, _) -> stored.equals(basis) ? Optional.of(next) : Optional.empty()));
+                .update(cluster, (stored, _) -> stored.equals(basis) ? Optional.of(next) : Optional.empty()));
     }
 
     /** Polls less often the longer a step takes. */
-    private void pause(S state, String activity) throws InterruptedException {
+    private void pause(S state, Cluster cluster, String activity) throws InterruptedException {
         if (since(reportedAt).compareTo(BETWEEN_REPORTS) >= 0
                 && !state.execution().activity().equals(Optional.of(activity))) {
-            save(state, state.with(state.execution().busyWith(activity)));
+            save(state, cluster, state.with(state.execution().busyWith(activity)));
             reportedAt = host.nanos();
         }
         host.sleep(Collections.min(

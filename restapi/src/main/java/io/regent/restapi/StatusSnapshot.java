@@ -39,12 +39,24 @@ public record StatusSnapshot(
 
     /** The same node with another lease, or without one. */
     public StatusSnapshot with(Heartbeat other) {
-        return with(server, other, progress, writesBlocked);
+        return with(server, dcs, other, progress, writesBlocked);
+    }
+
+    /** The same node with newer knowledge of the DCS. */
+    public StatusSnapshot with(DcsStatus other) {
+        return with(server, other, heartbeat, progress, writesBlocked);
+    }
+
+    /** Whether the server is known to run on data from before a confirmed restore. */
+    public boolean hasMissedRestore() {
+        return server.facts()
+                .filter(facts -> facts.timeline().isBefore(dcs.oldestValidTimeline()))
+                .isPresent();
     }
 
     /** The same node, further on. */
     public StatusSnapshot with(Optional<WorkProgress> other) {
-        return with(server, heartbeat, other, writesBlocked);
+        return with(server, dcs, heartbeat, other, writesBlocked);
     }
 
     /**
@@ -62,16 +74,17 @@ public record StatusSnapshot(
         WritesBlocked fault = crashed
                 ? WritesBlocked.stopped(node.name(), MemberState.CRASHED.words())
                 : WritesBlocked.postmasterHung(node.name());
-        return with(server, heartbeat, progress, Optional.of(fault));
+        return with(server, dcs, heartbeat, progress, Optional.of(fault));
     }
 
     /** The same node with another server. */
     public StatusSnapshot with(ServerStatus other) {
-        return with(other, heartbeat, progress, writesBlocked);
+        return with(other, dcs, heartbeat, progress, writesBlocked);
     }
 
     private StatusSnapshot with(
             ServerStatus server,
+            DcsStatus dcs,
             Heartbeat heartbeat,
             Optional<WorkProgress> progress,
             Optional<WritesBlocked> writesBlocked) {

@@ -319,7 +319,7 @@ public final class TestNode {
         return new StatusSnapshot(
                 new NodeIdentity(ME, "demo", "0.1.0", "0.1.0", tags, SystemIdentifier.of("7268616322854375442")),
                 new ServerStatus(state, remembered, facts, pending),
-                new DcsStatus(cluster, knownUntil, contact, quorum, false),
+                new DcsStatus(cluster, knownUntil, contact, quorum, false, Timeline.FIRST),
                 settings,
                 new Heartbeat(leaderUntil, aliveUntil),
                 safeguards,

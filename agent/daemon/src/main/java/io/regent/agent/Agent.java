@@ -248,7 +248,7 @@ public class Agent implements AutoCloseable {
             watch(changes, new WakeupFilter(leadership::isHeld));
             var cycle = cycle(
                     new ViewObserver(components, leadership, serverProbes::vitals),
-                    new ObservationEffects(components, leadership, restore::catchUpOnAbort),
+                    new ObservationEffects(components, leadership, board, restore::catchUpOnAbort),
                     new ActionExecutor(
                             components,
                             leadership,

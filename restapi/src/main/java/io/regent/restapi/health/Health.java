@@ -84,9 +84,9 @@ public record Health(StatusSnapshot status, Query query, long nowNanos) {
                 && hasReplicationState();
     }
 
-    /** Reads from it would show what the cluster never had. */
+    /** Reads from it would show what the cluster never had, or has abandoned. */
     private boolean isOnAnotherHistory() {
-        return status.stuck().filter(Stuck::diverged).isPresent();
+        return status.stuck().filter(Stuck::diverged).isPresent() || status.hasMissedRestore();
     }
 
     private boolean isCloseEnough() {

@@ -21,6 +21,7 @@ public record OrchestratorProbes(StatusSnapshot status, Query query, long nowNan
     public boolean isReady() {
         return new Health(status, Query.NONE, nowNanos).passes(HealthCheck.LEADER)
                 || (status.server().isRunning()
+                        && !status.hasMissedRestore()
                         && ReplayLag.progress(status).filter(this::isReady).isPresent());
     }
 

@@ -3,6 +3,7 @@ package io.regent.agent.execution;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.ImmediateEffects;
 import io.regent.agent.cycle.Observer.DcsReading;
+import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
@@ -14,16 +15,19 @@ import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Applies an observation to the settings, the failsafe voter, the leader lease and the fence, before anything is decided. */
+/** Applies an observation to the health checks, the settings, the failsafe voter, the leader lease and the fence, before anything is decided. */
 public final class ObservationEffects implements ImmediateEffects {
 
     private final AgentComponents agentComponents;
     private final Leadership leadership;
+    private final PublishedStatus status;
     private final Consumer<View> dataGuard;
 
-    public ObservationEffects(AgentComponents agentComponents, Leadership leadership, Consumer<View> dataGuard) {
+    public ObservationEffects(
+            AgentComponents agentComponents, Leadership leadership, PublishedStatus status, Consumer<View> dataGuard) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
+        this.status = status;
         this.dataGuard = dataGuard;
     }
 
@@ -31,6 +35,7 @@ public final class ObservationEffects implements ImmediateEffects {
     public void adopt(DcsReading reading) {
         switch (reading.dcs()) {
             case DcsView.Seen(Cluster cluster) -> {
+                status.dcsRead(cluster);
                 agentComponents.turnTimer().answered();
                 Duration ttl = agentComponents.settings().cluster().timing().ttl();
                 agentComponents.voter().saw(cluster, ttl, reading.asked());

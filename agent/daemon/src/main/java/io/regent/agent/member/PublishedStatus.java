@@ -18,10 +18,12 @@ import io.regent.dcs.Quorum;
 import io.regent.dcs.RegentVersion;
 import io.regent.dcs.Tags;
 import io.regent.dcs.WritesBlocked;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.wal.SystemIdentifier;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.DcsStatus;
 import io.regent.restapi.Heartbeat;
 import io.regent.restapi.LogBacklog;
@@ -60,6 +62,7 @@ public final class PublishedStatus implements StatusSource {
     private Deadline knownUntil;
     private Instant lastContact = Instant.EPOCH;
     private boolean dcsStable;
+    private Timeline oldestValidTimeline = Timeline.FIRST;
     private Optional<Quorum> quorum = Optional.empty();
     private Takeovers takeovers = Takeovers.NONE;
     private Optional<WritesBlocked> loggedFault = Optional.empty();
@@ -159,6 +162,15 @@ public final class PublishedStatus implements StatusSource {
     /** What has happened to the server since the cycle looked at it counts more than what was seen. */
     private ServerStatus present(ServerStatus seen) {
         return (serverHasEnded ? ended(seen) : seen).hanging(serverHangs);
+    }
+
+    /** A standby that has missed a restore fails its health checks at once: the rest of this HA cycle may wait for an unreachable primary. */
+    public void dcsRead(Cluster cluster) {
+        Timeline oldest = RestoreRecord.oldestValidTimeline(cluster);
+        if (!oldest.equals(oldestValidTimeline)) {
+            oldestValidTimeline = oldest;
+            published.updateAndGet(before -> before.with(dcs()));
+        }
     }
 
     /** The voters of the embedded DCS; reported with what is published next. */
@@ -280,7 +292,7 @@ public final class PublishedStatus implements StatusSource {
     }
 
     private DcsStatus dcs() {
-        return new DcsStatus(lastRead, knownUntil, lastContact, quorum, dcsStable);
+        return new DcsStatus(lastRead, knownUntil, lastContact, quorum, dcsStable, oldestValidTimeline);
     }
 
     private SettingsInForce cluster() {

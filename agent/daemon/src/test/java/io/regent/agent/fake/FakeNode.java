@@ -114,7 +114,7 @@ public final class FakeNode implements AutoCloseable {
                 clock,
                 asked -> {});
         this.observer = new ViewObserver(agentComponents, leadership, seen -> HEALTHY);
-        this.effects = new ObservationEffects(agentComponents, leadership, _ -> {});
+        this.effects = new ObservationEffects(agentComponents, leadership, board, _ -> {});
     }
 
     /** What the node sees, as if it had just started. */

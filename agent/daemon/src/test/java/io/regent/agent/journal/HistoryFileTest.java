@@ -6,6 +6,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.DcsStatus;
 import io.regent.restapi.history.ClusterHistory;
 import java.io.IOException;
@@ -53,6 +54,6 @@ class HistoryFileTest {
 
     private static DcsStatus seen(String member, Instant when) {
         Cluster cluster = Cluster.EMPTY.with(new Member(new MemberName(member), Map.of("state", "running")));
-        return new DcsStatus(Optional.of(cluster), new Deadline(0), when, Optional.empty(), true);
+        return new DcsStatus(Optional.of(cluster), new Deadline(0), when, Optional.empty(), true, Timeline.FIRST);
     }
 }

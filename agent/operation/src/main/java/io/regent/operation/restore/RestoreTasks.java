@@ -13,6 +13,7 @@ import io.regent.operation.model.Facts;
 import io.regent.operation.model.Move;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestorePlan;
+import io.regent.postgres.wal.Timeline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,7 +114,14 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
     }
 
     Task seal() {
-        return ordered("Giving the copy a timeline of its own", state.member(), RestoreOrder.SEAL);
+        return new Task(
+                "Giving the copy a timeline of its own",
+                done -> order(
+                        state.member(),
+                        RestoreOrder.SEAL,
+                        reply -> reply.result().get("timeline") instanceof Number timeline
+                                ? done.sealedOn(new Timeline(timeline.intValue()))
+                                : done));
     }
 
     /** The last leader has to take part: in a pause its host keeps the virtual IP until its agent removes it. */
@@ -130,7 +138,10 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                 "Putting the copy in the place of the data on " + state.member(), state.member(), RestoreOrder.SWAP);
     }
 
-    /** In a pause a stopped primary starts on request, after it has acquired the leader lease. */
+    /**
+     * In a pause a stopped primary starts on request, after it has acquired the leader lease. A copy that was started during the write hold is a
+     * standby, which in a pause only a manual failover promotes.
+     */
     Task start() {
         MemberName member = state.member();
         return new Task("Starting %s as the primary".formatted(member), done -> {
@@ -148,16 +159,34 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
             if (hasPrimary()) {
                 return new Move.Save<>(done);
             }
-            String reason = member + " does not lead";
-            return running || cluster().isLedBy(member)
-                    ? waitFor(reason)
-                    : new Move.Post<>(
-                            member,
-                            "restart",
-                            Map.of(),
-                            state.execution().timeout(),
-                            answer -> waitFor(reason + ": " + OrderReply.words(answer)));
+            if (cluster().isLedBy(member) || (running && !copyRunsAsStandby())) {
+                return waitFor(member + " does not lead");
+            }
+            return running
+                    ? askToLead("failover", Map.of("candidate", member.value()))
+                    : askToLead("restart", Map.of());
         });
+    }
+
+    /** For one HA cycle the member key may still describe the old data. */
+    private boolean copyRunsAsStandby() {
+        return cluster()
+                .member(state.member())
+                .filter(member -> member.role().equals(Optional.of(MemberRole.REPLICA)))
+                .flatMap(Member::timeline)
+                .filter(timeline -> state.sealedTimeline()
+                        .map(restored -> !timeline.isBefore(restored))
+                        .orElseGet(facts::hasWaitedOneCycle))
+                .isPresent();
+    }
+
+    private Move<RestoreRecord> askToLead(String endpoint, Map<String, String> body) {
+        return new Move.Post<>(
+                state.member(),
+                endpoint,
+                body,
+                state.execution().timeout(),
+                answer -> waitFor("%s does not lead: %s".formatted(state.member(), OrderReply.words(answer))));
     }
 
     /** Lifts the write hold and the pause. Writes an unchanged configuration too: the new revision defeats a late write of an earlier runner. */

@@ -26,6 +26,16 @@ class RestoreOraclesTest {
         });
     }
 
+    /** The scripted record is that of an older release, which names no timeline. */
+    @Test
+    void a_standby_that_offers_old_data_beside_the_restored_primary_is_noticed() {
+        assertNoticed(new OldOrRestored(), "offers readers old data", restore -> {
+            restore.holdAndPause();
+            swapAlone(restore);
+            start(restore, "starting");
+        });
+    }
+
     @Test
     void restored_data_that_serve_before_their_step_are_noticed() {
         assertNoticed(new OldOrRestored(), "serves restored data", restore -> {

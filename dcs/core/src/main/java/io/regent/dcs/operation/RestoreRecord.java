@@ -214,7 +214,11 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
 
     /** Whose history is followed; empty for the cluster's. */
     public Optional<Timeline> timeline() {
-        return Optional.of(fields.number("timeline").intValue())
+        return timelineIn("timeline");
+    }
+
+    private Optional<Timeline> timelineIn(String field) {
+        return Optional.of(fields.number(field).intValue())
                 .filter(number -> number > 0)
                 .map(Timeline::new);
     }
@@ -236,7 +240,11 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
                 .with("proceeds", proceeds)
                 .with("capacity", capacity)
                 .with("previous", previous.fields.without("check"));
-        return with("beside", beside).with("check", check).at(Step.CHECKING);
+        return new RestoreRecord(fields.withOptional(
+                        "earlier_timeline", previous.restoredTimeline().map(Timeline::number)))
+                .with("beside", beside)
+                .with("check", check)
+                .at(Step.CHECKING);
     }
 
     public boolean proceedsAfterCheck() {
@@ -276,6 +284,34 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
 
     public RestoreRecord confirmed() {
         return with("paused", true).at(Step.SEALING);
+    }
+
+    public RestoreRecord sealedOn(Timeline timeline) {
+        return with("sealed_timeline", timeline.number());
+    }
+
+    /** The timeline that the copy begins. Empty before the seal, and in the records of older releases. */
+    public Optional<Timeline> sealedTimeline() {
+        return timelineIn("sealed_timeline");
+    }
+
+    /** The timeline of the newest restore whose data may have served: this one, or an earlier one. */
+    private Optional<Timeline> restoredTimeline() {
+        return sealedTimeline()
+                .filter(_ -> mayHaveStarted() && !isAt(Step.ABORTING) && !isAt(Step.ABORTED))
+                .or(() -> timelineIn("earlier_timeline"));
+    }
+
+    /**
+     * A standby on an older timeline than this has data from before a restore. The record outlasts a return to older timelines, by pg_upgrade or by
+     * hand, so after the confirmation it counts only while the published history agrees.
+     */
+    public static Timeline oldestValidTimeline(Cluster cluster) {
+        RestoreRecord record = in(cluster);
+        Timeline published = cluster.history().current().orElse(Timeline.FIRST);
+        return record.restoredTimeline()
+                .filter(restored -> record.ownsPause() || !published.isBefore(restored))
+                .orElse(Timeline.FIRST);
     }
 
     /** Whether the pause of the cluster is this restore's. */

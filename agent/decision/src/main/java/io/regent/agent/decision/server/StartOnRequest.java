@@ -10,6 +10,7 @@ import io.regent.agent.decision.takeover.StartInPlace;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState.Stopped;
 import java.util.Optional;
@@ -29,7 +30,18 @@ final class StartOnRequest {
         if (KnownMembers.leader(view).isPresent()) {
             return asStandby(view, control);
         }
-        return view.paused() && control.isFromPrimary() && view.wantsPrimary() ? asPrimary(view) : Decisions.nothing();
+        if (!view.paused() || !view.wantsPrimary()) {
+            return Decisions.nothing();
+        }
+        return control.isFromPrimary() ? asPrimary(view) : asRestoredStandby(view);
+    }
+
+    /** The pause of a restore ends only when the restored copy leads, so a copy that has been a standby has to start without a leader. */
+    private static Optional<Decision> asRestoredStandby(View view) {
+        RestoreRecord restore = RestoreRecord.in(view.cluster());
+        return restore.isAt(RestoreRecord.Step.STARTING) && restore.isOn(view.me())
+                ? Decisions.does(new Action.StartStandby(Optional.empty()), Rule.START_AS_STANDBY)
+                : Decisions.nothing();
     }
 
     /** Behind the present leader, if no more is needed than a start. */

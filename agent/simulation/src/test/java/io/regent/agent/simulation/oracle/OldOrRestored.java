@@ -3,31 +3,22 @@ package io.regent.agent.simulation.oracle;
 import io.regent.agent.simulation.server.RestoredCopy;
 import io.regent.agent.simulation.server.Server;
 import io.regent.agent.simulation.server.Wal;
-import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
-import io.regent.dcs.MemberName;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * O17: old and restored data never both serve. Restored data serve only when their restore has come that far. From then on no member with other data
- * acknowledges a commit, and none with abandoned WAL is offered to readers once it could compare its WAL with the primary.
+ * acknowledges a commit, and none with abandoned WAL is offered to readers once its agent has read the DCS.
  */
 public final class OldOrRestored implements Oracle {
-
-    /** Two HA cycles. */
-    private static final long TO_COMPARE = Duration.ofSeconds(25).toNanos();
 
     /** The index of the newest copy that has served. */
     private int serving = -1;
 
-    /** Since when each member with abandoned WAL has been offered to readers although it could know better. */
-    private final Map<MemberName, Long> offeredSince = new HashMap<>();
+    /** The revision of the DCS when that copy began to serve. */
+    private long servingSince;
 
     @Override
     public Optional<String> complaint(World world) {
@@ -37,13 +28,14 @@ public final class OldOrRestored implements Oracle {
         }
         for (SimulatedNode node : world.nodes()) {
             if (node.server().phase() != Server.Phase.UP) {
-                offeredSince.remove(node.name());
+
                 continue;
             }
             Wal wal = node.server().data().orElseThrow().wal();
             for (int later = serving + 1; later < copies.size(); later++) {
                 if (copies.get(later).isOriginOf(wal) && (node.canCommit() || servesReaders(node))) {
                     serving = later;
+                    servingSince = world.cluster().revision();
                     if (!world.operations().allowsServing(copies.get(later))) {
                         return Optional.of(
                                 "O17: %s serves restored data that are unconfirmed or aborted".formatted(node.name()));
@@ -55,24 +47,15 @@ public final class OldOrRestored implements Oracle {
                     return Optional.of(
                             "O17: %s commits on old data after the restored ones have served".formatted(node.name()));
                 }
-                if (wal.isPrefixOf(copies.get(serving).wal()) || !servesReaders(node) || !canCompare(world, node)) {
-                    offeredSince.remove(node.name());
-                } else if (world.now() - offeredSince.computeIfAbsent(node.name(), _ -> world.now()) > TO_COMPARE) {
+                if (!wal.isPrefixOf(copies.get(serving).wal())
+                        && servesReaders(node)
+                        && node.agent().orElseThrow().hasRead(servingSince)) {
                     return Optional.of("O17: %s offers readers old data after the restored ones have served"
                             .formatted(node.name()));
                 }
             }
         }
         return Optional.empty();
-    }
-
-    private static boolean canCompare(World world, SimulatedNode node) {
-        return world.leader()
-                .map(world::node)
-                .filter(SimulatedNode::canCommit)
-                .filter(leader -> Stream.of(Impairment.values())
-                        .noneMatch(fault -> fault.affects(world, node) || fault.affects(world, leader)))
-                .isPresent();
     }
 
     private static boolean servesReaders(SimulatedNode node) {

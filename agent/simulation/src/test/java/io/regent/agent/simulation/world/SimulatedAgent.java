@@ -19,6 +19,7 @@ import io.regent.agent.fence.Supervisor;
 import io.regent.agent.loop.Reloader;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.simulation.engine.SimulatedProcess;
+import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Memory;
 import io.regent.agent.view.OperatorRequest;
 import io.regent.agent.view.View;
@@ -74,6 +75,7 @@ public final class SimulatedAgent {
     private Optional<Agent> agent = Optional.empty();
     private Optional<Api> api = Optional.empty();
     private boolean toldToStop;
+    private long revisionRead = -1;
 
     SimulatedAgent(World world, SimulatedNode node, String name) {
         this.world = world;
@@ -108,7 +110,7 @@ public final class SimulatedAgent {
     }
 
     /** Distorts the view for the decision alone: the immediate effects get the real one, so that a mutant is broken in one way only. */
-    private static final class Distorted implements Observer, ImmediateEffects {
+    private final class Distorted implements Observer, ImmediateEffects {
 
         private final Observer observer;
         private final ImmediateEffects effects;
@@ -133,6 +135,9 @@ public final class SimulatedAgent {
         @Override
         public void adopt(DcsReading reading) {
             effects.adopt(reading);
+            if (reading.dcs() instanceof DcsView.Seen(var cluster)) {
+                revisionRead = cluster.revision();
+            }
         }
 
         @Override
@@ -252,6 +257,11 @@ public final class SimulatedAgent {
         return status().filter(
                         status -> new Health(status, Query.NONE, node.clock().nanos()).passes(HealthCheck.REPLICA))
                 .isPresent();
+    }
+
+    /** Whether an HA cycle of this run has read the DCS at this revision, or a later one. */
+    public boolean hasRead(long revision) {
+        return revisionRead >= revision;
     }
 
     /** Until when it leads, as last confirmed; the point may have passed. */

@@ -177,6 +177,27 @@ class RestoreAccidentsIT {
     }
 
     @Test
+    @FullRun.Only
+    void a_transaction_that_stays_prepared_through_one_restore_does_not_break_the_next() throws Exception {
+        restored.edit("max_connections: 50", "max_connections: 50\n        max_prepared_transactions: 5");
+        startAndMakeAMistake();
+        repository.archiveNow();
+        restored.execute("BEGIN; INSERT INTO steps VALUES (4); PREPARE TRANSACTION 'open'");
+        restored.restore("--to", "xid:" + restored.commit("INSERT INTO steps VALUES (5)"), "--beside")
+                .orFail();
+        restored.restore("--confirm").orFail();
+        restored.execute("COMMIT PREPARED 'open'");
+        String last = restored.commit("INSERT INTO steps VALUES (6)");
+        cluster.awaitSettled();
+
+        restored.restore("--to", "xid:" + last, "--beside").orFail();
+        restored.restore("--confirm").orFail();
+
+        restored.awaitAll(STEPS, "1,2,3,4,5,6");
+        restored.awaitArchiver();
+    }
+
+    @Test
     void all_machines_are_lost_at_every_step() throws Exception {
         String target = startAndMakeAMistake();
         restored.killAt("Checking on", "--to", target);

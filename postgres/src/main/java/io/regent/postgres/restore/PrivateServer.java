@@ -143,6 +143,9 @@ final class PrivateServer {
     void start(RestorePlan plan, String restoreCommand, Purpose purpose)
             throws IOException, InterruptedException, RestoreFailure {
         stop(StopMode.FAST);
+        if (Files.exists(data.file("recovery.signal"))) {
+            new WalSpool(folder).installEndsOfAncestors(plan);
+        }
         var inFile = new LinkedHashMap<String, String>();
         TAKEN_OVER.forEach(name -> Optional.ofNullable(live.parameters().get(name))
                 .ifPresent(value -> inFile.put(name, GucText.of(name, value))));

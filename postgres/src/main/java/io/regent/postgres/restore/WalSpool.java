@@ -1,6 +1,8 @@
 package io.regent.postgres.restore;
 
+import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import java.io.IOException;
@@ -54,6 +56,25 @@ record WalSpool(RestoreFolder folder) {
         FileMoves.resize(cut, bytes);
         FileMoves.resize(cut, Files.size(file));
         store(cut, ancestors(followed), name);
+    }
+
+    /**
+     * Puts the last segments of the timelines that the recovery leaves into {@code pg_wal}. At a timeline switch PostgreSQL reads the records of
+     * prepared transactions again from the old timeline's file, although it has fetched only the new one's.
+     */
+    void installEndsOfAncestors(RestorePlan plan) throws IOException {
+        Path wal = new DataDirectory(folder.data()).wal();
+        for (Path segment : FileMoves.entries(ancestors(plan.timeline()))) {
+            String name = segment.getFileName().toString();
+            if (name.matches("\\p{XDigit}{24}")
+                    && Integer.parseInt(name, 0, 8, 16)
+                            < plan.recoveryTimeline().number()) {
+                // Marked first: the segment is truncated, and must never enter the archive.
+                FileMoves.syncParent(
+                        Files.writeString(wal.resolve("archive_status").resolve(name + ".done"), ""));
+                FileMoves.copy(segment, wal.resolve(name));
+            }
+        }
     }
 
     /** Keeps a history file, which the archive lacks when the promotion has happened while archiving failed. */

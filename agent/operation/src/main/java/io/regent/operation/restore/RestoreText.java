@@ -138,8 +138,12 @@ public record RestoreText(String cluster, ZoneId zone) {
         String state = record.step()
                 .map(step -> switch (step) {
                     case CHECKING, RESTORING ->
-                        "is %s on %s. Follow or continue it: %s --resume, or --abort"
-                                .formatted(step.word(), record.member(), command());
+                        "%s %s on %s. Follow or continue it: %s --resume, or --abort"
+                                .formatted(
+                                        record.execution().failure().isPresent() ? "has stopped while" : "is",
+                                        step.word(),
+                                        record.member(),
+                                        command());
                     case WAITING ->
                         "waits on %s, and the cluster %s. Decide: %s --confirm, or --abort"
                                 .formatted(

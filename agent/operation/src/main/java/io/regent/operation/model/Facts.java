@@ -45,7 +45,23 @@ public record Facts(String name, Cluster cluster, Instant now, Duration waited) 
 
     /** Whether every agent has had an HA cycle since the last progress. */
     public boolean hasWaitedOneCycle() {
-        return waited.compareTo(LeaseTiming.requested(config()).loopWait().plusSeconds(2)) >= 0;
+        return hasWaitedOneCycleAfter(Duration.ZERO);
+    }
+
+    /**
+     * Whether every member has had the time to report a pending restart that another one reports. One that has lost the DCS looks healthy until its
+     * member key expires.
+     */
+    public boolean hasWaitedForPendingRestarts() {
+        return cluster.members().stream().anyMatch(Member::pendingRestart)
+                ? hasWaitedOneCycleAfter(LeaseTiming.requested(config()).ttl())
+                : hasWaitedOneCycle();
+    }
+
+    private boolean hasWaitedOneCycleAfter(Duration delay) {
+        return waited.minus(delay)
+                        .compareTo(LeaseTiming.requested(config()).loopWait().plusSeconds(2))
+                >= 0;
     }
 
     public boolean isPaused() {

@@ -40,6 +40,7 @@ public final class Rollout implements Operation<RolloutRun> {
         var stages = new RolloutStages(run, facts);
         return Exclusion.obstacle(kind(), facts.name(), facts.cluster())
                 .<Move<RolloutRun>>map(Move.Stop::new)
+                .or(new LateReports(run, facts)::move)
                 .orElseGet(() -> switch (run.stage()) {
                     case PLAN -> stages.plan();
                     case PREPARE ->

@@ -95,7 +95,7 @@ record RolloutStages(RolloutRun run, Facts facts) {
         return switch (step.action()) {
             // A member that overrides a parameter in its own file never reports a pending restart.
             case CHANGE_PARAMETERS ->
-                allReportPendingRestart() || facts.hasWaitedOneCycle()
+                allReportPendingRestart() || facts.hasWaitedForPendingRestarts()
                         ? done(Stage.PLAN)
                         : new Move.Wait<>("not all members report a pending restart", BY_HAND);
             case RESTART_STANDBY ->

@@ -1,5 +1,7 @@
 package io.regent.agent.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.regent.agent.simulation.engine.Chance;
 import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.Equipped;
@@ -35,6 +37,15 @@ record OperationHistory(long seed, int members, Wiring wiring, List<OperationPla
         for (int attempt = 1; attempt < ATTEMPTS && stage.verdict().disturbed(); attempt++) {
             stage = once();
         }
+        return stage;
+    }
+
+    /** The same, and no oracle may have complained. */
+    Stage assertSound() {
+        Stage stage = play();
+        assertThat(stage.complaint())
+                .describedAs(() -> this + "\n" + stage.story())
+                .isEmpty();
         return stage;
     }
 

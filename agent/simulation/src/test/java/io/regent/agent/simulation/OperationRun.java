@@ -5,8 +5,12 @@ import io.regent.agent.simulation.oracle.PromisedOutcome;
 import io.regent.agent.simulation.world.OperationLog;
 import io.regent.agent.simulation.world.OperatorTerminal;
 import io.regent.agent.simulation.world.World;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.operation.Execution;
 import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.RolloutRun;
+import io.regent.dcs.wire.Wire;
 import io.regent.operation.model.Order;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Lsn;
@@ -59,7 +63,10 @@ final class OperationRun {
 
     /** Returns when the cluster is healthy again, or the stage has a complaint. */
     void run() {
-        world.nodes().forEach(node -> node.server().changeSetting());
+        DynamicConfig before = world.cluster().config().orElseThrow().value();
+        if (plan.parameters().isEmpty()) {
+            world.nodes().forEach(node -> node.server().changeSetting());
+        }
         // sometimes more is abandoned than maximum_lag_on_failover
         stage.runFor(chance.millis(12_000, 15_000, 3, 120_000));
         var outcome = new PromisedOutcome(world);
@@ -81,6 +88,10 @@ final class OperationRun {
             if (stage.runUntil(() -> journal.steps().size() > earlierSteps + step, Duration.ofSeconds(1))) {
                 nextStep();
             }
+        }
+        if (!plan.parameters().isEmpty() && journal.rollout().is(RolloutRun.State.ABORTED)) {
+            // an abort leaves the parameters to the operator
+            world.store(ClusterKey.CONFIG, Wire.config(before));
         }
         stage.heal();
         if (stage.recovers(Play.TTL)) {
@@ -155,7 +166,7 @@ final class OperationRun {
                         Order.AfterCheck.RESTORE);
             case ROLLING_RESTART, ROLLING_RESTART_AND_BACK ->
                 new Order.StartRollout(
-                        List.of(),
+                        plan.parameters(),
                         Optional.empty(),
                         goal == OperationPlan.Goal.ROLLING_RESTART_AND_BACK,
                         Optional.empty());

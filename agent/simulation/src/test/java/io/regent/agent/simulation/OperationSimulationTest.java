@@ -137,10 +137,6 @@ class OperationSimulationTest {
     }
 
     private static OperationLog assertSound(OperationHistory history) {
-        Stage stage = history.play();
-        assertThat(stage.complaint())
-                .describedAs(() -> history + "\n" + stage.story())
-                .isEmpty();
-        return stage.world().operations();
+        return history.assertSound().world().operations();
     }
 }

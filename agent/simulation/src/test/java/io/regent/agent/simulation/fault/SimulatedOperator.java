@@ -46,9 +46,12 @@ final class SimulatedOperator {
         configure();
     }
 
-    /** An operator who finds no store, or no settings in it, tries again when there are some. The changes of an open operation are left alone. */
+    /**
+     * An operator who finds no store, or no settings in it, tries again when there are some. What operations have changed is left alone, so that O19
+     * can judge it.
+     */
     void configure() {
-        if (world.operations().isOpen()) {
+        if (!world.operations().steps().isEmpty()) {
             return;
         }
         String wanted = Wire.config(world.document(ttl, synchronous, paused > 0));

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 
 /**
  * O19: an operation ends as its journal says. After an abort the primary has the old data. After a restore it continues the recovery target, and a
- * member keeps the old data. After a rolling restart no restart is pending. The configuration is as before. Asked when the cluster is healthy again.
+ * member keeps the old data. After a rolling restart no restart is pending. The configuration is as before, but for PostgreSQL's parameters.
+ * Asked when the cluster is healthy again.
  */
 public final class PromisedOutcome implements Oracle {
 
@@ -76,6 +77,7 @@ public final class PromisedOutcome implements Oracle {
         var document =
                 new TreeMap<>(world.cluster().config().orElseThrow().value().document());
         document.remove("pause", false);
+        document.remove("postgresql");
         return document;
     }
 }

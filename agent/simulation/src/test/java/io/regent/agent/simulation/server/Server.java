@@ -48,6 +48,7 @@ public final class Server {
     private final Archive archive;
     private final Listener listener;
     private final OldLog oldLog = new OldLog();
+    private final StartParameters parameters = new StartParameters();
 
     private Directory directory = new Directory.Empty();
     private Phase phase = Phase.DOWN;
@@ -228,6 +229,10 @@ public final class Server {
         return writingSince;
     }
 
+    public StartParameters parameters() {
+        return parameters;
+    }
+
     public OldLog oldLog() {
         return oldLog;
     }
@@ -257,7 +262,7 @@ public final class Server {
     }
 
     public boolean isRestartPending() {
-        return restartPending;
+        return restartPending || !parameters.pending().isEmpty();
     }
 
     public void installUpdate() {
@@ -386,6 +391,11 @@ public final class Server {
         if (phase != Phase.DOWN || hasSurvivor()) {
             return;
         }
+        parameters.start(as);
+        if (!parameters.fitIntoMemory()) {
+            listener.wrote("FATAL: could not map anonymous shared memory");
+            return;
+        }
         phase = Phase.STARTING;
         role = as;
         upstream = from;
@@ -475,6 +485,7 @@ public final class Server {
 
     private void beginWriting(int timeline) {
         writingSince = scheduler.now();
+        parameters.beginWriting();
         role = Role.PRIMARY;
         follow(Optional.empty());
         Wal log = whole().wal().promotedBy(archive.nextIdentity(), timeline);

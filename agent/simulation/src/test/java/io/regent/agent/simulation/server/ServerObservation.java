@@ -98,7 +98,10 @@ public final class ServerObservation {
         if (server.isOutdated()) {
             return List.of(new PendingRestart(PendingRestart.RELEASE, "15.4", "15.5"));
         }
-        return server.isRestartPending() ? List.of(new PendingRestart("shared_buffers", "128MB", "1GB")) : List.of();
+        List<PendingRestart> changed = server.parameters().pending();
+        return changed.isEmpty() && server.isRestartPending()
+                ? List.of(new PendingRestart("shared_buffers", "128MB", "1GB"))
+                : changed;
     }
 
     private static OffsetDateTime start(Server server) {

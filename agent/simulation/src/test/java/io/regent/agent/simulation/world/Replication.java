@@ -82,6 +82,7 @@ public final class Replication {
             return;
         }
         Wal wanted = theirs.wal();
+        standby.parameters().replay(theirServer.parameters());
         standby.received(isSlow() ? wanted.upTo(mine.wal().end() + SLOW_BYTES) : wanted, true);
         if (!isBeginning) {
             simulatedNode.divergedSilently(

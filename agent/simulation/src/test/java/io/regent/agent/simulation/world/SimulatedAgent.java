@@ -7,6 +7,7 @@ import io.regent.agent.clock.Clocks;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.cycle.Fence;
 import io.regent.agent.cycle.HaCycle;
 import io.regent.agent.cycle.ImmediateEffects;
@@ -154,6 +155,7 @@ public final class SimulatedAgent {
     private Surroundings surroundings(LiveSettings settings, DynamicConfigFile dynamicFile) {
         var disk = new HostDisk(node, process);
         var postgres = new SimulatedPostgres(world, node, process);
+        node.server().parameters().configure(ServerConfiguration.of(settings).parameters());
         var programs = new HostPrograms(node, process, world.chance(process.name() + " programs"));
         var link = new MemberLink(world, node, process);
         Supplier<MemberApi> members = () ->

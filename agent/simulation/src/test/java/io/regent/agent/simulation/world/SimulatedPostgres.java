@@ -260,6 +260,7 @@ final class SimulatedPostgres implements Postgres {
         return work(() -> {
             disk.await();
             pause(chance.millis(1, 50));
+            server.parameters().configure(settings.parameters());
             return DONE;
         });
     }

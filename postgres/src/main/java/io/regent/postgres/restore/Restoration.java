@@ -304,7 +304,10 @@ public final class Restoration {
         if (state.stage() == Stage.EMPTY
                 && listed.map(all -> bare && !all.isEmpty()).orElse(true)) {
             prefetch.cancel();
-            save(RestoreState.fresh(id).fetched(copy.fetch(listed.map(List::getLast), wish.system())));
+            save(RestoreState.fresh(id)
+                    .fetched(copy.fetch(
+                            listed.map(all -> LikelyBackup.among(all, wish.target(), wish.timeline())),
+                            wish.system())));
         }
         return listed.isEmpty()
                 ? List.of(BaseBackup.labelled(tool.name(), folder.label()))

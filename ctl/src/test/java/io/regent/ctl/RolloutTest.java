@@ -290,6 +290,22 @@ class RolloutTest {
     }
 
     @Test
+    void a_misspelled_parameter_is_refused_but_can_be_removed() {
+        Outcome outcome = cli.run("rollout", "run", "demo", "-p", "shared_bufers=64MB", "--force");
+
+        assertThat(outcome.code()).isEqualTo(1);
+        assertThat(outcome.errors()).contains("has no parameter shared_bufers");
+        assertThat(cli.get("config")).doesNotContain("shared_bufers");
+        assertThat(cli.get("rollout")).isEmpty();
+        for (String allowed :
+                List.of("shared_bufers=", "pg_stat_statements.max=500", "TimeZone=UTC", "wal_keep_segments=9")) {
+            assertThat(cli.run("rollout", "plan", "demo", "-p", allowed).code())
+                    .as(allowed)
+                    .isZero();
+        }
+    }
+
+    @Test
     void an_agent_is_waited_for_until_somebody_has_replaced_it() {
         for (String name : List.of("pg-1", "pg-2")) {
             cli.put(

@@ -6,6 +6,7 @@ import io.regent.postgres.parameters.SettingsCatalogue;
 import io.regent.postgres.parameters.UsableParameters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -59,6 +60,12 @@ public record ParameterReview(List<String> faults, List<String> warnings) {
             }
         });
         return new ParameterReview(faults, warnings);
+    }
+
+    /** Whether a parameter is left out for its name, whatever its value. One that is translated for the version is not. */
+    public static boolean isUnknown(String name, int majorVersion) {
+        return PostgresqlConf.users(Map.of(name.toLowerCase(Locale.ROOT), "1"), majorVersion).keySet().stream()
+                .anyMatch(SettingsTable.of(majorVersion)::lacks);
     }
 
     private boolean isEmpty() {

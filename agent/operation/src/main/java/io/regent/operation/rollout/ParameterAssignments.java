@@ -49,6 +49,17 @@ record ParameterAssignments(List<String> assignments) {
         }
     }
 
+    /** Members would leave such a parameter out, and the rolling restart would succeed without an effect. Removing one is allowed. */
+    void refuseUnknown(int majorVersion) {
+        for (String assignment : assignments) {
+            if (value(assignment) != null && ParameterReview.isUnknown(name(assignment), majorVersion)) {
+                throw OperationFailure.invalid(
+                        "parameters: '%s' is not allowed, this version of PostgreSQL has no parameter %s. Check its name in pg_settings"
+                                .formatted(assignment, name(assignment)));
+            }
+        }
+    }
+
     /** The command that restores the present values. */
     Optional<String> wayBack(Facts facts) {
         return names().map(name -> name + "="

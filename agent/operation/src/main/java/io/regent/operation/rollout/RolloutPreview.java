@@ -54,6 +54,7 @@ public record RolloutPreview(
         }
         int version = majorVersion.getAsInt();
         var assignments = new ParameterAssignments(goal.parameters());
+        assignments.refuseUnknown(version);
         assignments.refuseUnusable(facts.config(), version);
         List<ParameterChange> changes = assignments.changes(facts.config(), version);
         return new RolloutPreview(

@@ -15,7 +15,10 @@ import java.util.function.Predicate;
  * Lets {@code pg_basebackup} fill directories that are not empty, because they hold {@code lost+found} or the old data of a restore. It writes
  * into their reserved areas, and the result is renamed into place.
  *
- * @param staged the data directory, the WAL directory and the tablespace locations; none when all of them are empty
+ * <p>Tablespaces are staged even in empty locations. A failed {@code pg_basebackup} leaves their files behind without a link to them, and only in
+ * the reserved area can the next attempt distinguish those from another server's data.
+ *
+ * @param staged the data directory, the WAL directory and the tablespace locations; none when nothing needs staging
  */
 record CloneStaging(Path dataDir, Set<Path> staged) {
 
@@ -31,8 +34,12 @@ record CloneStaging(Path dataDir, Set<Path> staged) {
                 usable.add(location);
             }
         }
+        // A location inside the data directory would be in the way of the rename.
+        boolean stagesTablespaces = !mapping.tablespaces().isEmpty()
+                && mapping.tablespaces().values().stream()
+                        .noneMatch(location -> dataDir.resolve(location).startsWith(dataDir));
         for (Path directory : usable) {
-            if (!FileMoves.entries(directory).isEmpty()) {
+            if (stagesTablespaces || !FileMoves.entries(directory).isEmpty()) {
                 return new CloneStaging(dataDir, usable);
             }
         }

@@ -66,6 +66,7 @@ final class PlacedCopies {
         var story = new PlacedCopies(Path.of(arguments[0]), Path.of(arguments[1]));
         try {
             bootstrap(story.primary);
+            story.aBrokenBaseBackupLeavesNothingInATablespace();
             story.aDirectoryThatIsOpenToOthersIsClosed();
             story.whatIsElsewhereStaysThere();
             story.alsoAfterACopyThatFailed();
@@ -79,10 +80,26 @@ final class PlacedCopies {
         }
     }
 
-    private void aDirectoryThatIsOpenToOthersIsClosed() throws Exception {
+    /** The source sends its tablespaces first, and then fails at a file of its data directory. */
+    private void aBrokenBaseBackupLeavesNothingInATablespace() throws Exception {
         run("CREATE TABLESPACE fast LOCATION '%s'".formatted(spaceOfA));
         run("CREATE TABLE public.t TABLESPACE fast AS SELECT 1 AS i");
-        Files.createDirectory(settings.dataDir());
+        Path unreadable = Files.createFile(
+                source.dataDir().resolve("unreadable"), PosixFilePermissions.asFileAttribute(Set.of()));
+
+        assertThat(copy(option("tablespace-mapping", spaceOfA + "=" + spaceOfB)))
+                .isInstanceOfSatisfying(
+                        Outcome.Failed.class,
+                        failed -> assertThat(failed.reason()).doesNotContain("not empty"));
+
+        assertThat(spaceOfB).isEmptyDirectory();
+        Files.delete(unreadable);
+        // what a power cut during the next attempt would leave
+        Files.createDirectories(new ReservedArea(spaceOfB).stagedClone().resolve("PG_15_202209061"));
+    }
+
+    private void aDirectoryThatIsOpenToOthersIsClosed() throws Exception {
+        Files.createDirectories(settings.dataDir());
         Files.setPosixFilePermissions(settings.dataDir(), PosixFilePermissions.fromString("rwxr-xr-x"));
 
         done(copy(option("tablespace-mapping", spaceOfA + "=" + spaceOfB)));

@@ -16,6 +16,8 @@ import io.regent.agent.view.OperatorRequest;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.Initialization;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberRole;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.PostgresState.HalfDone;
@@ -124,10 +126,21 @@ public final class DataDirectoryRules {
     private static Optional<Decision> copy(View view, Rule rule) {
         boolean bootstrapped = view.cluster().initialization() instanceof Initialization.Done;
         return KnownMembers.cloneSource(view, false)
-                .filter(source -> bootstrapped)
+                .filter(source -> bootstrapped && !leaderAwaitsPromotion(view))
                 .map(source -> new Decision(new Action.Clone(source), rule))
                 .or(() -> withoutLeader(view))
                 .or(() -> Decisions.waits(Rule.WAIT_FOR_LEADER));
+    }
+
+    /** A promotion spoils a base backup, and {@code pg_basebackup} reports that only after it has copied everything. */
+    private static boolean leaderAwaitsPromotion(View view) {
+        return view.wantsPrimary()
+                && !view.paused()
+                && view.cluster()
+                        .leaderMember()
+                        .flatMap(Member::role)
+                        .filter(role -> role == MemberRole.REPLICA || role == MemberRole.PROMOTED)
+                        .isPresent();
     }
 
     /**

@@ -168,6 +168,14 @@ class DataDirectoryRulesTest {
     }
 
     @Test
+    void a_leader_that_is_about_to_be_promoted_is_not_cloned_yet() {
+        Views views = seenBy("pg-2").withoutData().whileLeaseIsHeldBy("pg-1");
+        isWait(views.withMember("pg-1", Map.of("role", "promoted")), Rule.WAIT_FOR_LEADER);
+        isWait(views.withMember("pg-1", Map.of("role", "replica")), Rule.WAIT_FOR_LEADER);
+        assertThat(Decider.decide(views.inWriteHold().view()).action()).isInstanceOf(Action.Clone.class);
+    }
+
+    @Test
     void an_unfinished_rewind_is_run_again() {
         is(
                 halfRewound().with(with -> with.rewindAllowed = true),

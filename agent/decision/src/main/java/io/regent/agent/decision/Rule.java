@@ -205,7 +205,7 @@ public enum Rule {
     NOT_LISTED("D-150", "following a different leader because I am not in the failsafe topology"),
     UNLISTED_PRIMARY("D-150", "demoting self because I do not have the lock and I am not in the failsafe topology"),
     MAY_HAVE_PROMISED(
-            "D-003", "not racing yet, I may have promised a leader without the DCS not to before I was restarted"),
+            "D-003", "not eligible for promotion yet: failsafe mode requires a wait of ttl after an agent restart"),
     YIELD_AILING(
             "LES-046", "demoting self because PostgreSQL or its disk is not well and another member can take over"),
     AILING_STANDBY("LES-046", "not racing because PostgreSQL or its disk is not well"),

@@ -137,6 +137,7 @@ class ArchitectureTest {
                         30,
                         "io.regent.agent.view",
                         "io.regent.dcs",
+                        "io.regent.dcs.operation",
                         "io.regent.postgres",
                         "io.regent.postgres.wal",
                         "io.regent.settings",

@@ -5,6 +5,7 @@ import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RestoreRecord.Step;
@@ -63,12 +64,22 @@ final class RestoreDialogue extends OperationDialogue {
         report.ifPresentOrElse(terminal::print, () -> afterCheck(client.carryOut(order), onlyCheck));
     }
 
+    /** Empty when the member is of a release that checks only through the restore's record. */
     private Optional<String> checkSeparately(Order.StartRestore order) {
+        var calls = new MemberCalls(host);
+        var check = new SeparateCheck(order, cluster, calls.survey(cluster));
+        MemberName member = check.place().name();
+        if (calls.lacks(cluster, member, SeparateCheck.ENDPOINT)) {
+            return Optional.empty();
+        }
         text.standing(seen).ifPresent(terminal::say);
         terminal.say(
                 "Checking the recovery target " + text.target(order.target().text()));
         try {
-            return new SeparateCheck(new MemberCalls(host), text).run(order, cluster, timeout);
+            return Optional.of(check.report(
+                    calls.await(cluster, member, SeparateCheck.ENDPOINT, check.request(), timeout)
+                            .plan(),
+                    text));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Refusal("The check is interrupted");

@@ -147,8 +147,9 @@ final class RestoredCluster {
         WaitFor.until(
                 "the archiver to catch up",
                 PATIENCE,
-                () -> ask("SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")
-                        .equals("0"));
+                () ->
+                        ask("SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready' AND current_setting('archive_mode') <> 'off'")
+                                .equals("0"));
     }
 
     /** Waits until every standby has replayed what the leader has now. */

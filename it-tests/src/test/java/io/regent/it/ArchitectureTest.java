@@ -402,7 +402,8 @@ class ArchitectureTest {
         return Arguments.of(
                 module,
                 atLeast,
-                Stream.concat(Stream.of(module), Stream.of(allowed)).toArray(String[]::new));
+                Stream.concat(Stream.of(module, "io.regent.postgres.error"), Stream.of(allowed))
+                        .toArray(String[]::new));
     }
 
     private static Arguments library(String library, String... adapters) {

@@ -49,7 +49,7 @@ record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, RunL
         return services;
     }
 
-    /** As docs/poolers.md sets it up. */
+    /** As docs/client-routing.md sets it up. */
     private Service pgbouncer(Host host) {
         var file = host.write("pgbouncer.ini", """
                 [databases]

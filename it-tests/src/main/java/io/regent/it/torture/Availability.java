@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * Judges the invariants <i>Available</i> and <i>No needless outage</i> for one round. The bounds are those of docs/availability.md.
+ * Judges the invariants <i>Available</i> and <i>No needless outage</i> for one round. The bounds are those of docs/failover.md.
  *
  * @param hadCandidate whether a standby was eligible for promotion when the round began
  */

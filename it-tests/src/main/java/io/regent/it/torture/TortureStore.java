@@ -72,7 +72,7 @@ enum TortureStore {
                 "--logger=zap");
     }
 
-    /** Of etcd: what docs/short-lease.md asks for with a short lease, and else enough for a busy machine. */
+    /** Of etcd: what docs/failover.md asks for with a short lease, and else enough for a busy machine. */
     static Duration electionTimeout(int ttl) {
         return Duration.ofMillis(ttl < 5 ? 500 : ttl < Setup.ORDINARY_TTL ? 1000 : 2000);
     }

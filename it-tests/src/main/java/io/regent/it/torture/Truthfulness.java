@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
 
-    /** In seconds, beyond two HA cycles: docs/availability.md. */
+    /** In seconds, beyond two HA cycles: docs/monitoring.md. */
     private static final int TO_DETECT = 10;
     /** In seconds: Prometheus scrapes, and then evaluates its rules. */
     private static final int TO_SCRAPE = 3;
@@ -80,7 +80,7 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
                         .noneMatch(hit -> report.member().equals(Optional.of(hit.host())));
     }
 
-    /** The exceptions of docs/availability.md: a pause, and a fault that only the primary's agent could see while that hangs. */
+    /** The exceptions of docs/monitoring.md: a pause, and a fault that only the primary's agent could see while that hangs. */
     private boolean isExcepted() {
         return hits.stream().anyMatch(hit -> switch (hit.fault()) {
             case PAUSE -> true;

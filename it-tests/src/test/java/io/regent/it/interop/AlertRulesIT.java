@@ -183,15 +183,36 @@ class AlertRulesIT {
     }
 
     @Test
-    void each_alert_names_a_part_of_the_manual_that_is_about_it() throws IOException {
-        var alerts = Pattern.compile("(?s)alert: (\\w+).*?manual: (\\S+)").matcher(Files.readString(RULES));
-        String manual = Files.readString(Distribution.top().resolve("docs/monitoring.md"));
+    void each_alert_links_to_a_section_of_the_manual() throws IOException {
+        assertThat(inRules("manual: (\\S+)"))
+                .hasSameSizeAs(inRules("alert: (\\w+)"))
+                .allSatisfy(link -> assertThat(linksInto(link.substring(0, link.indexOf('#'))))
+                        .contains(link));
+    }
 
-        assertThat(alerts.results()).hasSizeGreaterThan(10).allSatisfy(alert -> {
-            assertThat(alert.group(2))
-                    .isEqualTo("monitoring.md#" + alert.group(1).toLowerCase(Locale.ROOT));
-            assertThat(manual).contains("\n### " + alert.group(1) + "\n");
-        });
+    /** The rule files of past releases link to these sections. */
+    @Test
+    void each_alert_has_a_section_under_its_own_name() throws IOException {
+        assertThat(inRules("alert: (\\w+)"))
+                .hasSizeGreaterThan(10)
+                .map(alert -> "monitoring.md#" + alert.toLowerCase(Locale.ROOT))
+                .isSubsetOf(linksInto("monitoring.md"));
+    }
+
+    private static List<String> inRules(String regex) throws IOException {
+        return Pattern.compile(regex)
+                .matcher(Files.readString(RULES))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private static List<String> linksInto(String page) throws IOException {
+        return Files.readAllLines(Distribution.top().resolve("docs").resolve(page)).stream()
+                .filter(line -> line.startsWith("#"))
+                .map(heading -> heading.replaceFirst("#+ ", "").replace(' ', '-'))
+                .map(anchor -> page + "#" + anchor.toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     private static String test(Fault fault) {

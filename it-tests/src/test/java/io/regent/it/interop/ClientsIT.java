@@ -29,7 +29,7 @@ class ClientsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** Panels of the dashboard that tell of what has not happened in a new cluster. */
-    private static final Set<String> EMPTY_AT_FIRST = Set.of("Copies, rewinds and recoveries", "Last promotion");
+    private static final Set<String> EMPTY_AT_FIRST = Set.of("Clone, rewind and recovery progress", "Last promotion");
 
     private static final Path DASHBOARD = Distribution.top().resolve("config-samples/grafana/regent.json");
 

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A {@code ttl} below Patroni's least (docs/short-lease.md); not the shortest, because other tests keep this machine busy. */
+/** A {@code ttl} below Patroni's least (docs/failover.md); not the shortest, because other tests keep this machine busy. */
 class ShortLeaseIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);

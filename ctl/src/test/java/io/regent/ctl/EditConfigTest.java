@@ -51,7 +51,7 @@ class EditConfigTest {
                         .errors())
                 .contains("WARNING - loop_wiat: is unknown and has no effect. Did you mean loop_wait?")
                 .containsPattern(
-                        "WARNING - postgresql.parameters.work_memm: PostgreSQL [0-9]+ does not know it; it is left out");
+                        "WARNING - postgresql.parameters.work_memm: unknown parameter in PostgreSQL [0-9]+; it is ignored");
         assertThat(cli.get("config")).contains("loop_wiat", "work_memm");
     }
 
@@ -76,7 +76,7 @@ class EditConfigTest {
                             .run("edit-config", "demo", "--force", "-p", "io_method=sync")
                             .errors())
                     .contains(
-                            "postgresql.parameters.io_method: PostgreSQL 15 does not know it, it belongs to PostgreSQL 18");
+                            "postgresql.parameters.io_method: PostgreSQL 15 does not know it, it exists in PostgreSQL 18");
         }
     }
 

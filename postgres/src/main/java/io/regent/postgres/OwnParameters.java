@@ -34,12 +34,12 @@ public final class OwnParameters {
     public static Optional<String> objection(String parameter, String value) {
         String word = value.strip().toLowerCase(Locale.ROOT);
         return switch (parameter.toLowerCase(Locale.ROOT)) {
-            case "listen_addresses", "port" -> Optional.of("postgresql.listen says it");
-            case "cluster_name" -> Optional.of("it is the scope");
+            case "listen_addresses", "port" -> Optional.of("postgresql.listen sets it");
+            case "cluster_name" -> Optional.of("the agent sets it to the value of scope");
             case "hot_standby" -> ON.contains(word) ? Optional.empty() : Optional.of("it is always on");
             case String name ->
                 isAboutRecovery(name) && !(name.equals(TIMELINE) && word.equals("latest"))
-                        ? Optional.of("the agent says whom a server follows, and how far")
+                        ? Optional.of("the agent manages the replication source and the recovery target")
                         : Optional.empty();
         };
     }

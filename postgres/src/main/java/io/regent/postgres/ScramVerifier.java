@@ -45,7 +45,7 @@ public record ScramVerifier(String text) {
 
     public ScramVerifier {
         if (!FORM.matcher(text).matches()) {
-            throw new IllegalArgumentException("no verifier of SCRAM-SHA-256");
+            throw new IllegalArgumentException("not a SCRAM-SHA-256 verifier");
         }
     }
 
@@ -58,7 +58,7 @@ public record ScramVerifier(String text) {
     public boolean isOf(String password) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalStateException("the form was checked before");
+            throw new IllegalStateException("invalid SCRAM-SHA-256 verifier");
         }
         String own = of(password, Base64.getDecoder().decode(parts.group(2)), Integer.parseInt(parts.group(1)))
                 .text();
@@ -80,7 +80,7 @@ public record ScramVerifier(String text) {
                             base64.encodeToString(stored),
                             base64.encodeToString(hmac(salted, "Server Key"))));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no SHA-256", e);
+            throw new IllegalStateException("this Java runtime does not support SHA-256", e);
         }
     }
 

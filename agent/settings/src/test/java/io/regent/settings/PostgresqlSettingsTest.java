@@ -61,9 +61,9 @@ class PostgresqlSettingsTest {
                 .containsExactly(
                         "postgresql.parameters.listen_addresses: has no effect, postgresql.listen says it.",
                         "postgresql.parameters.PORT: has no effect, postgresql.listen says it.",
-                        "postgresql.parameters.cluster_name: has no effect, it is the scope.",
+                        "postgresql.parameters.cluster_name: has no effect, the agent sets it to the value of scope.",
                         "postgresql.parameters.hot_standby: has no effect, it is always on.",
-                        "postgresql.parameters.primary_conninfo: has no effect, the agent says whom a server follows, and how far.");
+                        "postgresql.parameters.primary_conninfo: has no effect, the agent manages the replication source and the recovery target.");
         assertThat(GivenSettings.effective("postgresql: {parameters: %s}".formatted(parameters.formatted("on")), ""))
                 .isInstanceOfSatisfying(
                         EffectiveSettings.InForce.class,

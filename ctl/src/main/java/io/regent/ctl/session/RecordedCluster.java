@@ -40,7 +40,7 @@ public final class RecordedCluster implements AutoCloseable {
 
     /** How stores say that they have understood who asks, and do not answer that one. */
     private static final Pattern DENIED = Pattern.compile(
-            "(?i)permission denied|authentication failed|insufficient credentials|acl not found|\\b40[13]\\b|closed to us");
+            "(?i)permission denied|authentication failed|insufficient credentials|acl not found|\\b40[13]\\b");
 
     private static final Pattern USER_IN_URL = Pattern.compile("//([^:@/]+)(:[^@/]*)?@");
 

@@ -38,7 +38,7 @@ class RestoreIT {
 
     @Test
     void until_it_is_confirmed_a_restore_loses_nothing() throws Exception {
-        assertThat(restored.refusal("--to", "latest")).contains("There is no complete backup");
+        assertThat(restored.refusal("--to", "latest")).contains("There is no complete base backup");
         restored.commit("CREATE TABLE steps AS SELECT 1 AS n");
         String backup = repository.backUp();
         restored.commit("INSERT INTO steps VALUES (2)");
@@ -74,7 +74,7 @@ class RestoreIT {
         assertThat(witness).doesNotExist();
         assertThat(restoring.logText(before)).doesNotContain("ERROR");
 
-        assertThat(restored.refusal("--to", "xid:999999")).contains("Transaction 999999 has no commit in the log");
+        assertThat(restored.refusal("--to", "xid:999999")).contains("Transaction 999999 has no commit record in the WAL");
         assertThat(restored.restore().orFail()).contains("to backup:" + backup, "waits on " + restoring.name());
         assertThat(restored.ctl("list", cluster.scope()).orFail()).contains("waits on " + restoring.name());
         restored.restore("--abort").orFail();

@@ -1,5 +1,6 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
@@ -61,7 +62,7 @@ public record BackupDirectory(
             backups.sort(Comparator.comparing(Backup::finished));
             return Optional.of(backups);
         } catch (IOException | UncheckedIOException e) {
-            throw new BackupFailure("the backups in %s cannot be read: %s".formatted(directory, e), e);
+            throw new BackupFailure("the backups in %s cannot be read: %s".formatted(directory, ErrorText.of(e)), e);
         }
     }
 
@@ -82,7 +83,7 @@ public record BackupDirectory(
         try {
             return backup.hasTablespaces() ? new BackupFolder(folder).tablespaces() : List.of();
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be read: %s".formatted(folder, e), e);
+            throw new BackupFailure("%s cannot be read: %s".formatted(folder, ErrorText.of(e)), e);
         }
     }
 
@@ -96,7 +97,7 @@ public record BackupDirectory(
                 new BackupFolder(folder).copyTablespace(location.getKey().oid(), location.getValue());
             }
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be copied: %s".formatted(folder, e), e);
+            throw new BackupFailure("%s cannot be copied: %s".formatted(folder, ErrorText.of(e)), e);
         }
         Fetching.complete(name(), target, locations);
     }
@@ -120,7 +121,7 @@ public record BackupDirectory(
             files.forEach(file -> log.add(file.getFileName().toString()));
             return Optional.of(log);
         } catch (IOException | UncheckedIOException e) {
-            throw new BackupFailure("the archive in %s cannot be read: %s".formatted(archiveDirectory.get(), e), e);
+            throw new BackupFailure("the WAL archive in %s cannot be read: %s".formatted(archiveDirectory.get(), ErrorText.of(e)), e);
         }
     }
 
@@ -146,7 +147,7 @@ public record BackupDirectory(
             Files.createFile(unfinished.resolve(BackupFolder.COMPLETE));
             Files.move(unfinished, directory.resolve(name));
         } catch (IOException | UncheckedIOException e) {
-            throw new BackupFailure("no backup can be written to %s: %s".formatted(directory, e), e);
+            throw new BackupFailure("cannot write a base backup to %s: %s".formatted(directory, ErrorText.of(e)), e);
         }
     }
 

@@ -42,7 +42,7 @@ record BackupFolder(Path path) {
                         ? read(base.get(), LABEL)
                         : Files.readString(path.resolve(LABEL), StandardCharsets.ISO_8859_1));
         if (start.isEmpty()) {
-            throw new BackupFailure("the %s of %s does not say where the backup begins".formatted(LABEL, path));
+            throw new BackupFailure("the %s of %s has no start LSN".formatted(LABEL, path));
         }
         boolean compressed = base.isPresent() && !base.get().toString().endsWith(".tar");
         return Optional.of(new Backup(

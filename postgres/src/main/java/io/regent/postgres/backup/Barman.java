@@ -1,5 +1,6 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.server.Program;
 import java.io.IOException;
@@ -145,7 +146,7 @@ public final class Barman implements RelocatingTool {
                 Files.move(original, changed, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be prepared: %s".formatted(directory, e), e);
+            throw new BackupFailure("%s cannot be prepared: %s".formatted(directory, ErrorText.of(e)), e);
         }
     }
 
@@ -203,7 +204,7 @@ public final class Barman implements RelocatingTool {
                     if (line.startsWith("Starting backup")) {
                         run.phase("copying");
                     } else if (line.startsWith("Waiting for the WAL file")) {
-                        run.phase("waiting for the archive");
+                        run.phase("waiting for WAL archiving");
                     }
                     return false;
                 });

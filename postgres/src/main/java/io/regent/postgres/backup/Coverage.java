@@ -86,8 +86,8 @@ public record Coverage(List<Backup> onHistory, Optional<Gap> gap) {
                     begins--;
                 }
                 String words = begins == last
-                        ? "segment " + log.name(last)
-                        : "the %d segments from %s to %s"
+                        ? "WAL segment " + log.name(last)
+                        : "the %d WAL segments from %s to %s"
                                 .formatted(last - begins + 1, log.name(begins), log.name(last));
                 Lsn end = log.start(last + 1);
                 return Optional.of(new Gap(

@@ -49,7 +49,7 @@ public record FetchCommand(String setting, List<String> words, Datadir datadir) 
             }
         }
         if (datadir == Datadir.TOLD && texts.stream().noneMatch(text -> text.contains("datadir"))) {
-            return Optional.of("nothing in %s shows that it reads --datadir, so it might restore over the live data%s"
+            return Optional.of("%s does not appear to use --datadir, so it might restore over the live data%s"
                     .formatted(setting, WAY_OUT));
         }
         return Optional.empty();

@@ -1,5 +1,6 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.backup.RelocatingTool.Tablespace;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.FileMoves;
@@ -27,11 +28,11 @@ final class Fetching {
         List<Backup> backups =
                 wanted.isPresent() ? List.of(wanted.get()) : tool.backups().orElse(List.of());
         if (backups.isEmpty()) {
-            throw new BackupFailure(tool.name() + " has no complete backup");
+            throw new BackupFailure(tool.name() + " has no complete base backup");
         }
         Backup backup = backups.getLast();
         if (backup.hasTablespaces()) {
-            throw new BackupFailure("backup %s has tablespaces, which would be written over those of the live server"
+            throw new BackupFailure("backup %s has tablespaces, which would overwrite those of the live server"
                     .formatted(backup.name()));
         }
         return backup;
@@ -47,7 +48,7 @@ final class Fetching {
         var data = new DataDirectory(directory);
         if (!data.hasBackupLabel() || !Files.exists(data.file("PG_VERSION"))) {
             throw new BackupFailure(
-                    "%s ended well, but %s has no base backup with a backup_label".formatted(tool, directory));
+                    "%s exited with code 0, but %s contains no base backup with a backup_label".formatted(tool, directory));
         }
         try {
             if (!locations.keySet().stream().map(Tablespace::oid).toList().containsAll(tablespaceOids(directory))) {
@@ -72,7 +73,7 @@ final class Fetching {
             Files.createDirectories(data.wal().resolve("archive_status"));
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be prepared: %s".formatted(directory, e), e);
+            throw new BackupFailure("%s cannot be prepared: %s".formatted(directory, ErrorText.of(e)), e);
         }
     }
 

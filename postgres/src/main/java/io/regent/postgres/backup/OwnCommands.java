@@ -21,7 +21,7 @@ public record OwnCommands(
         implements BackupTool {
 
     private static final String NO_RESTORE_COMMAND =
-            "backup.restore_command is missing, it must be the command that takes a segment from the archive";
+            "backup.restore_command is missing, it must be the command that fetches a WAL segment from the archive";
 
     @Override
     public Optional<List<Backup>> backups() {
@@ -38,7 +38,7 @@ public record OwnCommands(
             throw new BackupFailure(refusal.get());
         }
         if (backup.isPresent()) {
-            throw new BackupFailure("%s cannot be told to fetch backup %s, it chooses one by itself"
+            throw new BackupFailure("%s cannot fetch the specific backup %s: that command chooses the backup itself"
                     .formatted(command.setting(), backup.get().name()));
         }
         if (ownRestoreCommand.isEmpty()) {
@@ -67,7 +67,7 @@ public record OwnCommands(
     @Override
     public void take(BackupOrder order, ProgressMeter.Run run) throws BackupFailure, InterruptedException {
         List<String> command = backupCommand.orElseThrow(
-                () -> new BackupFailure("backup.backup_command is missing, it must be a command that takes a backup"));
+                () -> new BackupFailure("backup.backup_command is missing, it must be a command that takes a base backup"));
         run.phase("running " + command.getFirst());
         ToolHost.LOCAL.work(
                 "backup.backup_command",

@@ -108,7 +108,7 @@ public final class PgBackRest implements RelocatingTool {
         String text = ToolHost.LOCAL.ask(INFO, command("info", "--output=json", "--log-level-console=off"));
         List<ToolAnswer> stanzas = ToolAnswer.of(INFO, text, json).items();
         if (stanzas.isEmpty()) {
-            throw new BackupFailure(INFO + " knows no such stanza");
+            throw new BackupFailure(INFO + " does not list the stanza. Check backup.stanza");
         }
         return stanzas.getFirst();
     }
@@ -120,7 +120,7 @@ public final class PgBackRest implements RelocatingTool {
             for (ToolAnswer repository : stanza.items("repo")) {
                 said.add(repository.at("status").text("message").replaceAll("\\s+", " "));
             }
-            throw new BackupFailure("%s says of stanza %s: %s"
+            throw new BackupFailure("%s reports for stanza %s: %s"
                     .formatted(
                             INFO,
                             stanza.text("name"),
@@ -275,7 +275,7 @@ public final class PgBackRest implements RelocatingTool {
                 run.reached(Math.round(total * Double.parseDouble(percent.group(1)) / 100), OptionalLong.of(total));
             }
         } else if (line.contains("backup stop")) {
-            run.phase("waiting for the archive");
+            run.phase("waiting for WAL archiving");
         } else if (line.contains("expire command begin")) {
             run.phase("expiring old backups");
         }

@@ -22,7 +22,7 @@ record ToolAnswer(String what, Object value) {
         return new ToolAnswer(
                 what,
                 json.read(text)
-                        .orElseThrow(() -> new BackupFailure("%s printed no JSON but '%s'"
+                        .orElseThrow(() -> new BackupFailure("the output of %s is not JSON: '%s'"
                                 .formatted(
                                         what,
                                         text.substring(0, Math.min(SHOWN, text.length()))
@@ -36,7 +36,7 @@ record ToolAnswer(String what, Object value) {
     }
 
     ToolAnswer at(String field) throws BackupFailure {
-        return optional(field).orElseThrow(() -> new BackupFailure("%s does not tell '%s'".formatted(what, field)));
+        return optional(field).orElseThrow(() -> new BackupFailure("the output of %s has no field '%s'".formatted(what, field)));
     }
 
     /** The items of a list; none of anything else. */
@@ -76,7 +76,7 @@ record ToolAnswer(String what, Object value) {
         try {
             return reading.apply(text);
         } catch (RuntimeException e) {
-            throw new BackupFailure("%s tells '%s' as '%s', which makes no sense".formatted(what, field, text), e);
+            throw new BackupFailure("the output of %s has an invalid value in field '%s': '%s'".formatted(what, field, text), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -94,7 +95,7 @@ public record ToolHost(List<String> ssh) {
             if (Thread.interrupted()) {
                 throw new InterruptedException(what);
             }
-            throw new BackupFailure("%s: its answer cannot be kept: %s".formatted(what, e), e);
+            throw new BackupFailure("cannot store the output of %s in a temporary file: %s".formatted(what, ErrorText.of(e)), e);
         }
     }
 

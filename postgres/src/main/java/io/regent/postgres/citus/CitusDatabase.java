@@ -170,7 +170,7 @@ public final class CitusDatabase implements NodeTable {
             case NodeChange.Remove(Address from) ->
                 call(sqlSession, "SELECT citus_remove_node(?, ?)", from.host(), from.port());
         }
-        LOG.info("Told Citus: {}", change.words());
+        LOG.info("Updated the Citus metadata: {}", change.words());
     }
 
     private static String word(Role role) {

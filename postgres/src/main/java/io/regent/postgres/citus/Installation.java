@@ -88,7 +88,7 @@ record Installation(PostgresSettings settings, String database) {
             statement.execute();
         } catch (SQLException e) {
             // what the server says of a row has the password in it
-            throw new SQLException("pg_dist_authinfo refuses the superuser's login", e.getSQLState());
+            throw new SQLException("cannot store the superuser's credentials in pg_dist_authinfo", e.getSQLState());
         }
     }
 }

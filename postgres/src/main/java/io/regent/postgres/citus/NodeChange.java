@@ -30,7 +30,7 @@ public sealed interface NodeChange {
             case Add(int group, Address at, Role role) ->
                 "%s is a %s of group %d".formatted(shown(at), role == Role.PRIMARY ? "primary" : "secondary", group);
             case Move(int id, Address to, Duration _) -> "node %d is at %s".formatted(id, shown(to));
-            case Remove(Address from) -> shown(from) + " is gone";
+            case Remove(Address from) -> shown(from) + " is removed";
         };
     }
 

@@ -79,10 +79,10 @@ public record Basebackup(
                 majorVersion);
         Program.Result result = attempt(source, mapping, watch);
         for (int attempt = 2; attempt <= ATTEMPTS && !result.succeeded(); attempt++) {
-            LOG.warn("pg_basebackup from {} failed ({}), trying again", source.name(), result.lastWords());
+            LOG.warn("pg_basebackup from {} failed ({}); retrying", source.name(), result.lastWords());
             Thread.sleep(BETWEEN_ATTEMPTS);
             if (!watch.answers()) {
-                return new Outcome.NotReady(failure(source, result) + "; it does not answer any more");
+                return new Outcome.NotReady(failure(source, result) + "; the source server has stopped responding");
             }
             result = attempt(source, mapping, watch);
         }
@@ -138,7 +138,7 @@ public record Basebackup(
                 || !option.name().equals(COMPRESS);
         if (!known) {
             LOG.warn(
-                    "postgresql.basebackup: compress is left out, the server compresses from PostgreSQL {} on",
+                    "postgresql.basebackup: compress is ignored, server-side compression requires PostgreSQL {} or later",
                     ClonePlan.Basebackup.FIRST_TO_COMPRESS);
         }
         return known;

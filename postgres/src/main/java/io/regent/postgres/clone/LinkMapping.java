@@ -58,7 +58,7 @@ record LinkMapping(Optional<Path> wal, Map<Path, Path> tablespaces, List<Program
         } catch (SQLException e) {
             if (!links.tablespaces().isEmpty()) {
                 LOG.warn(
-                        "Cannot ask {} for its tablespaces; they get the same locations here as there: {}",
+                        "Cannot query the tablespaces of {}; the clone uses the same tablespace locations as the source: {}",
                         source.name(),
                         e.getMessage());
             }

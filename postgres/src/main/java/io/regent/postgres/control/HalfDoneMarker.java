@@ -1,5 +1,6 @@
 package io.regent.postgres.control;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.PostgresState.HalfDone.Work;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,10 +64,10 @@ public record HalfDoneMarker(List<Path> places) {
                 write(place, work);
                 return;
             } catch (IOException e) {
-                failures.add(e.toString());
+                failures.add(ErrorText.of(e));
             }
         }
-        throw new IOException("nothing was changed, because the agent cannot mark the data directory as half done: "
+        throw new IOException("the data directory was not changed, because the agent cannot write the marker file for an unfinished clone or rewind: "
                 + String.join("; ", failures));
     }
 

@@ -310,7 +310,7 @@ public record ConfigurationFiles(
     private String readable(Path custom) {
         if (!Files.isReadable(settings.configDir().resolve(custom))) {
             throw new IllegalArgumentException(
-                    "postgresql.custom_conf: %s is not allowed, it must be a file that can be read".formatted(custom));
+                    "postgresql.custom_conf: %s is not allowed, it must be a readable file".formatted(custom));
         }
         return custom.toString();
     }

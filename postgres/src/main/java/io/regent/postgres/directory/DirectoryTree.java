@@ -1,5 +1,6 @@
 package io.regent.postgres.directory;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.ReservedArea;
 import java.io.IOException;
@@ -134,9 +135,9 @@ public record DirectoryTree(Path root) {
             }
         } catch (FileSystemException e) {
             LOG.warn(
-                    "What is left of a failed attempt in {} is deleted, because it cannot be moved: {}",
+                    "Deleting the files of a failed attempt in {}, because they cannot be moved aside: {}",
                     root,
-                    e.toString());
+                    ErrorText.of(e));
             clear();
         }
     }

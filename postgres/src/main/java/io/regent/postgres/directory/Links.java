@@ -93,7 +93,7 @@ public record Links(Map<Path, Path> targets) {
             Path place = dataDir.resolve(link);
             if (Files.exists(place) && !Files.isSymbolicLink(place)) {
                 LOG.warn(
-                        "{} has made {} a directory, which was a link to {} before; an option of that program may keep the link",
+                        "{} created {} as a directory, but it was a symbolic link to {}. Check whether that program has an option to preserve links",
                         program,
                         place,
                         target);

@@ -58,7 +58,7 @@ final class Commits {
     @Override
     public String toString() {
         return count == 0
-                ? "nothing was committed in it"
-                : "%d commits are in it, the last of %s".formatted(count, last);
+                ? "it contains no commits"
+                : "it contains %d commits, the last at %s".formatted(count, last);
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.postgres.discarded;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Upstream;
@@ -58,7 +59,7 @@ public record DiscardedLogs(PostgresSettings settings) {
             LogRange range = ownLog.get();
             String contents = Commits.in(range, settings)
                     .map(Commits::toString)
-                    .orElse("what was committed in it cannot be told");
+                    .orElse("its commits could not be counted");
             keep(range, contents, why + " from " + other.name(), fields.get().segmentBytes());
         }
     }
@@ -71,7 +72,7 @@ public record DiscardedLogs(PostgresSettings settings) {
      * @param why what is about to throw it away
      */
     void keep(LogRange range, String contents, String why, int segmentBytes) {
-        LOG.warn("{} discards what no other server has: {}, {}", why, range, contents);
+        LOG.warn("{} discards diverged WAL: {}, {}", why, range, contents);
         try {
             List<Path> segments = segments(range, segmentBytes);
             long bytes = (long) segments.size() * segmentBytes;
@@ -87,15 +88,15 @@ public record DiscardedLogs(PostgresSettings settings) {
                     "%s%n%s%ndiscarded by %s at %s%n".formatted(range, contents, why, Instant.now()),
                     false);
             if (!fits) {
-                LOG.warn("The {} bytes of its segments are more than discarded_wal_limit and are not kept", bytes);
+                LOG.warn("The discarded WAL is not saved: its segments ({} bytes) exceed discarded_wal_limit", bytes);
                 return;
             }
             for (Path segment : segments) {
                 copy(segment, folder.resolve(segment.getFileName()));
             }
-            LOG.warn("Its {} segments are kept in {}", segments.size(), folder);
+            LOG.warn("Saved {} discarded WAL segment(s) in {}", segments.size(), folder);
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("It is not kept", e);
+            LOG.warn("Cannot save the discarded WAL: {}", ErrorText.of(e));
         }
     }
 

@@ -42,7 +42,7 @@ public record DivergenceExamination(PostgresSettings settings) {
                 ? Queries.replayed(settings).map(lsn -> new Replayed(lsn, Queries.timeline(settings)))
                 : Optional.empty();
         if (runs && replayed.isEmpty()) {
-            return new Divergence.NotKnown("the local server is no standby that says how far it has replayed");
+            return new Divergence.NotKnown("the local server is not a standby, or does not report its replay LSN");
         }
         Divergence found = histories(leader, replayed);
         return found instanceof Divergence.Diverged ? believed(found, leader) : found;
@@ -51,7 +51,7 @@ public record DivergenceExamination(PostgresSettings settings) {
     private Divergence believed(Divergence found, Upstream leader) throws InterruptedException {
         Optional<SystemIdentifier> ours = new Tools(settings).control().map(ControlData::system);
         if (ours.isEmpty()) {
-            return new Divergence.NotKnown("the local control file cannot be read any more");
+            return new Divergence.NotKnown("the local control file can no longer be read");
         }
         return new LeaderProbe(settings).readyForRewind(leader, ours.get()) instanceof Readiness.NotYet(String reason)
                 ? new Divergence.NotKnown(reason)
@@ -80,15 +80,15 @@ public record DivergenceExamination(PostgresSettings settings) {
         if (local.isEmpty()) {
             return new Divergence.NotKnown(
                     replayed.isPresent()
-                            ? "the local server does not say on which timeline it is; pg_hba needs a line for"
+                            ? "cannot read the timeline of the local server; pg_hba.conf needs an entry for"
                                     + " replication from this host"
-                            : "the end of the local log is not known");
+                            : "the end of the local WAL is unknown");
         }
         try {
             LeaderProbe.Log theirs = new LeaderProbe(settings).log(server);
             return theirs.system().equals(control.get().system())
                     ? compare(local.get(), server, theirs, fields.get().segmentBytes())
-                    : new Divergence.NotKnown("the leader has another system identifier, " + theirs.system());
+                    : new Divergence.NotKnown("the leader has a different system identifier, " + theirs.system());
         } catch (SQLException | Unanswered e) {
             return new Divergence.NotKnown("leader %s: %s".formatted(server.name(), e.getMessage()));
         }
@@ -133,7 +133,7 @@ public record DivergenceExamination(PostgresSettings settings) {
 
     private static Lsn endOf(Timeline timeline, LeaderProbe.Log theirs) {
         return theirs.endOf(timeline)
-                .orElseThrow(() -> new IllegalStateException("a log that follows is on the leader's timelines"));
+                .orElseThrow(() -> new IllegalStateException("WAL that has not diverged must be on a timeline in the leader's history"));
     }
 
     /** The end of the log of a server that does not run. */

@@ -30,7 +30,7 @@ final class DivergenceRule {
         return found instanceof Divergence.Diverged(String reason, var _) && leader.overstates(common)
                 ? new Divergence.Irreconcilable(
                         reason
-                                + "; pg_rewind cannot undo that, because a point-in-time recovery has left a timeline history that goes backwards")
+                                + "; pg_rewind cannot fix this, because a point-in-time recovery left a timeline history whose LSNs go backwards")
                 : found;
     }
 
@@ -40,7 +40,7 @@ final class DivergenceRule {
             return diverged(end, "the leader is on the older timeline " + leader.current());
         }
         if (past.filter(history -> !history.sharesForksWith(leader)).isPresent()) {
-            String why = "the leader came to timeline %s another way".formatted(end.timeline());
+            String why = "the leader has a different history for timeline %s".formatted(end.timeline());
             return end.timeline().equals(leader.current())
                     ? new Divergence.Irreconcilable(reason(end, why))
                     : diverged(end, why);
@@ -58,7 +58,7 @@ final class DivergenceRule {
         return switch (local) {
             case LocalEnd.Exact _, LocalEnd.Recovering _ -> new Divergence.Follows();
             case LocalEnd.AtLeast _ ->
-                new Divergence.NotKnown("the local server crashed; how far it got is known after crash recovery");
+                new Divergence.NotKnown("the local server crashed; the end of its WAL is unknown until crash recovery has run");
         };
     }
 
@@ -67,6 +67,6 @@ final class DivergenceRule {
     }
 
     private static String reason(WalPosition end, String why) {
-        return "the local log ends at %s, and %s".formatted(end, why);
+        return "the local WAL ends at %s, and %s".formatted(end, why);
     }
 }

@@ -62,12 +62,12 @@ record SameLog(Reader local, Reader leader) {
         for (Stretch stretch : stretches(local, begin, common)) {
             if (differs(end.timeline(), stretch)) {
                 return new Divergence.Irreconcilable(
-                        "the local log of timeline %s is not the leader's log of that number: they differ between %s and %s"
+                        "the local WAL and the leader's WAL are both on timeline %s, but differ between %s and %s"
                                 .formatted(end.timeline(), new Lsn(stretch.from()), new Lsn(stretch.to())));
             }
         }
         return end.lsn().isAfter(leaderEnd)
-                ? new Divergence.NotKnown("the local log ends at %s, and the leader is still at %s on that timeline"
+                ? new Divergence.NotKnown("the local WAL ends at %s, and the leader is still at %s on that timeline"
                         .formatted(end, leaderEnd))
                 : new Divergence.Follows();
     }

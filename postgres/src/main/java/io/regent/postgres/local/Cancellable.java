@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Outcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,12 +40,8 @@ final class Cancellable {
             if (Thread.interrupted()) {
                 return new Outcome.Cancelled();
             }
-            LOG.debug("work on the server failed", e);
-            return new Outcome.Failed(
-                    switch (e) {
-                        case IOException failure -> failure.toString();
-                        case Exception failure -> String.valueOf(failure.getMessage());
-                    });
+            LOG.debug("An operation on PostgreSQL failed", e);
+            return new Outcome.Failed(ErrorText.of(e));
         }
     }
 

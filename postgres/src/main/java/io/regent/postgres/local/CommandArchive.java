@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.LogArchive;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
@@ -60,7 +61,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
         try {
             return pending().size();
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("Cannot read {}: {}", status(), e.toString());
+            LOG.warn("Cannot read {}: {}", status(), ErrorText.of(e));
             return 0;
         }
     }
@@ -86,7 +87,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
             Optional<ShutdownCheckpoint> end = tools.shutdownCheckpoint();
             Optional<ControlFields> fields = tools.controlFields();
             if (end.isEmpty() || fields.isEmpty()) {
-                return new Outcome.Failed("the shutdown checkpoint cannot be found in the log");
+                return new Outcome.Failed("the shutdown checkpoint was not found in the WAL");
             }
             List<String> pending = pending();
             String command = new Tools(settings).configured("archive_command").orElse("");
@@ -112,14 +113,14 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
      */
     private void tellWhatIsMissing(List<String> pending) throws InterruptedException {
         if (new Tools(settings).configured("archive_library").orElse("").isEmpty()) {
-            LOG.warn("Neither archive_command nor archive_library is set, the log is in no archive");
+            LOG.warn("WAL is not archived: neither archive_command nor archive_library is set");
         } else if (pending.isEmpty()) {
             LOG.info(
-                    "The archive has every commit. Only the shutdown checkpoint is missing there, which archive_library takes from a primary"
-                            + " alone: after a promotion from the archive this cluster needs a rewind");
+                    "The WAL archive has every commit, but not the shutdown checkpoint: archive_library archives only on a running primary."
+                            + " If another cluster is promoted from the archive, this cluster needs pg_rewind");
         } else {
             LOG.warn(
-                    "archive_library has failed, commits are missing in the archive from segment {} on",
+                    "archive_library failed: the WAL archive lacks the commits in segment {} and later",
                     pending.getFirst());
         }
     }
@@ -140,7 +141,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
         }
         for (String segment : segments) {
             if (take(segment, program(command, segment).within(limit)) instanceof Outcome.Failed(String reason)) {
-                LOG.warn("Segments stay out of the archive from {} on: {}", segment, reason);
+                LOG.warn("WAL segment {} and later segments are not archived: {}", segment, reason);
                 return;
             }
         }

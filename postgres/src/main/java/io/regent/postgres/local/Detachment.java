@@ -38,7 +38,7 @@ record Detachment(PostgresSettings settings, LinuxServerProcess process, Timelin
         while (Queries.upstream(settings).isPresent() || process.hasReceiver()) {
             if (wait.isOver()) {
                 return new Outcome.Failed(
-                        "the standby has not left its old upstream within %d s of the reload; see the server log"
+                        "the standby did not disconnect from its previous upstream within %d s of the reload; see the server log"
                                 .formatted(LIMIT.toSeconds()));
             }
             wait.pause();
@@ -51,7 +51,7 @@ record Detachment(PostgresSettings settings, LinuxServerProcess process, Timelin
         boolean outdated = data().knowsTimelineAfter(compared);
         if (outdated) {
             LOG.info(
-                    "The standby knows of a timeline after {}, so its history is compared again before it follows",
+                    "The standby has the history of a timeline newer than {}; checking for divergence again before it follows the leader",
                     compared.number());
         }
         return !outdated;

@@ -61,8 +61,8 @@ final class EndOfLog {
                 .flatMap(layout -> new LogAhead(new DataDirectory(settings.dataDir()), layout).end(replayed));
         if (end.isEmpty()) {
             LOG.warn(
-                    "The end of the log is not found behind {}; until the server has replayed all that it has, this"
-                            + " member has no vote on who may lead",
+                    "Cannot find the end of the local WAL after {}. Until PostgreSQL has replayed all local WAL, this"
+                            + " member's LSN does not count in a leader election",
                     replayed);
         }
         return end;

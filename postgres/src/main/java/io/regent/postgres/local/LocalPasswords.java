@@ -53,7 +53,7 @@ record LocalPasswords(PostgresSettings settings, Optional<Upstream> upstream) im
                             .isAtServer(credentials.username().get(), known.get());
             trouble = elsewhere(role, credentials);
         } catch (SQLException e) {
-            trouble = Optional.of("its agent asks its server in vain: " + e.getMessage());
+            trouble = Optional.of("the agent cannot query PostgreSQL: " + e.getMessage());
         }
         return new RolePassword(
                 role,
@@ -79,7 +79,7 @@ record LocalPasswords(PostgresSettings settings, Optional<Upstream> upstream) im
         return new LeaderProbe(settings)
                 .wrongPassword(upstream.get(), credentials)
                 .or(() -> role == LoginRole.REPLICATION && !isInPasswordFile(upstream.get())
-                        ? Optional.of("its standby does not know yet by which password to stream")
+                        ? Optional.of("the standby's password file does not have the current replication password yet")
                         : Optional.empty());
     }
 
@@ -89,24 +89,24 @@ record LocalPasswords(PostgresSettings settings, Optional<Upstream> upstream) im
         Optional<String> next = credentials.flatMap(Credentials::nextPassword).filter(wanted::isOf);
         Optional<String> user = credentials.flatMap(Credentials::username);
         if (next.isEmpty()) {
-            return new Outcome.Failed("it has another next_password for %s, or none".formatted(role.word()));
+            return new Outcome.Failed("next_password for %s is missing or different on this member".formatted(role.word()));
         }
         if (user.isEmpty()) {
             return new Outcome.Failed("postgresql.authentication.%s has no username".formatted(role.word()));
         }
         if (next.get().lines().count() > 1 || next.get().endsWith("\n")) {
             return new Outcome.Failed(
-                    "the next_password for %s has a line feed, and must be a single line".formatted(role.word()));
+                    "next_password for %s contains a line break, and must be a single line".formatted(role.word()));
         }
         if (needsRestarts(role)) {
             return new Outcome.Failed(
-                    "standbys of PostgreSQL 9.6 read the password of %s only when they start: change it by hand, and restart them"
+                    "PostgreSQL 9.6 standbys read the %s password only at startup: change it manually, then restart the standbys"
                             .formatted(role.word()));
         }
         try {
             Optional<String> refusal = new StoredPasswords(settings).change(user.get(), next.get());
             if (refusal.isEmpty()) {
-                LOG.info("Changed the password of {} to the next one", user.get());
+                LOG.info("Changed the password of role {} to next_password", user.get());
             }
             return refusal.<Outcome>map(Outcome.Failed::new).orElseGet(Outcome.Done::new);
         } catch (SQLException e) {

@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.BootstrapPlan;
 import io.regent.postgres.ClonePlan;
 import io.regent.postgres.CommitQueue;
@@ -126,9 +127,9 @@ public final class LocalPostgres implements Postgres {
             return state instanceof PostgresState.Running running ? remembered(running, given) : state;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new PostgresState.UnreadableData("the look at the server was interrupted");
+            return new PostgresState.UnreadableData("the status check of PostgreSQL was interrupted");
         } catch (PreparedSettings.Unusable | RuntimeException e) {
-            return new PostgresState.UnreadableData(String.valueOf(e.getMessage()));
+            return new PostgresState.UnreadableData(ErrorText.of(e));
         }
     }
 
@@ -184,7 +185,8 @@ public final class LocalPostgres implements Postgres {
             Outcome promoted = prepared().control().promote(timeout);
             if (promoted instanceof Outcome.Done && !settings.forRoles().isEmpty()) {
                 Outcome configured = Cancellable.work(() -> roleConfiguration.writeAndReload(settings));
-                LOG.info("Configured as the primary that the server has become: {}", configured);
+                if (configured instanceof Outcome.Failed(String reason)) { LOG.warn("Cannot apply the primary's configuration after the promotion: {}", reason); }
+else if (configured instanceof Outcome.Done) { LOG.info("Applied the primary's configuration after the promotion"); }
             }
             return promoted;
         });
@@ -194,7 +196,7 @@ public final class LocalPostgres implements Postgres {
     public Outcome follow(Optional<Upstream> upstream) {
         return Cancellable.work(() -> {
             if (!process.isAlive()) {
-                return new Outcome.Failed("the server does not run");
+                return new Outcome.Failed("PostgreSQL is not running");
             }
             if (!followsByReload()) {
                 return restartPrepared(new StartAs.Standby(upstream));
@@ -212,7 +214,7 @@ public final class LocalPostgres implements Postgres {
     public Outcome followAfterComparison(Upstream upstream, Timeline compared) {
         return Cancellable.work(() -> {
             if (!process.isAlive()) {
-                return new Outcome.Failed("the server does not run");
+                return new Outcome.Failed("PostgreSQL is not running");
             }
             var detachment = new Detachment(settings, process, compared);
             if (!followsByReload()) {
@@ -394,7 +396,7 @@ public final class LocalPostgres implements Postgres {
     public Divergence examineDivergence(Upstream leader) {
         return Cancellable.look(
                         () -> Optional.of(new DivergenceExamination(settings).compareWith(leader, process.isAlive())))
-                .orElseGet(() -> new Divergence.NotKnown("the examination was cancelled"));
+                .orElseGet(() -> new Divergence.NotKnown("the divergence check was cancelled"));
     }
 
     @Override
@@ -454,7 +456,7 @@ public final class LocalPostgres implements Postgres {
     /** Work that a running server, or what is left of one, would not survive. */
     private Outcome withoutServer(Cancellable.Work work) {
         return Cancellable.work(() -> process.isAlive() || process.backendsAlive()
-                ? new Outcome.Failed("a server runs on " + settings.dataDir())
+                ? new Outcome.Failed("PostgreSQL is still running in " + settings.dataDir())
                 : work.run());
     }
 
@@ -470,7 +472,7 @@ public final class LocalPostgres implements Postgres {
         }
         if (role instanceof StartAs.Primary && isLastSegmentClosed()) {
             return new Outcome.Failed(
-                    "the last WAL segment was given to the archive, so the server must start as a standby and be promoted");
+                    "the last WAL segment is already archived, so PostgreSQL must start as a standby and be promoted");
         }
         RoleConfiguration.Start start = roleConfiguration.forStart(settings, role);
         start.warnings().forEach(LOG::warn);
@@ -522,7 +524,7 @@ public final class LocalPostgres implements Postgres {
         Map<String, Integer> needed =
                 new Tools(settings).control().map(ControlData::settings).orElse(Map.of());
         if (Queries.resumeReplayFor(settings, needed)) {
-            LOG.info("Resumed the replay that PostgreSQL had stopped, the control file asks for {}", needed);
+            LOG.info("Resumed WAL replay, which PostgreSQL had paused because of insufficient parameter settings. The control file requires {}", needed);
         }
         return new Outcome.Done();
     }

@@ -87,7 +87,7 @@ record NewCluster(PreparedSettings prepared, Server server) {
                         this::forgetFirstRun);
         };
         return outcome instanceof Outcome.StillUnderWay
-                ? new Outcome.Failed("the new server did not accept connections in time")
+                ? new Outcome.Failed("timed out waiting for the new server to accept connections")
                 : outcome;
     }
 
@@ -111,7 +111,7 @@ record NewCluster(PreparedSettings prepared, Server server) {
         links.warnIfLost(data, method.name());
         boolean made = new DataDirectory(data).content() == DataDirectory.Content.CLUSTER;
         return outcome instanceof Outcome.Done && !made
-                ? new Outcome.Failed("bootstrap.%s (%s): ended well and left no database cluster in %s"
+                ? new Outcome.Failed("bootstrap.%s (%s): exited with code 0, but created no database cluster in %s"
                         .formatted(method.name(), method.command().getFirst(), data))
                 : outcome;
     }

@@ -60,10 +60,10 @@ final class NewCopy {
             SystemIdentifier theirs = new LeaderProbe(settings).log(source).system();
             return system.filter(ours -> !ours.equals(theirs)).isEmpty()
                     ? new Outcome.Done()
-                    : new Outcome.NotReady("%s has another system identifier, %s, and not the cluster's, %s"
+                    : new Outcome.NotReady("%s has the system identifier %s, but the cluster has %s"
                             .formatted(source.name(), theirs, system.get()));
         } catch (SQLException e) {
-            return new Outcome.NotReady("%s cannot be copied: %s".formatted(source.name(), e.getMessage()));
+            return new Outcome.NotReady("cannot clone from %s: %s".formatted(source.name(), e.getMessage()));
         }
     }
 
@@ -80,7 +80,7 @@ final class NewCopy {
             return new Outcome.Failed(refusal.get());
         }
         if (!OrphanedPrograms.end(settings.dataDir())) {
-            return new Outcome.Failed("a program of an earlier agent still fills " + settings.dataDir());
+            return new Outcome.Failed("a program started by a previous agent process is still writing to " + settings.dataDir());
         }
         if (source.isPresent()) {
             List<Credentials> roles = List.of(settings.authentication().replication());
@@ -163,7 +163,7 @@ final class NewCopy {
         boolean whole = now.marker().work().isEmpty()
                 && new DataDirectory(settings.dataDir()).content() == DataDirectory.Content.CLUSTER;
         if (plan.replaces() && whole && source.isPresent()) {
-            new DiscardedLogs(settings).keepWhatOnlyIsHere(source.get(), "a new copy");
+            new DiscardedLogs(settings).keepWhatOnlyIsHere(source.get(), "reinitialization");
         }
     }
 
@@ -193,7 +193,7 @@ final class NewCopy {
             if (!(outcome instanceof Outcome.Failed(String reason))) {
                 return outcome;
             }
-            LOG.warn("No copy by {}: {}", method.name(), reason);
+            LOG.warn("Cloning with {} failed: {}", method.name(), reason);
             reasons.add(reason);
         }
         return new Outcome.Failed(String.join("; ", reasons));
@@ -216,7 +216,7 @@ final class NewCopy {
                     links.warnIfLost(settings.dataDir(), custom.name());
                 }
                 yield outcome instanceof Outcome.Done && !made
-                        ? new Outcome.Failed("%s ended well and left no database cluster in %s"
+                        ? new Outcome.Failed("%s exited with code 0, but created no database cluster in %s"
                                 .formatted(custom.name(), settings.dataDir()))
                         : outcome;
             }
@@ -229,7 +229,7 @@ final class NewCopy {
             return Optional.of(settings.dataDir() + " is not empty");
         }
         if (usable.isEmpty()) {
-            return Optional.of("none of the methods %s works without a leader"
+            return Optional.of("none of the create_replica_methods %s works without a leader"
                     .formatted(
                             plan.methods().stream().map(ClonePlan.Method::name).toList()));
         }

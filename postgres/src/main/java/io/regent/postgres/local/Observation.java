@@ -63,7 +63,7 @@ final class Observation {
                         .<PostgresState>map(PostgresState.UnreadableData::new)
                         .orElseGet(PostgresState.NoData::new);
             case OTHER ->
-                new PostgresState.UnreadableData(settings.dataDir() + " is no readable data directory of PostgreSQL");
+                new PostgresState.UnreadableData(settings.dataDir() + " is not a readable PostgreSQL data directory");
             case CLUSTER -> lookAtCluster(settings, wantedAtRestart, data);
         };
     }
@@ -85,7 +85,7 @@ final class Observation {
         if (postmaster.get().isStopping()) {
             // a smart shutdown waits for every session, this one included
             monitor.close();
-            return silent(settings, started, "it was told to stop, and lets nobody in any more", true);
+            return silent(settings, started, "the server is shutting down and rejects new connections", true);
         }
         if (!postmaster.get().isReady() && lastAnswer.isEmpty() && data.tellsWhenReady()) {
             return starting(settings, data);
@@ -98,7 +98,7 @@ final class Observation {
             }
             case Monitor.Answer.NotAccepting() when lastAnswer.isEmpty() -> starting(settings, data);
             case Monitor.Answer.NotAccepting() ->
-                silent(settings, started, "it does not accept sessions any more", false);
+                silent(settings, started, "the server no longer accepts connections", false);
             case Monitor.Answer.Failed(SessionFailure failure) -> unresponsive(settings, started, failure, false);
         };
     }
@@ -114,7 +114,7 @@ final class Observation {
     private PostgresState withoutPostmaster(PostgresSettings settings, DataDirectory data) throws InterruptedException {
         int orphans = process.endOrphans();
         if (orphans > 0) {
-            LOG.warn("ended {} processes that outlived their postmaster on {}", orphans, settings.dataDir());
+            LOG.warn("Terminated {} orphaned PostgreSQL processes of {}: their postmaster has exited", orphans, settings.dataDir());
         }
         ConditionWait.of(A_MOMENT)
                 .await(() ->
@@ -125,7 +125,7 @@ final class Observation {
         }
         return process.isGone()
                 ? stopped(settings)
-                : silent(settings, OptionalLong.empty(), "processes outlive their postmaster", false);
+                : silent(settings, OptionalLong.empty(), "the postmaster has exited, but its child processes are still running", false);
     }
 
     private static PostgresState stopped(PostgresSettings settings) throws InterruptedException {
@@ -145,7 +145,7 @@ final class Observation {
             PostgresSettings settings, OptionalLong startedAt, SessionFailure failure, boolean toldToStop)
             throws InterruptedException {
         if (!failure.reason().equals(lastSilence)) {
-            LOG.warn("{}{}", failure.login().isPresent() ? "" : "the server does not answer: ", failure.words());
+            LOG.warn("{}{}", failure.login().isPresent() ? "" : "Cannot query PostgreSQL: ", failure.words());
             lastSilence = failure.reason();
         }
         return controlled(settings, control -> {
@@ -181,11 +181,11 @@ final class Observation {
                 state.state(tools.data(fields).orElseThrow());
             case ControlAnswer.Damaged _ ->
                 new PostgresState.UnreadableData(
-                        "postgresql.data_dir: the control file of %s is damaged, its checksum is wrong; reinitialize the member with regentctl reinit"
+                        "postgresql.data_dir: the control file of %s is damaged (checksum mismatch); reinitialize the member with regentctl reinit"
                                 .formatted(settings.dataDir()));
             case ControlAnswer.Silent(String reason) ->
                 new PostgresState.UnreadableData(
-                        "postgresql.bin_dir: nothing is known of %s, because %s cannot be used: %s"
+                        "postgresql.bin_dir: cannot inspect %s, because %s cannot be used: %s"
                                 .formatted(
                                         settings.dataDir(), settings.programs().command("pg_controldata"), reason));
         };

@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.catalogue.SettingsTable;
@@ -75,7 +76,7 @@ record PreparedSettings(
     /** Why no server may be started on the data; empty when one may. */
     Optional<Outcome> refusal() {
         return marker().work()
-                .map(work -> new Outcome.Failed("the data directory holds a half-done %s and must not be started"
+                .map(work -> new Outcome.Failed("the data directory contains an unfinished %s, so PostgreSQL must not be started"
                         .formatted(work.name().toLowerCase(Locale.ROOT))));
     }
 
@@ -85,7 +86,7 @@ record PreparedSettings(
         try {
             return check.usable(settings, catalogue);
         } catch (IOException e) {
-            throw new Unusable("the parameters cannot be checked: " + e.getMessage());
+            throw new Unusable("the PostgreSQL parameters cannot be checked: " + ErrorText.of(e));
         }
     }
 
@@ -97,7 +98,7 @@ record PreparedSettings(
         String program = settings.programs().command("postgres");
         String installed = ServerVersion.installed(settings)
                 .orElseThrow(() -> new Unusable(
-                        "postgresql.bin_dir: '%s --version' does not work, it must be the directory of PostgreSQL's programs"
+                        "postgresql.bin_dir: '%s --version' failed. Set it to the directory of the PostgreSQL binaries"
                                 .formatted(program)));
         return supported("postgresql.bin_dir: " + program, installed);
     }
@@ -105,7 +106,7 @@ record PreparedSettings(
     private static int supported(String place, String version) throws Unusable {
         return MajorVersion.supported(version)
                 .orElseThrow(
-                        () -> new Unusable("%s is of PostgreSQL %s, which is not supported; the oldest supported is %s"
+                        () -> new Unusable("%s belongs to PostgreSQL %s, which is not supported; the oldest supported version is %s"
                                 .formatted(place, version, MajorVersion.OLDEST)));
     }
 }

@@ -39,8 +39,8 @@ final class SyncStandbys {
                         && wanted instanceof SyncNames.Listed listed
                         && listed.method() == SyncNames.Method.ANY)
                 .map(wanted -> new Outcome.Failed(
-                        "synchronous_mode: quorum is not allowed with PostgreSQL 9.6, it must be on or off; any of several standbys"
-                                + " can be waited for from version 10 on"));
+                        "synchronous_mode: quorum is not allowed with PostgreSQL 9.6, it must be on or off; quorum commit"
+                                + " requires PostgreSQL 10 or later"));
     }
 
     /** The names in place of the user's own; empty for those of the user. */

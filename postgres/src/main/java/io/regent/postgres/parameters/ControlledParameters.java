@@ -172,7 +172,7 @@ public record ControlledParameters(Map<String, String> values, Map<String, Strin
             Optional.ofNullable(controlData.get(name)).ifPresent(last -> {
                 if (!isAtLeast(values.getOrDefault(name, "0"), last)) {
                     raised.put(name, Integer.toString(last));
-                    notes.add("%s: a standby cannot start with %s, it starts with %d, the value of the control file"
+                    notes.add("%s: %s is too low for this standby; starting with %d, the value in the control file"
                             .formatted(name, values.get(name), last));
                 }
             });

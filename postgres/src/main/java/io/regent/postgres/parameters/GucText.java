@@ -25,7 +25,7 @@ public final class GucText {
             case Number number -> number.toString();
             case Object other ->
                 throw new IllegalArgumentException(
-                        "postgresql.parameters.%s: %s is not allowed, it must be a text, a number or a boolean"
+                        "postgresql.parameters.%s: %s is not allowed, it must be a string, a number or a boolean"
                                 .formatted(name, other));
         };
     }

@@ -86,7 +86,7 @@ public record ServerSetting(
     /** Judges a value by type, limits and words. What a text may be, only the server knows. */
     public Verdict judge(String value) {
         if (context.equals("internal")) {
-            return new Verdict.Refused("left to the server, nobody can set it");
+            return new Verdict.Refused("omitted, because the parameter is read-only");
         }
         return switch (type) {
             case BOOL -> GucText.bool(value).isPresent() ? new Verdict.Accepted() : new Verdict.Refused("on or off");

@@ -52,7 +52,7 @@ public record UsableParameters(Map<String, String> values, List<String> warnings
                     warnings.add(notAllowed(name, text, allowed) + "; " + nearest + " is used");
                 }
                 case ServerSetting.Verdict.Refused _, ServerSetting.Verdict.NoSetting _ ->
-                    fault(name, value, catalogue).ifPresent(fault -> refused.add(fault + "; it is left out"));
+                    fault(name, value, catalogue).ifPresent(fault -> refused.add(fault + "; it is ignored"));
             }
         });
         warnings.addAll(refused);
@@ -66,7 +66,7 @@ public record UsableParameters(Map<String, String> values, List<String> warnings
             case ServerSetting.Verdict.Accepted _, ServerSetting.Verdict.Limited _ -> Optional.empty();
             case ServerSetting.Verdict.Refused(String allowed) -> Optional.of(notAllowed(name, text, allowed));
             case ServerSetting.Verdict.NoSetting() ->
-                Optional.of("postgresql.parameters.%s: this is no name of a setting".formatted(name));
+                Optional.of("postgresql.parameters.%s: invalid parameter name".formatted(name));
         };
     }
 
@@ -85,18 +85,18 @@ public record UsableParameters(Map<String, String> values, List<String> warnings
     public UsableParameters withoutUnknown(String name, SettingsCatalogue catalogue) {
         String elsewhere = catalogue
                 .homeOf(name)
-                .map(versions -> ", it belongs to PostgreSQL " + versions)
+                .map(versions -> ", it exists in PostgreSQL " + versions)
                 .orElse("");
         return without(
                 name,
                 refused,
-                "postgresql.parameters.%s: PostgreSQL %s does not know it%s; it is left out"
+                "postgresql.parameters.%s: unknown parameter in PostgreSQL %s%s; it is ignored"
                         .formatted(name, SettingsCatalogue.shown(catalogue.majorVersion()), elsewhere));
     }
 
     /** The same without a parameter that the server refuses for the reason that it gives. */
     public UsableParameters withoutRefused(String name, String reason) {
-        String warning = "postgresql.parameters.%s: PostgreSQL refuses it: %s; it is left out".formatted(name, reason);
+        String warning = "postgresql.parameters.%s: rejected by PostgreSQL: %s; it is ignored".formatted(name, reason);
         return without(name, with(refused, warning), warning);
     }
 

@@ -39,7 +39,7 @@ public final class DirectoryGrowth implements AutoCloseable {
         try {
             run.reached(directory.size(), OptionalLong.empty());
         } catch (IOException | UncheckedIOException e) {
-            LOG.debug("How large {} is cannot be told now", directory.root(), e);
+            LOG.debug("Cannot measure the size of {}", directory.root(), e);
         }
     }
 

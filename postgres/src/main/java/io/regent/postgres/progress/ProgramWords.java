@@ -17,18 +17,18 @@ public record ProgramWords(List<Map.Entry<String, String>> phases) {
 
     /** {@code pg_basebackup}, which has to be told {@code --verbose}, too. */
     public static final ProgramWords BASEBACKUP = new ProgramWords(List.of(
-            Map.entry("waiting for checkpoint", "waiting for the checkpoint of the source"),
-            Map.entry("initiating base backup", "waiting for the checkpoint of the source"),
+            Map.entry("waiting for checkpoint", "waiting for a checkpoint on the source"),
+            Map.entry("initiating base backup", "waiting for a checkpoint on the source"),
             Map.entry("checkpoint completed", "copying"),
             Map.entry("write-ahead log start point", "copying"),
             Map.entry("transaction log start point", "copying"),
             Map.entry("starting background WAL receiver", "copying"),
             Map.entry("created temporary replication slot", "copying"),
-            Map.entry("write-ahead log end point", "receiving the end of the log"),
-            Map.entry("transaction log end point", "receiving the end of the log"),
-            Map.entry("waiting for background process to finish streaming", "receiving the end of the log"),
-            Map.entry("syncing data to disk", "writing to disk"),
-            Map.entry("renaming backup_manifest.tmp to backup_manifest", "writing to disk"),
+            Map.entry("write-ahead log end point", "receiving the remaining WAL"),
+            Map.entry("transaction log end point", "receiving the remaining WAL"),
+            Map.entry("waiting for background process to finish streaming", "receiving the remaining WAL"),
+            Map.entry("syncing data to disk", "syncing to disk"),
+            Map.entry("renaming backup_manifest.tmp to backup_manifest", "syncing to disk"),
             Map.entry("base backup completed", "complete")));
 
     /** {@code pg_rewind}. */
@@ -36,10 +36,10 @@ public record ProgramWords(List<Map.Entry<String, String>> phases) {
             Map.entry("connected to server", "comparing"),
             Map.entry("reading source file list", "listing the files"),
             Map.entry("reading target file list", "listing the files"),
-            Map.entry("reading WAL in target", "reading the log"),
+            Map.entry("reading WAL in target", "reading WAL"),
             Map.entry("need to copy", "copying"),
             Map.entry("creating backup label", "completing"),
-            Map.entry("syncing target data directory", "writing to disk"),
+            Map.entry("syncing target data directory", "syncing to disk"),
             Map.entry("Done!", "complete")));
 
     private static final Pattern AMOUNT = Pattern.compile("\\s*(\\d+)/(\\d+) kB \\(\\d+%\\).*");

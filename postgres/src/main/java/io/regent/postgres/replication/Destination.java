@@ -58,9 +58,9 @@ record Destination(String walLevel, boolean syncs, Lsn replayed, int free, int s
      */
     Optional<String> refusal(int others) {
         if (!walLevel.equals("logical")) {
-            return Optional.of("needs wal_level logical, here it is " + walLevel);
+            return Optional.of("requires wal_level = logical, but this member has " + walLevel);
         }
-        return others < free ? Optional.empty() : Optional.of("is one too many, max_replication_slots is used up here");
+        return others < free ? Optional.empty() : Optional.of("exceeds max_replication_slots on this member");
     }
 
     /**
@@ -70,10 +70,10 @@ record Destination(String walLevel, boolean syncs, Lsn replayed, int free, int s
      */
     Optional<String> delay(Lsn restart) {
         if (restart.equals(Lsn.NONE)) {
-            return Optional.of("has lost its log on the leader");
+            return Optional.of("is invalidated on the leader");
         }
         if (restart.isAfter(replayed)) {
-            return Optional.of("is at %s on the leader, which is not replayed here yet".formatted(restart));
+            return Optional.of("is at LSN %s on the leader, which this member has not replayed yet".formatted(restart));
         }
         return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.regent.postgres.replication;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
@@ -46,14 +47,14 @@ record MissingLog(PostgresSettings settings) {
         try {
             long free = Files.getFileStore(spare.wal()).getUsableSpace();
             if (free / 2 < (long) segments.size() * segmentBytes) {
-                return Optional.of("needs %d files of the log that are not here, and the disk is too full for them"
+                return Optional.of("needs %d WAL segments from the leader, but there is not enough disk space for them"
                         .formatted(segments.size()));
             }
             return copied(leader, segments, spare)
                     ? Optional.empty()
-                    : Optional.of("needs log that %s has just removed".formatted(leader.name()));
+                    : Optional.of("needs WAL that %s has just removed".formatted(leader.name()));
         } catch (IOException e) {
-            return Optional.of("needs log that cannot be written here: " + e);
+            return Optional.of("needs WAL that cannot be written on this member: " + ErrorText.of(e));
         }
     }
 
@@ -93,7 +94,7 @@ record MissingLog(PostgresSettings settings) {
             row.next();
             byte[] bytes = row.getBytes(1);
             if (bytes == null) {
-                throw new SQLException("the file %s of the log is gone".formatted(name));
+                throw new SQLException("WAL segment %s has been removed".formatted(name));
             }
             return bytes;
         }

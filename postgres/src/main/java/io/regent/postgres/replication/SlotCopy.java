@@ -1,5 +1,6 @@
 package io.regent.postgres.replication;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SlotCopies;
@@ -60,7 +61,7 @@ public record SlotCopy(PostgresSettings settings) {
         wanted.keySet().stream()
                 .filter(name ->
                         sources.stream().noneMatch(source -> source.name().equals(name)))
-                .forEach(name -> delays.add("slot %s is not on %s".formatted(name, leader.name())));
+                .forEach(name -> delays.add("slot %s does not exist on %s".formatted(name, leader.name())));
         for (Source source : sources) {
             Optional<byte[]> state = state(source, destination, files);
             Optional<String> refusal = destination.refusal(states.size());
@@ -94,9 +95,9 @@ public record SlotCopy(PostgresSettings settings) {
     /** The leader makes a slot anew that reads something else than it should. */
     private static Optional<String> mismatch(Source source, Map<String, Decoder> wanted, boolean isOurs) {
         if (!source.decoder().equals(wanted.get(source.name()))) {
-            return Optional.of("reads another database or by another plugin there: " + source.decoder());
+            return Optional.of("differs on the leader, where it has database %s and plugin %s".formatted(source.decoder().database(), source.decoder().plugin()));
         }
-        return isOurs ? Optional.empty() : Optional.of("has failover set, so that PostgreSQL itself brings it here");
+        return isOurs ? Optional.empty() : Optional.of("is a failover slot, which PostgreSQL synchronizes itself");
     }
 
     private Optional<String> missingLog(Source source, Upstream leader, Destination destination) throws SQLException {
@@ -110,7 +111,7 @@ public record SlotCopy(PostgresSettings settings) {
         try {
             SpareLog.of(new DataDirectory(settings.dataDir())).clear();
         } catch (IOException e) {
-            throw new SQLException("old log that lies aside cannot be removed: " + e, e);
+            throw new SQLException("cannot remove the old WAL segments that were set aside: " + ErrorText.of(e), e);
         }
     }
 

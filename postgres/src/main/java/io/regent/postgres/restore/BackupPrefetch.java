@@ -1,5 +1,6 @@
 package io.regent.postgres.restore;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.backup.BackupFailure;
 import java.io.Closeable;
 import java.io.IOException;
@@ -71,7 +72,7 @@ public final class BackupPrefetch {
         } catch (InterruptedException e) {
             return false;
         } catch (IOException | RestoreFailure | BackupFailure e) {
-            LOG.info("Restore: the base backup could not be fetched during the check: {}", e.getMessage());
+            LOG.info("Restore: the base backup could not be fetched during the check: {}", ErrorText.of(e));
             return false;
         }
     }

@@ -29,7 +29,7 @@ record BaseBackup(RestorePlan.Base told, WalPosition start, Optional<Lsn> end) {
     static BaseBackup labelled(String tool, Path label) throws IOException, RestoreFailure {
         WalPosition start = BackupLabel.start(label)
                 .orElseThrow(() -> new RestoreFailure(
-                        "%s has delivered a backup_label that does not say where it begins".formatted(tool)));
+                        "the backup_label restored by %s has no start LSN".formatted(tool)));
         return new BaseBackup(
                 new RestorePlan.Base(tool, "at-" + start.lsn(), Optional.empty(), OptionalLong.empty()),
                 start,

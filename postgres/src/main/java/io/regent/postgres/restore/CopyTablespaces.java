@@ -40,7 +40,7 @@ record CopyTablespaces(PostgresSettings live, BackupTool tool) {
                                     subject
                                             + " has no location: this member lacks it, and a plain-format backup does not record it. See \"Restore by hand\" in the manual"));
             Optional<String> problem = locations.containsValue(location)
-                    ? Optional.of("another tablespace needs too. Name another member with --member")
+                    ? Optional.of("another tablespace needs too. Choose another member with --member")
                     : own.containsValue(location) ? Optional.empty() : problem(location);
             if (problem.isPresent()) {
                 throw new RestoreFailure(
@@ -54,7 +54,7 @@ record CopyTablespaces(PostgresSettings live, BackupTool tool) {
     /** What is wrong with a location that the member does not use. */
     private Optional<String> problem(Path location) throws IOException, InterruptedException {
         if (!location.isAbsolute() || !Files.isDirectory(location) || !Files.isWritable(location)) {
-            return Optional.of("is no writable directory. Create it on every member, for the agent's user");
+            return Optional.of("is not a writable directory. Create it on every member, owned by the agent's user");
         }
         if (location.toRealPath().startsWith(DataPlace.of(live.dataDir()).path())) {
             return Optional.of("is inside data_dir. See \"Restore by hand\" in the manual");

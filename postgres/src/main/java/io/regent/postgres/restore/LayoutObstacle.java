@@ -20,12 +20,12 @@ final class LayoutObstacle {
         Path data = place.path();
         Path parent = data.resolveSibling(".").normalize();
         if (!place.isMountPoint() && !Files.isWritable(parent)) {
-            return Optional.of("The agent may not write in %s, beside its data directory".formatted(parent));
+            return Optional.of("The agent has no write permission in %s, the parent of its data directory".formatted(parent));
         }
         Path lostAndFound = data.resolve("lost+found");
         if (Files.exists(lostAndFound) && !Files.isReadable(lostAndFound)) {
             return Optional.of(
-                    "PostgreSQL cannot read %s, so no standby could be cloned from this member. Give that directory to the agent's user with chown"
+                    "PostgreSQL cannot read %s, so no standby could be cloned from this member. Make the agent's user its owner with chown"
                             .formatted(lostAndFound));
         }
         for (Path link : Stream.concat(
@@ -52,7 +52,7 @@ final class LayoutObstacle {
 
     private static Optional<String> ofLink(Path link, Path data) throws IOException {
         if (!Files.isDirectory(link)) {
-            return Optional.of("%s leads to no directory. Mount its volume, or create the directory".formatted(link));
+            return Optional.of("%s does not point to a directory. Mount its volume, or create the directory".formatted(link));
         }
         Path target = link.toRealPath();
         if (target.startsWith(data)) {
@@ -60,7 +60,7 @@ final class LayoutObstacle {
                     .formatted(data, link.endsWith(WalLink.WAL) ? "the target of pg_wal" : "tablespaces", target));
         }
         if (!Files.isWritable(target)) {
-            return Optional.of("The agent may not write in %s, to which %s leads".formatted(target, link));
+            return Optional.of("The agent has no write permission in %s, the target of %s".formatted(target, link));
         }
         return Optional.empty();
     }

@@ -217,7 +217,7 @@ final class PrivateServer {
     void stop(StopMode mode) throws IOException, InterruptedException, RestoreFailure {
         Optional<Path> socket = socket().filter(directory -> !directory.equals(folder.path()));
         if (new ServerControl(own, process).stop(mode, NO_LIMIT, _ -> {}) instanceof Outcome.Failed(String reason)) {
-            throw new RestoreFailure("The server on %s cannot be stopped: %s".formatted(folder.data(), reason));
+            throw new RestoreFailure("Cannot stop PostgreSQL on the restored copy %s: %s".formatted(folder.data(), reason));
         }
         if (socket.isPresent() && FileMoves.entries(socket.get()).isEmpty()) {
             Files.deleteIfExists(socket.get());
@@ -229,14 +229,14 @@ final class PrivateServer {
         return new Tools(own)
                 .controlFields()
                 .orElseThrow(() -> new RestoreFailure(
-                        "pg_controldata cannot read %s; is the backup of another version of PostgreSQL?"
+                        "pg_controldata cannot read %s. Check that the backup is from the same major version of PostgreSQL"
                                 .formatted(folder.data())));
     }
 
     /** That it has ended, with its own last words. */
     RestoreFailure ended() throws IOException {
         List<String> lines = Files.readAllLines(own.serverLog(), StandardCharsets.ISO_8859_1);
-        return new RestoreFailure("PostgreSQL has ended while it replayed: " + Complaint.in(lines));
+        return new RestoreFailure("PostgreSQL exited during WAL replay: " + Complaint.in(lines));
     }
 
     private Path file(String name) {

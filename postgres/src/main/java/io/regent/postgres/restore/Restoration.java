@@ -178,7 +178,7 @@ public final class Restoration {
      */
     public Timeline seal(RestoreWish wish) throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         RestorePlan plan =
-                state().aim().orElseThrow(() -> new RestoreFailure("Nothing is restored in " + folder.path()));
+                state().aim().orElseThrow(() -> new RestoreFailure("There is no restored copy in " + folder.path()));
         if (state().hasEnded() && !isOnNewTimeline(wish)) {
             // the old cluster has failed over since, and two timelines of one number cannot be in one archive
             removeCopy();
@@ -190,7 +190,7 @@ public final class Restoration {
             copy.stop();
             ControlData control = copy.control();
             if (control.state() != ControlData.State.SHUT_DOWN || !isOnNewTimeline(wish)) {
-                throw new RestoreFailure("The copy is %s on timeline %s, and should be shut down on a new one"
+                throw new RestoreFailure("The restored copy is %s on timeline %s, but should be shut down on a new timeline"
                         .formatted(control.state().text(), control.timeline()));
             }
             save(state().sealedAt(control.checkpoint().toString()));
@@ -351,7 +351,7 @@ public final class Restoration {
         String name = plan.backup().name();
         if (!copy.fetch(listed(name), wish.system()).equals(name)) {
             throw new RestoreFailure(
-                    "%s has delivered another backup than before; name the target again".formatted(tool.name()));
+                    "%s restored a different base backup than before. Repeat the command with the recovery target".formatted(tool.name()));
         }
     }
 
@@ -362,7 +362,7 @@ public final class Restoration {
                 .filter(backup -> backup.name().equals(name))
                 .findFirst();
         if (all.isPresent() && found.isEmpty()) {
-            throw new RestoreFailure("%s does not have backup %s any more".formatted(tool.name(), name));
+            throw new RestoreFailure("%s no longer has backup %s".formatted(tool.name(), name));
         }
         return found;
     }
@@ -398,7 +398,7 @@ public final class Restoration {
                 + (Files.isDirectory(folder.data()) ? new DirectoryTree(folder.data()).size() : 0);
         if (room < needed) {
             throw new RestoreFailure(
-                    "%s needs %s, and its volume has %s free. Make room, or name another member with --member"
+                    "%s needs %s, and its volume has %s free. Free disk space, or choose another member with --member"
                             .formatted(folder.path(), ByteCount.words(needed), ByteCount.words(room)));
         }
     }

@@ -85,16 +85,16 @@ final class RestoreCopy {
         SystemIdentifier system = control().system();
         if (cluster.filter(ours -> !ours.equals(system)).isPresent()) {
             throw new RestoreFailure(
-                    "The backup is of the system %s, and this cluster is %s".formatted(system, cluster.get()));
+                    "The base backup has the system identifier %s, but this cluster has %s".formatted(system, cluster.get()));
         }
         FileMoves.copy(data.file("backup_label"), folder.label());
         server.prepare();
-        phase("writing the copy to disk");
+        phase("syncing the restored copy to disk");
         Program.Result synced = new Tools(live)
                 .program("initdb", List.of("--sync-only", "-D", folder.data().toString()))
                 .run();
         if (!synced.succeeded()) {
-            throw new RestoreFailure("The copy cannot be written to disk: " + synced.lastWords());
+            throw new RestoreFailure("Cannot sync the restored copy to disk: " + synced.lastWords());
         }
         return backup.isPresent()
                 ? backup.get().name()
@@ -141,7 +141,7 @@ final class RestoreCopy {
 
     /** Replays up to the stop, and leaves the server running. */
     Arrival replay(RestorePlan plan) throws IOException, InterruptedException, RestoreFailure {
-        phase("replaying the log");
+        phase("replaying WAL");
         server.start(plan, tool.restoreCommand(), Purpose.PAUSE);
         Optional<Replay> replay = look();
         while (replay.isPresent() && !replay.get().paused()) {
@@ -189,12 +189,12 @@ final class RestoreCopy {
         boolean ended = ConditionWait.of(TO_END)
                 .await(() -> Optional.of(server).filter(looked -> !looked.isAlive()))
                 .isPresent();
-        return ended ? server.ended() : new RestoreFailure("The restored server says: " + refusal.getMessage());
+        return ended ? server.ended() : new RestoreFailure("A query on the restored copy failed: " + refusal.getMessage());
     }
 
     /** Leaves recovery at the stop, and the server stopped: the control file tells of a new timeline with the first checkpoint on it. */
     void end(RestorePlan plan) throws IOException, InterruptedException, RestoreFailure {
-        phase("ending the recovery");
+        phase("ending recovery");
         open(plan);
         stop();
         verify(
@@ -218,7 +218,7 @@ final class RestoreCopy {
         boolean lacks = plan.commits().last().stream().anyMatch(commit -> !reached.isAfter(commit.lsn()));
         boolean exceeds = plan.commits().next().stream().anyMatch(commit -> reached.isAfter(commit.lsn()));
         if (lacks || exceeds) {
-            throw new RestoreFailure("The replay has ended at %s, and not at %s"
+            throw new RestoreFailure("WAL replay stopped at LSN %s instead of %s"
                     .formatted(reached, plan.stop().lsn()));
         }
     }

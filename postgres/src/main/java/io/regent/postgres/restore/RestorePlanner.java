@@ -165,7 +165,7 @@ record RestorePlanner(
 
     static BaseBackup newest(List<BaseBackup> backups) throws RestoreFailure {
         if (backups.isEmpty()) {
-            throw new RestoreFailure("There is no complete backup");
+            throw new RestoreFailure("There is no complete base backup");
         }
         return backups.getLast();
     }
@@ -205,7 +205,7 @@ record RestorePlanner(
         return timelines()
                 .history(timeline)
                 .or(() -> withoutPast(timeline, backups))
-                .orElseThrow(() -> new RestoreFailure("The archive knows no timeline %s: it has no %08X.history%s"
+                .orElseThrow(() -> new RestoreFailure("Timeline %s is not in the WAL archive: %08X.history is missing%s"
                         .formatted(
                                 timeline,
                                 timeline.number(),
@@ -239,7 +239,7 @@ record RestorePlanner(
 
     private List<BaseBackup> usable(List<BaseBackup> backups, TimelineHistory history) throws RestoreFailure {
         if (wish.target() instanceof EndOfBackup(String name) && named(backups).isEmpty()) {
-            throw new RestoreFailure("There is no backup '%s'. These are there: %s"
+            throw new RestoreFailure("There is no backup '%s'. Available backups: %s"
                     .formatted(name, backups.stream().map(BaseBackup::name).collect(Collectors.joining(", "))));
         }
         List<BaseBackup> ancestors = named(backups).map(List::of).orElse(backups).stream()
@@ -248,7 +248,7 @@ record RestorePlanner(
         if (ancestors.isEmpty()) {
             BaseBackup newest = named(backups).orElse(backups.getLast());
             throw new RestoreFailure(
-                    "No backup leads to timeline %s: %s was made on timeline %s, in a part that is not in its history. Follow that one with --timeline %3$s"
+                    "No base backup is in the history of timeline %s: %s was taken on a different branch, on timeline %s. To restore that branch, use --timeline %3$s"
                             .formatted(
                                     history.current(),
                                     newest.name(),
@@ -272,7 +272,7 @@ record RestorePlanner(
     }
 
     private String tooEarly(BaseBackup oldest) {
-        return "The target %s is before the end of the oldest backup, %s%s"
+        return "The recovery target %s is before the end of the oldest base backup, %s%s"
                 .formatted(
                         wish.target().text(),
                         oldest.name(),
@@ -297,17 +297,17 @@ record RestorePlanner(
                 .last()
                 .map(commit -> "transaction %d at %s".formatted(commit.xid(), commit.time()))
                 .orElse("older than the base backup");
-        String where = " of timeline %s, whose last commit is %s. All of it is restored by --to latest"
+        String where = " of timeline %s, whose last commit is %s. To replay all WAL, use --to latest"
                 .formatted(history.current(), last);
         return switch (wish.target()) {
             case Time _, Position _ ->
-                "The target %s is after the end of the log"
+                "The recovery target %s is after the end of the WAL"
                                 .formatted(wish.target().text())
                         + where;
-            case Transaction(long xid, boolean _) -> "Transaction %d has no commit in the log".formatted(xid) + where;
-            case RestorePoint(String name) -> "There is no restore point '%s' in the log".formatted(name) + where;
+            case Transaction(long xid, boolean _) -> "Transaction %d has no commit record in the WAL".formatted(xid) + where;
+            case RestorePoint(String name) -> "There is no restore point '%s' in the WAL".formatted(name) + where;
             case EndOfBackup _, Latest _ ->
-                "The archive does not deliver the WAL that the backup needs. Check that restore_command works on this member";
+                "The WAL that the base backup needs cannot be fetched from the archive. Check that restore_command works on this member";
         };
     }
 

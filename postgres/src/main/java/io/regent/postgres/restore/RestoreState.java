@@ -82,7 +82,7 @@ record RestoreState(
         try (var text = Files.newBufferedReader(file)) {
             all.load(text);
             if (!FORMAT.equals(all.getProperty("format"))) {
-                throw new RestoreFailure("%s has the format %s, and this version of Regent knows %s"
+                throw new RestoreFailure("%s has format version %s, but this version of Regent supports %s"
                         .formatted(file, all.getProperty("format"), FORMAT));
             }
             return Optional.of(new RestoreState(
@@ -93,7 +93,7 @@ record RestoreState(
                     plan(all, AIM),
                     Optional.ofNullable(all.getProperty("checkpoint"))));
         } catch (IllegalArgumentException e) {
-            throw new RestoreFailure("%s cannot be understood: %s".formatted(file, e.getMessage()));
+            throw new RestoreFailure("%s cannot be parsed: %s".formatted(file, e.getMessage()));
         }
     }
 

@@ -95,7 +95,7 @@ public record StandaloneRestore(String id, PostgresSettings settings, BackupTool
         restoration.seal(checked.wish());
         if (checked.plan().stop().lsn().isAfter(plan.stop().lsn())) {
             throw new RestoreFailure(
-                    "The WAL archive has delivered less WAL than during the check. Repeat the command");
+                    "The WAL archive returned less WAL than during the check. Repeat the command");
         }
         return plan;
     }

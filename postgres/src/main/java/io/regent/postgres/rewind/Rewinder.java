@@ -186,7 +186,7 @@ public record Rewinder(
                 && command.isPresent()
                 && missing.filter(fetched::add).isPresent()
                 && MissingSegment.fetch(missing.get(), command.get(), settings.dataDir())) {
-            LOG.info("pg_rewind missed {}, which is back from the archive", missing.get());
+            LOG.info("Restored WAL segment {} from the archive, because pg_rewind needs it", missing.get());
             result = once(leader, more, ProgramWords.REWIND.tell(run));
             missing = MissingSegment.namedIn(result);
         }

@@ -31,7 +31,7 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
      */
     public Outcome run() throws IOException, InterruptedException {
         if (new DataDirectory(settings.dataDir()).hasBackupLabel()) {
-            return new Outcome.Impossible("a backup_label exists, recovery must begin where the backup did");
+            return new Outcome.Impossible("crash recovery in single-user mode is not possible: the data directory has a backup_label");
         }
         Files.deleteIfExists(new DataDirectory(settings.dataDir()).file("postmaster.pid"));
         files.signalPrimary();
@@ -54,7 +54,7 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
         if (result.succeeded()) {
             return new Outcome.Done();
         }
-        String reason = "recovery in single-user mode: "
+        String reason = "crash recovery in single-user mode failed: "
                 + Complaint.in(result.errors().lines().toList());
         return HostTrouble.isIn(result) ? new Outcome.Failed(reason) : new Outcome.Impossible(reason);
     }

@@ -15,8 +15,7 @@ public final class ArchiveComplaint {
     /** The server puts two blanks after the severity, and a tab before the further lines of a message; tools do neither. */
     private static final Pattern OF_THE_SERVER = Pattern.compile("\t.*|.*\\b[A-Z]+[1-5]?:  .*");
 
-    /** After an unexpected error pgBackRest prints a rule of dashes, its options and its stack trace. */
-    private static final Pattern DIAGNOSTICS = Pattern.compile("-{10,}|stack trace:");
+    
 
     private static final int LINES = 4;
 
@@ -52,10 +51,8 @@ public final class ArchiveComplaint {
 
     /** The last lines that a tool has printed, without the hints and diagnostics that would crowd its error out. */
     private static String reason(List<String> printed) {
-        List<String> said = printed.stream()
-                .map(String::strip)
-                .takeWhile(line -> !DIAGNOSTICS.matcher(line).matches())
-                .filter(line -> !line.isEmpty() && !line.contains("INFO: ") && !line.startsWith("HINT: "))
+        List<String> said = StackTraces.removeFrom(printed).stream().map(String::strip)
+                .filter(line ->  !line.contains("INFO: ") && !line.startsWith("HINT: "))
                 .toList();
         return String.join("; ", said.subList(Math.max(0, said.size() - LINES), said.size()));
     }

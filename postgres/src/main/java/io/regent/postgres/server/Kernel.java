@@ -38,7 +38,7 @@ final class Kernel {
     /** Sends the signal; a process that is gone is no error. */
     static void signal(long pid, int signal) {
         if (pid <= 1) {
-            throw new IllegalArgumentException("no signal is sent to process " + pid);
+            throw new IllegalArgumentException("cannot send a signal to the invalid PID " + pid);
         }
         int ignored = kill((int) pid, signal);
     }

@@ -25,7 +25,7 @@ public final class LineEnds {
     public static String complaint(List<String> command) {
         return command.stream()
                 .filter(LineEnds::isScriptOfWindows)
-                .map(script -> " (%s has the line ends of Windows, save it with those of Unix)".formatted(script))
+                .map(script -> " (%s has Windows line endings; convert it with dos2unix)".formatted(script))
                 .collect(Collectors.joining());
     }
 

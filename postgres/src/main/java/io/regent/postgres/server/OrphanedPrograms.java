@@ -39,7 +39,7 @@ public final class OrphanedPrograms {
                             ProcessTable.all(entry -> ProcessTable.hasInEnvironment(entry.pid(), mark));
                     left.forEach(entry -> {
                         LOG.warn(
-                                "Ending {} (process {}), which an earlier agent has left behind",
+                                "Terminating {} (PID {}), left running by a previous agent process",
                                 entry.command(),
                                 entry.pid());
                         ProcessHandle.of(entry.pid()).ifPresent(ProcessHandle::destroyForcibly);

@@ -62,18 +62,11 @@ public record Program(
             return exitCode == 0;
         }
 
-        /** Why it failed, in its own words: the last lines it wrote, but for a statement with a password, which everybody would see. */
+        /** The exit code and the last lines of output, without stack traces and without statements that contain a password. */
         public String lastWords() {
-            List<String> lines = (errors.isBlank() ? output : errors)
-                    .strip()
-                    .lines()
-                    .filter(line ->
-                            !line.isBlank() && !SETS_PASSWORD.matcher(line).find())
-                    .toList();
-            return "exit code %d: %s"
-                    .formatted(
-                            exitCode,
-                            String.join("; ", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
+            List<String> lines = StackTraces.removeFrom((errors.isBlank() ? output : errors).strip().lines().toList()).stream().filter(line -> !SETS_PASSWORD.matcher(line).find()).toList();
+            String reason = String.join("; ", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
+return "exit code %d: %s".formatted(exitCode, reason);
         }
     }
 
@@ -156,7 +149,7 @@ public record Program(
         if (limit.isPresent()) {
             return process.waitFor(limit.get().toMillis(), TimeUnit.MILLISECONDS)
                     ? Optional.empty()
-                    : Optional.of("no end after " + limit.get());
+                    : Optional.of("timed out after " + limit.get().toSeconds() + " s");
         }
         while (watch.isPresent() && !process.waitFor(watch.get().pause().toMillis(), TimeUnit.MILLISECONDS)) {
             Optional<String> objection = watch.get().objection().get();

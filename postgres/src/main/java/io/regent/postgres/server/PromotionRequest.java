@@ -36,7 +36,7 @@ final class PromotionRequest implements AutoCloseable {
         try {
             Files.write(file, new byte[0]);
         } catch (IOException e) {
-            throw new UncheckedIOException("the server cannot be asked to leave recovery", e);
+            throw new UncheckedIOException("cannot request the promotion of PostgreSQL", e);
         }
         Kernel.signal(postmaster, Kernel.USR1);
         next = ConditionWait.of(pause);

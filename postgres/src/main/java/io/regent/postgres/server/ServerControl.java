@@ -47,11 +47,11 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
     public Outcome start(Path configFile, Map<String, String> commandLine, Supplier<Outcome> permit)
             throws InterruptedException, IOException {
         if (process.adopt(data()).isPresent()) {
-            return new Outcome.Failed("a server runs already on " + settings.dataDir());
+            return new Outcome.Failed("PostgreSQL is already running in " + settings.dataDir());
         }
         if (!endOrphans()) {
             return new Outcome.Failed(
-                    "processes of an earlier server on %s cannot be ended".formatted(settings.dataDir()));
+                    "cannot terminate the leftover PostgreSQL processes of %s".formatted(settings.dataDir()));
         }
         Files.deleteIfExists(data().file("postmaster.pid"));
         SocketLocks.removeStale(settings);
@@ -81,11 +81,11 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                 return isReady(file.get()) ? Optional.of(new Outcome.Done()) : Optional.empty();
             }
             return ended
-                    ? Optional.of(new Outcome.Failed("the server ended at once: " + log().complaintSince(logStart)))
+                    ? Optional.of(new Outcome.Failed("PostgreSQL exited during startup: " + log().complaintSince(logStart)))
                     : Optional.empty();
         });
         if (outcome.isEmpty()) {
-            LOG.warn("PostgreSQL is not ready after {}, and goes on starting", usualTime());
+            LOG.warn("PostgreSQL is still starting after {}", usualTime());
         }
         return outcome.orElseGet(Outcome.StillUnderWay::new);
     }
@@ -102,7 +102,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
     public Outcome stop(StopMode mode, Duration timeout, StopListener listener) throws InterruptedException {
         Optional<PostmasterFile> running = process.adopt(data());
         if (running.filter(PostmasterFile::singleUser).isPresent()) {
-            return new Outcome.Failed("a server in single-user mode runs on %s (process %d), and ends by itself"
+            return new Outcome.Failed("PostgreSQL is running in single-user mode in %s (PID %d); wait for it to exit"
                     .formatted(settings.dataDir(), running.get().pid()));
         }
         if (running.isEmpty()) {
@@ -141,13 +141,13 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         ConditionWait conditionWait = ConditionWait.of(timeout);
         Optional<PostmasterFile> running = process.adopt(data());
         if (running.isEmpty() || !isIn(ControlData.State.IN_ARCHIVE_RECOVERY)) {
-            return new Outcome.Failed("no standby runs on " + settings.dataDir());
+            return new Outcome.Failed("PostgreSQL is not running as a standby in " + settings.dataDir());
         }
         try (var request = new PromotionRequest(data(), running.get().pid());
                 var _ = ReplayBlockers.end(
                         settings,
                         () -> !process.titled(ProcessTitle::isInConflict).isEmpty())) {
-            return awaitEndOfRecovery(conditionWait, "the server ended while it was promoted: ", () -> {
+            return awaitEndOfRecovery(conditionWait, "PostgreSQL exited during promotion: ", () -> {
                 if (isIn(ControlData.State.IN_PRODUCTION)) {
                     return Optional.of(false);
                 }
@@ -163,7 +163,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
 
     /** Waits until a server that recovers by itself says that it has, however long that takes. */
     public Outcome awaitEndOfRecovery(Supplier<Optional<Boolean>> inRecovery) throws InterruptedException {
-        return awaitEndOfRecovery(ConditionWait.of(NO_LIMIT), "the server ended while it recovered: ", inRecovery);
+        return awaitEndOfRecovery(ConditionWait.of(NO_LIMIT), "PostgreSQL exited during recovery: ", inRecovery);
     }
 
     private Outcome awaitEndOfRecovery(
@@ -191,12 +191,12 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         boolean recovers = false;
         while (process.isAlive()) {
             if (!recovers && progress.isPresent() && isIn(ControlData.State.IN_CRASH_RECOVERY)) {
-                LOG.info("PostgreSQL is stopped at once, because it was recovering from a crash");
+                LOG.info("Stopping PostgreSQL in immediate mode, because it is in crash recovery");
                 process.signal(Signal.QUIT);
                 recovers = true;
             }
             if (!told && usual.isOver()) {
-                LOG.warn("PostgreSQL has not stopped after {}, and goes on stopping", usualTime());
+                LOG.warn("PostgreSQL is still shutting down after {}", usualTime());
                 told = true;
             }
             progress.ifPresent(StopProgress::look);
@@ -206,7 +206,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
             conditionWait.pause();
         }
         if (!endOrphans()) {
-            return new Outcome.Failed("processes of the stopped server are still alive");
+            return new Outcome.Failed("PostgreSQL processes are still running after the shutdown");
         }
         progress.ifPresent(StopProgress::look);
         return new Outcome.Done();
@@ -226,7 +226,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
             }
             if (moment.isOver() || !process.titles().stream().allMatch(ProcessTitle::isAuxiliary)) {
                 if (!told) {
-                    LOG.warn("ending processes that outlived their postmaster on {}", settings.dataDir());
+                    LOG.warn("Terminating orphaned PostgreSQL processes of {}: their postmaster has exited", settings.dataDir());
                     told = true;
                 }
                 process.signal(Signal.KILL);

@@ -36,7 +36,7 @@ record ServerLog(PostgresSettings settings) {
     /** Why the server does not live, in as few words as it takes. */
     String complaintSince(Position position) {
         String complaint = Complaint.in(linesSince(position));
-        return complaint.isEmpty() ? "no complaint in " + settings.serverLog() : complaint;
+        return complaint.isEmpty() ? "no error message found in " + settings.serverLog() : complaint;
     }
 
     List<String> linesSince(Position position) {

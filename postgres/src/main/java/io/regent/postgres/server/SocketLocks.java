@@ -25,7 +25,7 @@ final class SocketLocks {
         for (Path directory : SocketDirectories.of(settings)) {
             Path lock = SocketDirectories.lockFile(directory, settings.listen().port());
             if (Files.isReadable(lock) && isStale(lock, settings.dataDir())) {
-                LOG.info("Removing {}, which a server left behind that is gone", lock);
+                LOG.info("Removing the stale lock file {}", lock);
                 Files.deleteIfExists(lock);
             }
         }

@@ -79,7 +79,7 @@ public final class SourceWatch {
         }
         looksInVain++;
         return looksInVain >= LEAST_LOOKS && System.nanoTime() - lastSign >= limit.toNanos()
-                ? Optional.of("%s has sent nothing and answered nobody for %d seconds"
+                ? Optional.of("timed out: %s has sent no data and answered no connection attempt for %d seconds"
                         .formatted(source.name(), limit.toSeconds()))
                 : Optional.empty();
     }

@@ -62,7 +62,7 @@ public record Tools(PostgresSettings settings) {
         return result.succeeded() && fields.data().isPresent()
                 ? new ControlAnswer.Known(fields)
                 : new ControlAnswer.Silent(
-                        result.succeeded() ? "it ended well and said nothing of the data" : result.lastWords());
+                        result.succeeded() ? "it exited with code 0, but printed no control data" : result.lastWords());
     }
 
     /** The file of another version looks damaged to the program, which says so itself. */
@@ -73,7 +73,7 @@ public record Tools(PostgresSettings settings) {
                 .run();
         return Optional.of(ServerVersion.parse(result.output()).orElse("an unknown version"))
                 .filter(program -> !program.equals(data) && !program.startsWith(data + "."))
-                .map(program -> "it is of PostgreSQL %s, and the data are of %s".formatted(program, data));
+                .map(program -> "it belongs to PostgreSQL %s, but the data directory to PostgreSQL %s".formatted(program, data));
     }
 
     /** The fields of {@code pg_controldata}; empty when they are not known. */

@@ -64,7 +64,7 @@ public final class FileFaults {
             }
             return faults.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", faults));
         } catch (SQLException e) {
-            LOG.debug("the server does not say whether it can load its files", e);
+            LOG.debug("Cannot check the PostgreSQL configuration files for errors", e);
             return Optional.empty();
         }
     }

@@ -35,7 +35,7 @@ public record FirstRoles(Authentication authentication) {
                         .filter(LINE_FEED.asPredicate())
                         .isPresent())
                 .findFirst()
-                .map(role -> "postgresql.authentication.%s.password: has a line feed, and must be a single line"
+                .map(role -> "postgresql.authentication.%s.password: contains a line break, and must be a single line"
                         .formatted(role.getKey()));
     }
 

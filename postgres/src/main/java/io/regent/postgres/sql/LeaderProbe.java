@@ -91,9 +91,9 @@ public record LeaderProbe(PostgresSettings settings) {
                 : Sessions.remote(server, settings.database(), role, Optional.of(LIMIT))) {
             return Optional.empty();
         } catch (SQLException e) {
-            LOG.debug("no session at {}", server.name(), e);
+            LOG.debug("Cannot connect to {}", server.name(), e);
             return Sessions.isWrongPassword(e)
-                    ? Optional.of("%s says: %s".formatted(server.name(), e.getMessage()))
+                    ? Optional.of("%s: %s".formatted(server.name(), e.getMessage()))
                     : Optional.empty();
         }
     }
@@ -113,7 +113,7 @@ public record LeaderProbe(PostgresSettings settings) {
                 Sessions.replication(server, settings.authentication().replication(), LIMIT)) {
             return new ReplicationProbe(sqlSession).acceptsWrites() ? RemoteState.UP : RemoteState.IN_RECOVERY;
         } catch (SQLException e) {
-            LOG.debug("no session at {}", server.name(), e);
+            LOG.debug("Cannot connect to {}", server.name(), e);
             if (Sessions.isNotAccepting(e) || e.getCause() instanceof ConnectException) {
                 return RemoteState.DOWN;
             }
@@ -173,9 +173,9 @@ public record LeaderProbe(PostgresSettings settings) {
             return Optional.empty();
         } catch (SQLException e) {
             String advice = ReplicationProbe.isMissingLog(e)
-                    ? "; it needs an archive (restore_command) or a new copy (regentctl reinit)"
+                    ? "; provide the missing WAL with restore_command, or reinitialize the replica with regentctl reinit"
                     : "";
-            return Optional.of("%s says: %s%s".formatted(upstream.name(), e.getMessage(), advice));
+            return Optional.of("%s: %s%s".formatted(upstream.name(), e.getMessage(), advice));
         }
     }
 
@@ -204,7 +204,7 @@ public record LeaderProbe(PostgresSettings settings) {
             row.next();
             var theirs = new SystemIdentifier(row.getString("system"));
             if (!theirs.equals(ours)) {
-                return notYet(leader, "has another system identifier, " + theirs);
+                return notYet(leader, "has a different system identifier, " + theirs);
             }
             if (row.getBoolean("standby")) {
                 return notYet(leader, "is still in recovery");

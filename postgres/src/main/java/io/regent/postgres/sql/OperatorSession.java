@@ -141,7 +141,7 @@ public final class OperatorSession implements AutoCloseable {
         properties.setProperty("preferQueryMode", "simple");
         Connection connection = new Driver().connect(url(), properties);
         if (connection == null) {
-            throw new SQLException("not the address of a server: " + target);
+            throw new SQLException("invalid server address: " + target);
         }
         session = Optional.of(new SqlSession(connection));
     }

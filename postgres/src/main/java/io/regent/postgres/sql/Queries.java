@@ -44,7 +44,7 @@ public final class Queries {
             row.next();
             return Optional.of(row.getBoolean(1));
         } catch (SQLException e) {
-            LOG.debug("no answer", e);
+            LOG.debug("The query failed", e);
             return Optional.empty();
         }
     }
@@ -57,7 +57,7 @@ public final class Queries {
             row.next();
             return Optional.ofNullable(row.getString(1)).map(Lsn::parse);
         } catch (SQLException e) {
-            LOG.debug("no answer", e);
+            LOG.debug("The query failed", e);
             return Optional.empty();
         }
     }
@@ -92,7 +92,7 @@ public final class Queries {
                     """)) {
             return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
         } catch (SQLException e) {
-            LOG.debug("the standby does not say what it waits for", e);
+            LOG.debug("Cannot query what the standby is waiting for", e);
             return Optional.empty();
         }
     }
@@ -181,7 +181,7 @@ public final class Queries {
             if (!state.startsWith("08") && !state.startsWith("57P")) {
                 throw e;
             }
-            LOG.debug("the server ended before it answered", e);
+            LOG.debug("PostgreSQL shut down during the query", e);
         }
     }
 
@@ -199,7 +199,7 @@ public final class Queries {
             return Optional.of(
                     new ReplicationProbe(sqlSession).identify().position().timeline());
         } catch (SQLException e) {
-            LOG.debug("no answer over the replication protocol", e);
+            LOG.debug("The query on the replication connection failed", e);
             return Optional.empty();
         }
     }

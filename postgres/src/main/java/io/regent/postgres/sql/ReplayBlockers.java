@@ -88,7 +88,7 @@ public final class ReplayBlockers implements AutoCloseable {
                 terminate(statement);
             }
         } catch (SQLException e) {
-            LOG.debug("the standby does not say what holds up its promotion", e);
+            LOG.debug("Cannot query what blocks the promotion", e);
         }
     }
 
@@ -102,7 +102,7 @@ public final class ReplayBlockers implements AutoCloseable {
         try (var row = statement.executeQuery(TERMINATE)) {
             if (row.next() && row.getInt(1) > 0) {
                 LOG.warn(
-                        "A recovery conflict holds up the promotion: terminated {} session(s) with an open transaction",
+                        "A recovery conflict blocks the promotion: terminated {} session(s) with an open transaction",
                         row.getInt(1));
             }
         }

@@ -69,7 +69,7 @@ public record ReplicationProbe(SqlSession session) {
             while (copied < bytes) {
                 byte[] message = stream.readFromCopy();
                 if (message == null) {
-                    throw new SQLException("the stream of timeline %s ended %d bytes behind %s"
+                    throw new SQLException("the WAL stream of timeline %s ended %d bytes after %s"
                             .formatted(from.timeline(), copied, from.lsn()));
                 }
                 if (message[0] == LOG_DATA) {

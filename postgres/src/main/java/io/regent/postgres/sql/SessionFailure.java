@@ -1,5 +1,6 @@
 package io.regent.postgres.sql;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.LoginFailure;
 import io.regent.postgres.PostgresSettings;
 import java.net.SocketTimeoutException;
@@ -31,7 +32,7 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
     /** What the driver's exception means for a session of the superuser. */
     public static SessionFailure of(SQLException failure) {
         if (cause(failure, SocketTimeoutException.class).isPresent()) {
-            return new SessionFailure(Optional.empty(), "it did not answer in time");
+            return new SessionFailure(Optional.empty(), "the connection or query timed out");
         }
         Optional<Throwable> tls = cause(failure, SSLException.class);
         if (tls.isPresent()) {
@@ -72,7 +73,7 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
     }
 
     private static SessionFailure advised(LoginFailure kind, Throwable cause, String settings) {
-        String said = String.valueOf(cause.getMessage())
+        String said = ErrorText.of(cause)
                 .strip()
                 .replaceAll("\\s+", " ")
                 .replaceFirst("\\.$", "");

@@ -288,7 +288,7 @@ public final class Sessions {
                 refusals.add(place(address) + ": " + e.getMessage());
             }
         }
-        throw new SQLException("none of them accepts writes: " + String.join("; ", refusals));
+        throw new SQLException("none of the hosts accepts writes: " + String.join("; ", refusals));
     }
 
     /** A session at a server that accepts none is closed. */

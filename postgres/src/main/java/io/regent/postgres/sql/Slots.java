@@ -92,7 +92,7 @@ public final class Slots {
             case SlotChange.CreateLogical(String name, Decoder decoder) -> create(name, decoder);
             case SlotChange.Drop(String name) -> {
                 drop(sqlSession, name);
-                LOG.info("Dropped the replication slot {}, which nobody read; ignore_slots would spare it", name);
+                LOG.info("Dropped the inactive replication slot {}. To keep a slot that Regent does not manage, list it in ignore_slots", name);
             }
             case SlotChange.Advance(String name, Lsn to) -> advance(sqlSession, name, to);
             case SlotChange.AdvanceLogical advance -> advance(advance);
@@ -115,7 +115,7 @@ public final class Slots {
             } catch (SQLException e) {
                 if (USELESS.contains(String.valueOf(e.getSQLState()))) {
                     drop(sqlSession, change.name());
-                    LOG.info("Dropped the replication slot {}, which can never be moved again", change.name());
+                    LOG.info("Dropped the replication slot {}, which can no longer be advanced", change.name());
                 }
                 throw e;
             }

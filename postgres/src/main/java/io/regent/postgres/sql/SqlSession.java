@@ -43,7 +43,7 @@ public record SqlSession(Connection connection) implements AutoCloseable {
         try {
             return !connection.isClosed();
         } catch (SQLException e) {
-            LOG.debug("a session does not say whether it is open", e);
+            LOG.debug("Cannot check whether a connection is open", e);
             return false;
         }
     }
@@ -53,7 +53,7 @@ public record SqlSession(Connection connection) implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException e) {
-            LOG.debug("a session was lost before it was closed: {}", e.getMessage());
+            LOG.debug("A connection was lost before it was closed: {}", e.getMessage());
         }
     }
 }

@@ -22,7 +22,7 @@ record StoredPassword(String text) {
             byte[] digest = MessageDigest.getInstance("MD5").digest((password + user).getBytes(StandardCharsets.UTF_8));
             return new StoredPassword("md5" + HexFormat.of().formatHex(digest));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no MD5", e);
+            throw new IllegalStateException("this Java runtime does not support MD5", e);
         }
     }
 

@@ -35,7 +35,7 @@ public record StoredPasswords(PostgresSettings settings) {
             Optional<StoredPassword> present = stored(sqlSession, user);
             if (present.isEmpty()) {
                 return Optional.of(
-                        "%s has no password at this server, it logs in by something else: LDAP, a certificate, or nothing"
+                        "role %s has no password in PostgreSQL; it uses another authentication method, such as ldap, cert or trust"
                                 .formatted(user));
             }
             StoredPassword next = wantsMd5(sqlSession, present.get())

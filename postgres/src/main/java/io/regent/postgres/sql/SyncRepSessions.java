@@ -52,7 +52,7 @@ public final class SyncRepSessions implements CommitQueue {
             }
             return Optional.of(commits);
         } catch (SQLException e) {
-            LOG.debug("the server does not say whose commits wait", e);
+            LOG.debug("Cannot query the sessions that wait for synchronous replication", e);
             close();
             return Optional.empty();
         }
@@ -63,7 +63,7 @@ public final class SyncRepSessions implements CommitQueue {
         try {
             return end(session(), List.copyOf(commits));
         } catch (SQLException e) {
-            LOG.warn("Sessions whose commits wait could not be ended: {}", e.getMessage());
+            LOG.warn("Cannot terminate the sessions that wait for synchronous replication: {}", e.getMessage());
             close();
             return 0;
         }

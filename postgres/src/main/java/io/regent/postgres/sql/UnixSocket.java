@@ -59,7 +59,7 @@ final class UnixSocket extends Socket {
         } catch (ClosedByInterruptException e) {
             throw e;
         } catch (AsynchronousCloseException e) {
-            throw new SocketTimeoutException("%s was not accepted within %d ms".formatted(path, timeout));
+            throw new SocketTimeoutException("connecting to %s timed out after %d ms".formatted(path, timeout));
         } finally {
             limit.interrupt();
         }
@@ -145,7 +145,7 @@ final class UnixSocket extends Socket {
         if (selector.select(timeoutMillis) == 0 && channel.isOpen()) {
             throw Thread.currentThread().isInterrupted()
                     ? new IOException("interrupted")
-                    : new SocketTimeoutException("no answer within " + timeoutMillis + " ms");
+                    : new SocketTimeoutException("timed out after " + timeoutMillis + " ms");
         }
     }
 

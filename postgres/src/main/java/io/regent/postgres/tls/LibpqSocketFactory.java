@@ -61,7 +61,7 @@ public final class LibpqSocketFactory extends WrappedFactory {
                     .context(connection, hosts)
                     .getSocketFactory();
         } catch (GeneralSecurityException e) {
-            throw new SSLException("the files of TLS cannot be used: " + e.getMessage(), e);
+            throw new SSLException("cannot load the TLS certificates or key: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new SSLException(e.getMessage(), e);
         }

@@ -22,7 +22,7 @@ public record Lsn(long position) implements Comparable<Lsn> {
     public static Lsn parse(String text) {
         var matcher = TEXT.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'" + text + "' is not a log sequence number like 16/B374D848");
+            throw new IllegalArgumentException("'" + text + "' is not an LSN like 16/B374D848");
         }
         return new Lsn(Long.parseLong(matcher.group(1), 16) << 32 | Long.parseLong(matcher.group(2), 16));
     }

@@ -12,7 +12,7 @@ public record Timeline(int number) implements Comparable<Timeline> {
 
     public Timeline {
         if (number < 1) {
-            throw new IllegalArgumentException("a timeline is 1 or more, not " + number);
+            throw new IllegalArgumentException("a timeline ID must be at least 1, not " + number);
         }
     }
 

@@ -49,7 +49,7 @@ class CoverageTest {
         assertThat(coverage.complete()).containsExactly(NEW);
         assertThat(coverage.gap())
                 .contains(new Gap(
-                        "the 2 segments from 000000010000000000000003 to 000000010000000000000004",
+                        "the 2 WAL segments from 000000010000000000000003 to 000000010000000000000004",
                         Lsn.parse("0/5000000"),
                         true));
     }

@@ -42,7 +42,7 @@ class ParameterReviewTest {
                                 "postgresql.parameters.work_mem: 1 is not allowed, it must be a number from 64 to 2147483647 in"
                                         + " units of kB, or one with a unit (B, kB, MB, GB, TB); 64 is used")));
         assertThat(ParameterReview.of(Map.of("work_memm", 1), 15).warnings())
-                .containsExactly("postgresql.parameters.work_memm: PostgreSQL 15 does not know it; it is left out");
+                .containsExactly("postgresql.parameters.work_memm: unknown parameter in PostgreSQL 15; it is ignored");
         assertThat(ParameterReview.of(Map.of("io_method", "sync"), 15).warnings())
                 .singleElement()
                 .asString()
@@ -56,6 +56,6 @@ class ParameterReviewTest {
         assertThat(ParameterReview.inAnyVersion(Map.of("work_memm", 1)).warnings())
                 .singleElement()
                 .asString()
-                .contains("does not know it; it is left out");
+                .contains("does not know it; it is ignored");
     }
 }

@@ -116,7 +116,7 @@ class BasebackupTest {
                 .contains(new WorkProgress(
                         Work.CLONE,
                         Optional.of("pg-2"),
-                        "waiting for the checkpoint of the source",
+                        "waiting for a checkpoint on the source",
                         Optional.of(new WorkProgress.Amount(1 << 20, OptionalLong.of(4 << 20), 0))));
     }
 

@@ -197,7 +197,7 @@ class ConfigurationFilesTest {
         settings = SampleSettings.changed(settings, Map.of("customConf", Optional.of(folder.resolve("custom.conf"))));
 
         assertThatThrownBy(() -> files().writeForPrimary(controlled()))
-                .hasMessage("postgresql.custom_conf: %s/custom.conf is not allowed, it must be a file that can be read"
+                .hasMessage("postgresql.custom_conf: %s/custom.conf is not allowed, it must be a readable file"
                         .formatted(folder));
 
         assertThat(data.resolve("postgresql.conf")).hasContent("shared_buffers = '1GB'");

@@ -24,6 +24,6 @@ class CommitsTest {
 
     @Test
     void a_stretch_without_any_is_nothing_to_worry_about() {
-        assertThat(new Commits()).hasToString("nothing was committed in it");
+        assertThat(new Commits()).hasToString("it contains no commits");
     }
 }

@@ -124,7 +124,7 @@ final class FailedCopies {
             assertThat(standby.refusal(upstream(), FIRST_SEGMENT))
                     .hasValueSatisfying(reason -> assertThat(reason)
                             .contains("requested WAL segment 000000010000000000000001 has already been removed")
-                            .endsWith("; it needs an archive (restore_command) or a new copy (regentctl reinit)"));
+                            .endsWith("; provide the missing WAL with restore_command, or reinitialize the replica with regentctl reinit"));
             WalPosition end = Watching.await(primary, running -> true).position();
             assertThat(standby.refusal(upstream(), end)).isEmpty();
             assertThat(standby.refusal(oneOfSeveral(Optional.empty()), end)).isEmpty();

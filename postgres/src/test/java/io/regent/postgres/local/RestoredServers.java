@@ -180,7 +180,7 @@ final class RestoredServers {
         try (var d = LocalPostgres.of(settings)) {
             assertThat(d.bootstrap(new BootstrapPlan(nothing, List.of(), Optional.empty())))
                     .isEqualTo(
-                            new Outcome.Failed("bootstrap.nothing (true): ended well and left no database cluster in "
+                            new Outcome.Failed("bootstrap.nothing (true): exited with code 0, but created no database cluster in "
                                     + settings.dataDir()));
             assertThat(d.bootstrap(new BootstrapPlan(broken, List.of(), Optional.empty())))
                     .isEqualTo(new Outcome.Failed("bootstrap.broken (sh): exit code 4: no tape"));
@@ -252,7 +252,7 @@ final class RestoredServers {
                 .as("what is there may not be thrown away")
                 .isEqualTo(new Outcome.Failed(settings.dataDir() + " is not empty"));
         assertThat(e.cloneFrom(Optional.empty(), new ClonePlan(List.of(broken), true)))
-                .isEqualTo(new Outcome.Failed("none of the methods [broken] works without a leader"));
+                .isEqualTo(new Outcome.Failed("none of the create_replica_methods [broken] works without a leader"));
         Files.createFile(folder.resolve("keeps"));
         assertThat(e.cloneFrom(Optional.empty(), new ClonePlan(List.of(broken, good), true)))
                 .isInstanceOf(Outcome.Failed.class);

@@ -163,7 +163,7 @@ final class TroubledServers {
                 assertThat(watched.observe())
                         .isInstanceOfSatisfying(
                                 PostgresState.Unresponsive.class,
-                                silent -> assertThat(silent.reason()).isEqualTo("it did not answer in time"));
+                                silent -> assertThat(silent.reason()).isEqualTo("the connection or query timed out"));
                 assertThat(watched.answersNewSessions()).isFalse();
             } finally {
                 Processes.signal("CONT", processes);
@@ -338,7 +338,7 @@ final class TroubledServers {
         Files.write(file, damaged);
         assertThat(server.observe())
                 .isEqualTo(new PostgresState.UnreadableData(
-                        "postgresql.data_dir: the control file of %s is damaged, its checksum is wrong; reinitialize the member with regentctl reinit"
+                        "postgresql.data_dir: the control file of %s is damaged (checksum mismatch); reinitialize the member with regentctl reinit"
                                 .formatted(settings.dataDir())));
 
         Files.write(file, sound);

@@ -60,7 +60,7 @@ class UsableParametersTest {
         var usable = UsableParameters.of(Map.of("work_mem", number, "seq_page_cost", number), SettingsTable.of(15));
 
         assertThat(usable.values()).isEmpty();
-        assertThat(usable.warnings()).hasSize(2).allMatch(warning -> warning.endsWith("; it is left out"));
+        assertThat(usable.warnings()).hasSize(2).allMatch(warning -> warning.endsWith("; it is ignored"));
     }
 
     @Test
@@ -98,12 +98,12 @@ class UsableParametersTest {
         assertThat(usable.warnings())
                 .containsExactly(
                         "postgresql.parameters.statement_timeout: 5 minutes is not allowed, it must be a number from 0 to "
-                                + "2147483647 in units of ms, or one with a unit (us, ms, s, min, h, d); it is left out",
-                        "postgresql.parameters.fsync: perhaps is not allowed, it must be on or off; it is left out",
+                                + "2147483647 in units of ms, or one with a unit (us, ms, s, min, h, d); it is ignored",
+                        "postgresql.parameters.fsync: perhaps is not allowed, it must be on or off; it is ignored",
                         "postgresql.parameters.wal_compression: gzip is not allowed, it must be one of pglz, lz4, zstd, on, off; "
                                 + "it is left out",
                         "postgresql.parameters.data_checksums: on is not allowed, it must be left to the server, nobody can set "
-                                + "it; it is left out");
+                                + "it; it is ignored");
     }
 
     @Test
@@ -112,7 +112,7 @@ class UsableParametersTest {
 
         assertThat(usable.values()).isEmpty();
         assertThat(usable.warnings())
-                .containsExactly("postgresql.parameters.work mem: this is no name of a setting; it is left out");
+                .containsExactly("postgresql.parameters.work mem: invalid parameter name; it is ignored");
         assertThat(UsableParameters.of(Map.of("include", "/etc/x.conf"), SettingsTable.of(15))
                         .values())
                 .isEmpty();
@@ -127,9 +127,9 @@ class UsableParametersTest {
         assertThat(usable.values()).isEmpty();
         assertThat(usable.warnings())
                 .containsExactly(
-                        "postgresql.parameters.io_method: PostgreSQL 15 does not know it, it belongs to PostgreSQL 18 and later; it "
+                        "postgresql.parameters.io_method: PostgreSQL 15 does not know it, it exists in PostgreSQL 18 and later; it "
                                 + "is left out",
-                        "postgresql.parameters.nosuch: PostgreSQL 15 does not know it; it is left out");
+                        "postgresql.parameters.nosuch: unknown parameter in PostgreSQL 15; it is ignored");
     }
 
     @Test

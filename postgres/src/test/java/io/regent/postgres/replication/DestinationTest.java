@@ -22,7 +22,7 @@ class DestinationTest {
     @Test
     @Spec("LES-082")
     void a_slot_that_the_server_could_not_start_with_does_not_come() {
-        assertThat(destination("replica", 1).refusal(0)).contains("needs wal_level logical, here it is replica");
+        assertThat(destination("replica", 1).refusal(0)).contains("requires wal_level = logical, but this member has replica");
         assertThat(destination("logical", 1).refusal(1))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("max_replication_slots"));
     }
@@ -31,8 +31,8 @@ class DestinationTest {
     @Spec("LES-082")
     void a_slot_that_nobody_could_read_from_yet_comes_later() {
         assertThat(destination("logical", 1).delay(Lsn.parse("1/4000001")))
-                .contains("is at 1/4000001 on the leader, which is not replayed here yet");
-        assertThat(destination("logical", 1).delay(Lsn.NONE)).contains("has lost its log on the leader");
+                .contains("is at LSN 1/4000001 on the leader, which this member has not replayed yet");
+        assertThat(destination("logical", 1).delay(Lsn.NONE)).contains("is invalidated on the leader");
     }
 
     @Test

@@ -128,7 +128,7 @@ class NodeOperationsTest {
                                 .singleElement()
                                 .asString()
                                 .startsWith("postgresql.parameters.nosuch: ")
-                                .endsWith("does not know it; it is left out"));
+                                .endsWith("does not know it; it is ignored"));
     }
 
     private static Map<String, Object> parameter(String name, String value) {

@@ -66,7 +66,7 @@ record ArchivedCopy(
         try {
             backups = BackupProgram.find(folder, isOn(given, "--use_iam"), surroundings.environment());
         } catch (NotDirectoryException | NoSuchFileException e) {
-            surroundings.log().error("--envdir: '%s' is no directory with a file for each variable.".formatted(folder));
+            surroundings.log().error("--envdir: '%s' is not a readable directory with one file per environment variable.".formatted(folder));
             return IN_VAIN;
         } catch (IOException e) {
             surroundings.log().error(e);
@@ -97,7 +97,7 @@ record ArchivedCopy(
         try {
             return switch (backups.latest()) {
                 case Latest.Unknown(String reason) -> {
-                    surroundings.log().error("The latest backup is not known: %s".formatted(reason));
+                    surroundings.log().error("Cannot determine the latest base backup: %s".formatted(reason));
                     yield TRY_AGAIN;
                 }
                 case Latest.None(String reason) -> {
@@ -122,9 +122,9 @@ record ArchivedCopy(
         surroundings
                 .log()
                 .info(
-                        "%s: since the backup of %s, %s of log were written; the limits are %s and %d %% of the backup, %s"
+                        "%s: since the base backup (%s), %s of WAL were written; the limits are %s and %d %% of the backup, %s"
                                 .formatted(
-                                        isLittle ? "The backup is restored" : "A copy of the leader is better",
+                                        isLittle ? "Restoring the base backup" : "Not restoring, cloning from the leader is preferred",
                                         ByteCount.words(backup.bytes()),
                                         ByteCount.words(written.getAsLong()),
                                         ByteCount.words(mostBytes),
@@ -145,12 +145,12 @@ record ArchivedCopy(
             } catch (IOException e) {
                 surroundings
                         .log()
-                        .error("The leader does not say how much log it has written: %s"
+                        .error("Cannot query the leader's current LSN: %s"
                                 .formatted(String.valueOf(e.getMessage())));
             }
         }
         if (needsNoLeader) {
-            surroundings.log().info("The backup is restored without it.");
+            surroundings.log().info("Restoring the base backup without checking the thresholds.");
             return OptionalLong.of(0);
         }
         return OptionalLong.empty();
@@ -168,7 +168,7 @@ record ArchivedCopy(
     private void makeLogDirectory() throws IOException {
         Path file = dataDirectory.resolve("PG_VERSION");
         if (!Files.exists(file)) {
-            throw new IOException("what was restored is no data directory: there is no " + file);
+            throw new IOException("the restored backup is not a data directory: there is no " + file);
         }
         String version = Files.readString(file).strip();
         boolean isNew = Integer.parseInt(version.replaceFirst("\\..*", "")) >= FIRST_WITH_PG_WAL;
@@ -184,23 +184,23 @@ record ArchivedCopy(
     }
 
     private static Syntax syntax() {
-        return Syntax.single(NAME, "Makes a standby of the latest backup of WAL-E or WAL-G, as a replica method.")
+        return Syntax.single(NAME, "Create a replica from the latest WAL-E or WAL-G base backup (for create_replica_methods).")
                 .text("Name of the cluster", "--scope")
                 .text("Role of the member", "--role")
-                .option("FILENAME", "Where the backup is restored", "--datadir")
-                .text("How to connect to the leader; empty when there is none", "--connstring")
-                .option("INTEGER", "How often to try again what failed [1]", "--retries")
-                .option("FILENAME", "Directory with a file for each variable of WAL-E or WAL-G", "--envdir")
+                .option("FILENAME", "Data directory to restore into", "--datadir")
+                .text("Connection string of the leader; empty if there is no leader", "--connstring")
+                .option("INTEGER", "Number of retries after a failure [1]", "--retries")
+                .option("FILENAME", "Directory with one file per environment variable of WAL-E or WAL-G", "--envdir")
                 .option(
                         "INTEGER",
-                        "Restore only when less log than this was written since the backup [10240]",
+                        "Restore only if fewer megabytes of WAL were written since the backup [10240]",
                         "--threshold_megabytes")
                 .option(
                         "INTEGER",
-                        "Restore only when less log than this part of the backup was written [30]",
+                        "Restore only if the WAL since the backup is below this percentage of its size [30]",
                         "--threshold_backup_size_percentage")
-                .choice("Whether WAL-E uses the role of the instance [0]", SWITCHES, "--use_iam")
-                .choice("Whether to restore when the leader does not answer [0]", SWITCHES, "--no_leader")
+                .choice("Whether WAL-E uses the IAM role of the instance [0]", SWITCHES, "--use_iam")
+                .choice("Whether to restore if the leader cannot be queried [0]", SWITCHES, "--no_leader")
                 .help();
     }
 }

@@ -35,7 +35,7 @@ record AwsLogin(String key, String secret, Optional<String> token) {
                 ? own.get()
                 : metadata.login()
                         .orElseThrow(
-                                () -> new IOException("there are no credentials for AWS: the instance has no role, and"
+                                () -> new IOException("no AWS credentials found: the instance has no IAM role, and"
                                         + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set"));
     }
 

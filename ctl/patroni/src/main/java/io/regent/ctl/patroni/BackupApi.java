@@ -55,7 +55,7 @@ record BackupApi(URI address, WebRequests requests, int attempts, Duration betwe
     boolean carryOut(String server, Map<String, Object> operation, Duration look) throws Unanswered {
         String operations = "/servers/" + HttpCall.encoded(server) + "/operations";
         String id = ask("POST", operations, Json.compact(operation), answer -> field(answer, "operation_id"));
-        surroundings.log().info("Barman has begun with it, as operation %s.".formatted(id));
+        surroundings.log().info("Barman started operation %s.".formatted(id));
         while (true) {
             String status = ask("GET", operations + "/" + HttpCall.encoded(id), "", BackupApi::status);
             switch (status) {
@@ -68,7 +68,7 @@ record BackupApi(URI address, WebRequests requests, int attempts, Duration betwe
                     return false;
                 }
                 default -> {
-                    surroundings.log().info("Operation %s goes on.".formatted(id));
+                    surroundings.log().info("Operation %s is still running.".formatted(id));
                     surroundings.pause().accept(look);
                 }
             }
@@ -109,7 +109,7 @@ record BackupApi(URI address, WebRequests requests, int attempts, Duration betwe
                     .log()
                     .warning("%s %s, attempt %d of %d: %s".formatted(method, place, attempt, attempts, cause));
         }
-        throw new Unanswered("pg-backup-api gives no usable answer to %s %s: %s".formatted(method, place, cause));
+        throw new Unanswered("The pg-backup-api request %s %s failed: %s".formatted(method, place, cause));
     }
 
     private static String shortened(String answer) {

@@ -78,7 +78,7 @@ record BackupProgram(Path program, List<String> options, Map<String, String> var
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int code = end(process);
         if (code != 0) {
-            return new Latest.Unknown("%s backup-list ended with %d".formatted(program, code));
+            return new Latest.Unknown("%s backup-list failed with exit code %d".formatted(program, code));
         }
         try {
             return isWalG ? ofWalG(output) : ofWalE(output);
@@ -107,7 +107,7 @@ record BackupProgram(Path program, List<String> options, Map<String, String> var
         List<String> values = Arrays.asList(lines.getLast().split("\t", -1));
         String segment = value(titles, values, "wal_segment_backup_start");
         if (!segment.matches("[0-9A-F]{24}")) {
-            throw new IllegalArgumentException("'" + segment + "' is not the name of a segment");
+            throw new IllegalArgumentException("'" + segment + "' is not a WAL segment name");
         }
         long start = (Long.parseLong(segment.substring(IDENTIFIER, NUMBER), 16) << Integer.SIZE)
                 + (Long.parseLong(segment.substring(NUMBER), 16) << SEGMENT_BITS)
@@ -118,7 +118,7 @@ record BackupProgram(Path program, List<String> options, Map<String, String> var
     private static String value(List<String> titles, List<String> values, String title) {
         int column = titles.indexOf(title);
         if (column < 0 || column >= values.size()) {
-            throw new IllegalArgumentException("there is no " + title);
+            throw new IllegalArgumentException("the output has no " + title);
         }
         return values.get(column).strip();
     }
@@ -146,7 +146,7 @@ record BackupProgram(Path program, List<String> options, Map<String, String> var
         if (backup.get(field) instanceof Number number) {
             return number.longValue();
         }
-        throw new IllegalArgumentException("there is no " + field);
+        throw new IllegalArgumentException("the output has no " + field);
     }
 
     private Process start(List<String> arguments) throws IOException {

@@ -1,5 +1,6 @@
 package io.regent.ctl.patroni;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.HelpText;
 import io.regent.ctl.usage.Misuse;
@@ -113,7 +114,7 @@ final class Barman {
             case RECOVER -> recover();
             case SWITCH -> configSwitch();
             default ->
-                throw new Misuse(program, "No such command '%s', there are recover and config-switch.".formatted(name));
+                throw new Misuse(program, "No such command '%s'. Use recover or config-switch.".formatted(name));
         };
     }
 
@@ -135,7 +136,7 @@ final class Barman {
         given.required("--switch-when");
         Optional<String> model = given.text("--barman-model");
         if (model.isPresent() == given.has("--reset")) {
-            throw new Misuse(syntax, "One of --barman-model and --reset is needed, and not both.");
+            throw new Misuse(syntax, "Specify exactly one of --barman-model and --reset.");
         }
         var operation = new LinkedHashMap<String, Object>();
         operation.put("type", "config_switch");
@@ -164,7 +165,7 @@ final class Barman {
         }
         throw new Misuse(
                 program,
-                "Invalid value for '--api-url': '%s' is not an address like http://backup.example:7480."
+                "Invalid value for '--api-url': '%s' is not a URL like http://backup.example:7480."
                         .formatted(text));
     }
 
@@ -201,7 +202,7 @@ final class Barman {
             return new PrintStream(stream, true, StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new Misuse(
-                    program, "Invalid value for '--log-file': '%s' cannot be written: %s".formatted(name.get(), e));
+                    program, "Invalid value for '--log-file': '%s' cannot be written: %s".formatted(name.get(), ErrorText.of(e)));
         }
     }
 
@@ -212,13 +213,13 @@ final class Barman {
     }
 
     private static Syntax program() {
-        return new Syntax(NAME, "Has Barman work for this host, through the pg-backup-api that runs beside it.")
-                .text("Address of pg-backup-api, like http://backup.example:7480", "--api-url")
-                .option("FILENAME", "Certificate to show to pg-backup-api", "--cert-file")
-                .option("FILENAME", "Key of the certificate, unless it is in the same file", "--key-file")
-                .option("INTEGER", "Seconds before a request that failed is repeated [2]", "--retry-wait")
-                .option("INTEGER", "How often a request is tried [5]", "--max-retries")
-                .option("FILENAME", "Append to this file what happens, in place of the error output", "--log-file")
+        return new Syntax(NAME, "Run Barman operations for this host through pg-backup-api.")
+                .text("URL of pg-backup-api, like http://backup.example:7480", "--api-url")
+                .option("FILENAME", "Client certificate for pg-backup-api", "--cert-file")
+                .option("FILENAME", "Private key of the client certificate, if in a separate file", "--key-file")
+                .option("INTEGER", "Seconds to wait before retrying a failed request [2]", "--retry-wait")
+                .option("INTEGER", "Maximum number of attempts per request [5]", "--max-retries")
+                .option("FILENAME", "Append log messages to this file instead of standard error", "--log-file")
                 .help();
     }
 
@@ -226,24 +227,24 @@ final class Barman {
         return new Syntax(program(), RECOVER, "Restore a backup into a directory of this host")
                 .passingOver()
                 .text("Name of the server in Barman", "--barman-server")
-                .text("The backup, in any words that Barman knows [latest]", "--backup-id")
-                .text("How Barman reaches this host, like 'ssh postgres@pg-2'", "--ssh-command")
-                .option("FILENAME", "Where the backup is restored", "--data-directory", "--datadir")
-                .option("INTEGER", "Seconds between two looks at how far it is [10]", "--loop-wait")
+                .text("Backup ID, or a shortcut that Barman accepts [latest]", "--backup-id")
+                .text("SSH command from Barman to this host, like 'ssh postgres@pg-2'", "--ssh-command")
+                .option("FILENAME", "Data directory to restore into", "--data-directory", "--datadir")
+                .option("INTEGER", "Seconds between status checks [10]", "--loop-wait")
                 .help();
     }
 
     private static Syntax configSwitch() {
-        return new Syntax(program(), SWITCH, "Have a server of Barman use another model, as callback on_role_change")
+        return new Syntax(program(), SWITCH, "Switch the configuration model of a Barman server (on_role_change callback)")
                 .passingOver()
                 .argument("EVENT", "1", "on_role_change")
                 .argument("ROLE", "1", "primary", "promoted", "standby_leader", "replica", "demoted")
                 .argument("CLUSTER", "1")
                 .text("Name of the server in Barman", "--barman-server")
-                .text("Name of the model that it is to use", "--barman-model")
-                .flag("Have it use none", "--reset")
+                .text("Name of the Barman model to apply", "--barman-model")
+                .flag("Deactivate the current model", "--reset")
                 .choice(
-                        "In which roles to do so: promoted is primary, demoted is replica",
+                        "When to switch: promoted (to primary), demoted (to replica) or always",
                         List.of("promoted", "demoted", "always"),
                         "--switch-when")
                 .help();

@@ -59,7 +59,7 @@ record Ec2(URI address, String region, WebRequests requests, Login login) {
             // is told below like every other text that is no address
         }
         throw new IOException(
-                "%s: '%s' is not allowed, it must be an address like https://ec2.example".formatted(variable, text));
+                "%s: '%s' is not allowed, it must be a URL like https://ec2.example".formatted(variable, text));
     }
 
     /** Everything that is attached to an instance. */
@@ -104,7 +104,7 @@ record Ec2(URI address, String region, WebRequests requests, Login login) {
         try {
             response = requests.send("POST", place, headers, body);
         } catch (HttpFailure e) {
-            throw new IOException("%s does not answer: %s".formatted(address, e.reason()), e);
+            throw new IOException("the request to %s failed: %s".formatted(address, e.reason()), e);
         }
         if (response.status() != OK) {
             Matcher refusal = REFUSAL.matcher(response.body());

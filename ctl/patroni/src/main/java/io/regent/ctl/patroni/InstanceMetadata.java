@@ -36,7 +36,7 @@ record InstanceMetadata(URI address, WebRequests requests) {
                 .variable("AWS_EC2_METADATA_DISABLED")
                 .filter("true"::equalsIgnoreCase)
                 .isPresent()) {
-            throw new IOException("AWS_EC2_METADATA_DISABLED is set, and nobody else knows which instance this is");
+            throw new IOException("cannot identify this EC2 instance, because AWS_EC2_METADATA_DISABLED is set");
         }
         boolean isNew = surroundings
                 .variable("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE")
@@ -69,20 +69,20 @@ record InstanceMetadata(URI address, WebRequests requests) {
 
     private static Map<String, Object> object(Optional<String> answer) throws IOException {
         return answer.flatMap(Json::parseObject)
-                .orElseThrow(() -> new IOException("the metadata service does not know this instance"));
+                .orElseThrow(() -> new IOException("the EC2 metadata service returned no instance identity"));
     }
 
     private static String text(Map<String, Object> document, String field) throws IOException {
         return Optional.ofNullable(document.get(field))
                 .map(Object::toString)
-                .orElseThrow(() -> new IOException("the metadata service does not say " + field));
+                .orElseThrow(() -> new IOException("the response of the EC2 metadata service has no " + field));
     }
 
     /** Empty when there is nothing at that path. */
     private Optional<String> get(String path) throws IOException {
         HttpResponse token = send("PUT", "/latest/api/token", Map.of("X-aws-ec2-metadata-token-ttl-seconds", "300"));
         if (token.status() != OK && !WITHOUT_TOKENS.contains(token.status())) {
-            throw new IOException("the metadata service gives no token: " + token.status());
+            throw new IOException("the EC2 metadata service returned no token: HTTP " + token.status());
         }
         HttpResponse response = send(
                 "GET",
@@ -98,7 +98,7 @@ record InstanceMetadata(URI address, WebRequests requests) {
             return requests.send(method, URI.create(address + path), headers, "");
         } catch (HttpFailure e) {
             throw new IOException(
-                    "no metadata service at %s, so this is no EC2 instance, or it may not ask: %s"
+                    "cannot query the EC2 metadata service at %s: %s. Check that this host is an EC2 instance with metadata access"
                             .formatted(address, e.reason()),
                     e);
         }

@@ -33,7 +33,7 @@ final class InstanceTags {
     /** Runs the command. Whoever calls it back learns from the log that nothing could be done, and from no exit code. */
     static int run(List<String> arguments, Surroundings surroundings) {
         Syntax syntax = Syntax.single(
-                        NAME, "Writes the role of this member to the tags of its EC2 instance, as a callback.")
+                        NAME, "Tag the EC2 instance with the role of this member (callback).")
                 .argument("EVENT", "1", "on_start", "on_stop", "on_role_change")
                 .argument("ROLE", "1")
                 .argument("CLUSTER", "1")
@@ -70,7 +70,7 @@ final class InstanceTags {
                 surroundings.log().info("%s and its volumes are tagged as %s.".formatted(instance, role));
             }
         } catch (IOException e) {
-            surroundings.log().error("Nothing is tagged any more: %s".formatted(String.valueOf(e.getMessage())));
+            surroundings.log().error("Tagging failed: %s".formatted(String.valueOf(e.getMessage())));
         }
     }
 

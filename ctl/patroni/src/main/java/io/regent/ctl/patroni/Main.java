@@ -41,7 +41,7 @@ public final class Main {
             case Barman.NAME -> Barman.run(arguments, surroundings);
             case ArchivedCopy.NAME -> ArchivedCopy.run(arguments, surroundings);
             case InstanceTags.NAME -> InstanceTags.run(arguments, surroundings);
-            default -> throw new IllegalArgumentException("there is no command '" + program + "'");
+            default -> throw new IllegalArgumentException("unknown command '" + program + "'");
         };
     }
 }

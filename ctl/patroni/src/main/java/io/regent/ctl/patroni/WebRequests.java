@@ -52,7 +52,7 @@ final class WebRequests implements AutoCloseable {
                 .map(Path::of)
                 .filter(Files::isReadable)
                 .findFirst()
-                .map(file -> new PemFile("certificates of authorities", file));
+                .map(file -> new PemFile("CA certificates", file));
         return TlsContexts.client(own, true, authorities);
     }
 

@@ -109,7 +109,7 @@ class ArchivedCopyTest {
 
         assertThat(option.isEmpty() ? run() : run(option)).isEqualTo(code);
 
-        assertThat(call.log()).contains(code == 0 ? "The backup is restored" : "A copy of the leader is better");
+        assertThat(call.log()).contains(code == 0 ? "Restoring the base backup" : "Not restoring, cloning from the leader is preferred");
         assertThat(told("wal-e")).hasSize(code == 0 ? 2 : 1);
     }
 

@@ -118,7 +118,7 @@ class InstanceTagsTest {
         assertThat(call.pauses().stream().reduce(Duration.ZERO, Duration::plus))
                 .isBetween(Duration.ofMinutes(5), Duration.ofMinutes(6));
         assertThat(call.pauses()).endsWith(Duration.ofSeconds(30));
-        assertThat(call.log()).contains("ERROR: Nothing is tagged any more: ");
+        assertThat(call.log()).contains("ERROR: Tagging failed: ");
     }
 
     @Test

@@ -71,7 +71,7 @@ final class AgentSession {
         if (limit.isPresent() && !limit.get().equals(shortest)) {
             shortest = limit.get();
             LOG.warn(
-                    "Consul allows no session shorter than {} s (session_ttl_min), so the lease lasts {} s and not {} s",
+                    "Consul's minimum session TTL is {} s (session_ttl_min), so the leader lease lasts {} s instead of {} s",
                     shortest.toSeconds(),
                     shortest.multipliedBy(GRACE).toSeconds(),
                     ttl.toSeconds());
@@ -80,7 +80,7 @@ final class AgentSession {
         String id = Json.parseObject(reply.body())
                 .map(answer -> answer.get("ID"))
                 .map(Object::toString)
-                .orElseThrow(() -> new StoreUnavailable("consul began no session: " + reply.status() + " "
+                .orElseThrow(() -> new StoreUnavailable("cannot create a Consul session: HTTP " + reply.status() + " "
                         + reply.body().strip()));
         held = Optional.of(new Held(id, ttl, time.multipliedBy(GRACE)));
         return new LiveSession(id, time.multipliedBy(GRACE));

@@ -106,7 +106,7 @@ final class ConsulClient implements AutoCloseable {
         return listing(agent.poll(
                         HttpCall.get(path("/v1/kv/" + HttpCall.encoded(prefix), options)), heldBack.plus(ON_THE_WAY))
                 .filter(ConsulClient::isAnswer)
-                .orElseThrow(() -> new StoreUnavailable("consul does not tell of changes")));
+                .orElseThrow(() -> new StoreUnavailable("the Consul watch failed")));
     }
 
     private ConsulKeys listing(HttpReply reply) throws StoreUnavailable {
@@ -127,7 +127,7 @@ final class ConsulClient implements AutoCloseable {
             throw reply.unexpected("consul: " + reply.body().strip());
         }
         Map<String, Object> answer = Json.parseObject(reply.body())
-                .orElseThrow(() -> new StoreUnavailable("consul answered no JSON to a transaction"));
+                .orElseThrow(() -> new StoreUnavailable("Consul's response to a transaction is not JSON"));
         if (reply.status() == OK) {
             return new WriteAnswer.Done(revision(answer.get("Results")));
         }
@@ -180,7 +180,7 @@ final class ConsulClient implements AutoCloseable {
 
     private static List<Map<?, ?>> entries(HttpReply reply) throws StoreUnavailable {
         List<?> entries = Json.parseArray(reply.body())
-                .orElseThrow(() -> new StoreUnavailable("consul answered no list of keys"));
+                .orElseThrow(() -> new StoreUnavailable("Consul's response is not a list of keys"));
         return entries.stream().<Map<?, ?>>map(Map.class::cast).toList();
     }
 

@@ -90,13 +90,13 @@ final class MemberService {
                 told = Optional.of(wanted);
             } else {
                 LOG.warn(
-                        "The service {} is not registered in Consul: {} {}",
+                        "Cannot register the service {} in Consul: HTTP {} {}",
                         id,
                         reply.status(),
                         reply.body().strip());
             }
         } catch (StoreUnavailable e) {
-            LOG.warn("The service {} is not registered in Consul: {}", id, e.cause());
+            LOG.warn("Cannot register the service {} in Consul: {}", id, e.cause());
         }
     }
 

@@ -112,7 +112,7 @@ final class EtcdClient implements AutoCloseable {
         return Optional.of(EtcdAnswer.of(reply.get())
                         .flatMap(EtcdAnswer::node)
                         .orElseThrow(() -> new StoreUnavailable(
-                                "etcd does not tell of changes: " + reply.get().body())))
+                                "the etcd watch failed: " + reply.get().body())))
                 .filter(etcdNode -> etcdNode.path().startsWith(folder))
                 .map(this::keyOf);
     }
@@ -148,7 +148,7 @@ final class EtcdClient implements AutoCloseable {
         } catch (StoreUnavailable e) {
             locator.ifPresent(Locator::nobodyAnswered);
             throw e.cause().contains(NO_SUCH_PAGE)
-                    ? new StoreUnavailable(e.cause() + " (this server does not speak API v2; use the section etcd3)")
+                    ? new StoreUnavailable(e.cause() + " (this server does not support the etcd v2 API; use the section etcd3)")
                     : e;
         }
     }

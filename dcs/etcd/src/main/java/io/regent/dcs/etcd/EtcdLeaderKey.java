@@ -42,7 +42,7 @@ final class EtcdLeaderKey {
                 return prolonged.isDone() ? granted(sent, ttl) : refused();
             }
         }
-        throw new StoreUnavailable("the leader key changes faster than it can be taken");
+        throw new StoreUnavailable("cannot acquire the leader lease: the leader key changed during every attempt");
     }
 
     /**

@@ -103,7 +103,7 @@ final class EndpointLink implements AutoCloseable {
 
     private ManagedChannel currentOr(Function<HostPort, ManagedChannel> opened) {
         if (closed) {
-            throw Status.CANCELLED.withDescription("the store is closed").asRuntimeException();
+            throw Status.CANCELLED.withDescription("the DCS client is closed").asRuntimeException();
         }
         if (channel == null) {
             channel = opened.apply(endpoint);
@@ -117,7 +117,7 @@ final class EndpointLink implements AutoCloseable {
         try {
             if (!changed.await(budget.left().toNanos(), TimeUnit.NANOSECONDS)) {
                 throw Status.DEADLINE_EXCEEDED
-                        .withDescription("no connection in time")
+                        .withDescription("the connection attempt timed out")
                         .asRuntimeException();
             }
         } catch (InterruptedException e) {
@@ -136,7 +136,7 @@ final class EndpointLink implements AutoCloseable {
             return e;
         }
         return Status.UNAVAILABLE
-                .withDescription("the connection comes and goes")
+                .withDescription("the connection was lost repeatedly")
                 .asRuntimeException();
     }
 }

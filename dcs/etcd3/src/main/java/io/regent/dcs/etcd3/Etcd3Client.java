@@ -1,5 +1,6 @@
 package io.regent.dcs.etcd3;
 
+import io.regent.transport.net.ConnectionFailure;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -20,6 +21,7 @@ import io.regent.dcs.adapter.etcd.EtcdCredentials;
 import io.regent.dcs.adapter.etcd.EtcdSettings;
 import io.regent.dcs.adapter.etcd.Locator;
 import io.regent.transport.tls.TlsContexts;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,12 +80,12 @@ final class Etcd3Client implements AutoCloseable {
             T answer = request.apply(stubs);
             if (header.apply(answer).getClusterId() == 0) {
                 throw Status.DATA_LOSS
-                        .withDescription("the answer does not say which etcd cluster it is from")
+                        .withDescription("the response has no etcd cluster ID")
                         .asRuntimeException();
             }
             if (!newestRevision.accept(before, header.apply(answer), System.nanoTime())) {
                 throw Status.DATA_LOSS
-                        .withDescription("the answer is older than one already seen")
+                        .withDescription("stale response: its revision is older than one already seen")
                         .asRuntimeException();
             }
             return answer;
@@ -260,16 +262,16 @@ final class Etcd3Client implements AutoCloseable {
             refusals = isFinal(status) ? refusals + 1 : 0;
             refused = Login.isRefusal(status);
             if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-                causes.putIfAbsent(endpointLink.endpoint(), described(status));
+                causes.putIfAbsent(endpointLink.endpoint(), reason(status));
             } else {
-                causes.put(endpointLink.endpoint(), described(status));
+                causes.put(endpointLink.endpoint(), reason(status));
             }
         }
 
         /** What became of each endpoint; that the time ran out is said of one only when nothing better is known. */
         String cause() {
             return causes.isEmpty()
-                    ? "there was no time to ask etcd"
+                    ? "timed out before a request could be sent to etcd"
                     : causes.entrySet().stream()
                             .map(cause -> cause.getKey().text() + ": " + cause.getValue())
                             .collect(Collectors.joining("; "));
@@ -312,4 +314,11 @@ final class Etcd3Client implements AutoCloseable {
                 : status.getDescription().lines().findFirst().orElse("");
         return root == null ? words : words + ", " + root.getMessage();
     }
+
+
+/** The cause for the operator. For a network failure, gRPC's own description is "io exception" or a dump of its timers. */
+private static String reason(Status status) {
+if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) { return "timed out"; }
+return status.getCause() instanceof IOException failure ? ConnectionFailure.describe(failure) : described(status);
+}
 }

@@ -30,7 +30,7 @@ final class Etcd3LeaderKey {
     /** How often the key and the lease may change under our hands before we say that we do not know. */
     private static final int ROUNDS = 4;
 
-    private static final String TOO_FAST = "the leader key changes faster than it can be confirmed";
+    private static final String TOO_FAST = "cannot confirm the leader lease: the leader key changed during every attempt";
 
     private final Etcd3Client client;
     private final AgentLease lease;

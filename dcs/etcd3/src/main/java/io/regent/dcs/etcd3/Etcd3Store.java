@@ -82,7 +82,7 @@ final class Etcd3Store implements DcsStore {
             if (now.isEmpty()) {
                 now = readSince(Etcd3Reading.NONE, budget);
             }
-            last = now.orElseThrow(() -> new StoreUnavailable("the keys are not as many as etcd says"));
+            last = now.orElseThrow(() -> new StoreUnavailable("the number of keys does not match the count that etcd reports"));
             return last.cluster();
         });
     }
@@ -193,7 +193,7 @@ final class Etcd3Store implements DcsStore {
                 announcedNanos = System.nanoTime();
             }
         }
-        throw new StoreUnavailable("the lease is lost as often as it is granted");
+        throw new StoreUnavailable("the etcd lease was lost each time right after it was granted");
     }
 
     @Override

@@ -41,7 +41,7 @@ record Etcd3Watch(Etcd3Client client, Prefix prefix) {
             stream.created.get(stubs.atMost().toNanos(), TimeUnit.NANOSECONDS);
             return stream;
         } catch (TimeoutException e) {
-            throw cancelled(requests, Status.DEADLINE_EXCEEDED.withDescription("no watch in time"));
+            throw cancelled(requests, Status.DEADLINE_EXCEEDED.withDescription("timed out creating the watch"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw cancelled(requests, Status.CANCELLED.withDescription("interrupted"));

@@ -60,7 +60,7 @@ final class FirstAnswer<T> implements StreamObserver<T> {
     @Override
     public void onCompleted() {
         answer.completeExceptionally(Status.UNAVAILABLE
-                .withDescription("the stream ended without an answer")
+                .withDescription("the stream ended without a response")
                 .asRuntimeException());
     }
 }

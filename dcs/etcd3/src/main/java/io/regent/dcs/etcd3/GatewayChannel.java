@@ -174,7 +174,7 @@ final class GatewayChannel extends ManagedChannel {
         private void ask(HttpCall call, Duration atMost) throws StoreUnavailable {
             HttpReply reply = server.poll(call, atMost)
                     .orElseThrow(() -> Status.DEADLINE_EXCEEDED
-                            .withDescription("no answer in time")
+                            .withDescription("timed out")
                             .asRuntimeException());
             if (reply.status() != OK) {
                 throw refusal(reply).asRuntimeException();
@@ -216,14 +216,14 @@ final class GatewayChannel extends ManagedChannel {
             return reply.status() >= FAULT
                     ? Status.UNAVAILABLE.withDescription("HTTP " + reply.status())
                     : Status.UNIMPLEMENTED.withDescription(
-                            ("speaks HTTP and no gRPC, and has no JSON gateway of etcd: %d to POST %s. etcd needs"
-                                            + " --enable-grpc-gateway there, and a proxy has to pass /v3/ on")
+                            ("supports neither gRPC nor etcd's JSON gateway: HTTP %d for POST %s. Start etcd with"
+                                            + " --enable-grpc-gateway, and make sure that any proxy forwards /v3/")
                                     .formatted(reply.status(), path()));
         }
 
         private StatusRuntimeException nonsense(String answer) {
             return Status.DATA_LOSS
-                    .withDescription("the answer to POST %s is not etcd's: %s"
+                    .withDescription("the response to POST %s is not an etcd response: %s"
                             .formatted(path(), answer.lines().findFirst().orElse("nothing")))
                     .asRuntimeException();
         }

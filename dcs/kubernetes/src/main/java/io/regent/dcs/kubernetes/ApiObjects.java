@@ -65,7 +65,7 @@ final class ApiObjects {
         Map<String, Object> answer = json(api.ask(HttpCall.get(path + "?" + selector), budget));
         if (!(answer.get("items") instanceof List<?> items)
                 || !(answer.get("metadata") instanceof Map<?, ?> metadata)) {
-            throw new StoreUnavailable("kubernetes answered no list of " + path);
+            throw new StoreUnavailable("the Kubernetes API returned no list for " + path);
         }
         return new Listing(items.stream().map(item -> told((Map<?, ?>) item)).toList(), ApiObject.revision(metadata));
     }
@@ -156,7 +156,7 @@ final class ApiObjects {
                 return answer;
             }
         }
-        throw new StoreUnavailable(name + " changes faster than it can be written");
+        throw new StoreUnavailable(name + " cannot be updated: every attempt conflicted with a concurrent change");
     }
 
     /** Only the object as it is now proves that it was written; without a namespace, for example, there is none. */
@@ -167,7 +167,7 @@ final class ApiObjects {
         Map<String, Object> answer = json(reply);
         if (ApiObject.of(answer).revision() == 0) {
             throw reply.unexpected(
-                    "kubernetes: " + answer.getOrDefault("message", "the answer to a change is no object"));
+                    "kubernetes: " + answer.getOrDefault("message", "the response to an update is not a Kubernetes object"));
         }
         return new WriteAnswer.Done(told(answer).revision());
     }
@@ -179,7 +179,7 @@ final class ApiObjects {
     }
 
     private static Map<String, Object> json(HttpReply reply) throws StoreUnavailable {
-        return Json.parseObject(reply.body()).orElseThrow(() -> new StoreUnavailable("kubernetes answered no JSON"));
+        return Json.parseObject(reply.body()).orElseThrow(() -> new StoreUnavailable("the response of the Kubernetes API is not JSON"));
     }
 
     private String of(String name) {

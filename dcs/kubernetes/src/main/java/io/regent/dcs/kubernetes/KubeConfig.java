@@ -1,5 +1,6 @@
 package io.regent.dcs.kubernetes;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.transport.tls.Identity;
 import io.regent.transport.tls.InvalidTls;
@@ -54,7 +55,7 @@ record KubeConfig(Path file, Map<?, ?> document) {
         } catch (IOException | YamlEngineException e) {
             throw new InvalidDcsSettings(
                     KubernetesBackend.SECTION,
-                    "this is no pod with a service account, and %s cannot be read: %s".formatted(file, e));
+                    "not running in a pod with a service account, and %s cannot be read: %s".formatted(file, ErrorText.of(e)));
         }
     }
 
@@ -71,7 +72,7 @@ record KubeConfig(Path file, Map<?, ?> document) {
         if (user.containsKey("exec") || user.containsKey("auth-provider")) {
             throw new InvalidDcsSettings(
                     CONTEXT,
-                    "the user of %s in %s logs in by a program, only tokens and certificates are supported"
+                    "the user of context %s in %s uses a credential plugin; only tokens and certificates are supported"
                             .formatted(name, file));
         }
         URI server = text(cluster, "server")
@@ -129,7 +130,7 @@ record KubeConfig(Path file, Map<?, ?> document) {
         } catch (InvalidTls e) {
             throw new InvalidDcsSettings(e.setting(), e.problem());
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new InvalidDcsSettings(CONTEXT, "the certificates in %s cannot be used: %s".formatted(file, e));
+            throw new InvalidDcsSettings(CONTEXT, "the certificates in %s cannot be used: %s".formatted(file, ErrorText.of(e)));
         }
     }
 

@@ -84,7 +84,7 @@ final class KubernetesStore implements DcsStore {
             return new WriteAnswer.Done(0);
         }
         KeyPlace keyPlace =
-                KeyPlace.of(key).orElseThrow(() -> new IllegalArgumentException(key + " has no place in Kubernetes"));
+                KeyPlace.of(key).orElseThrow(() -> new IllegalArgumentException(key + " cannot be stored in Kubernetes"));
         String text = keyPlace.part() == ClusterObject.FAILOVER
                 ? EndOfLogField.said(value, observedLease.last().lease())
                 : value;

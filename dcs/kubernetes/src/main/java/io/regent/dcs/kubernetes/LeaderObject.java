@@ -155,6 +155,6 @@ final class LeaderObject {
     }
 
     private static StoreUnavailable restless() {
-        return new StoreUnavailable("the leader's object changes faster than it can be written");
+        return new StoreUnavailable("the leader object cannot be updated: every attempt conflicted with a concurrent change");
     }
 }

@@ -46,7 +46,7 @@ final class MemberPods {
         var change = new Change(labels.of(member, record, leads), Map.of(RECORD, record), Map.of());
         return pods.patch(member.value(), change, OptionalLong.empty(), budget)
                 .orElseThrow(() -> new StoreUnavailable("there is no pod " + member
-                        + " in the namespace of kubernetes.namespace; a member has the name of its pod"));
+                        + " in the namespace set by kubernetes.namespace; the member name must be the name of its pod"));
     }
 
     /** Deletes a record; the pod stays. */

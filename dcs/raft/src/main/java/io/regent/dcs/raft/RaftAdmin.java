@@ -1,5 +1,7 @@
 package io.regent.dcs.raft;
 
+import io.regent.transport.net.ConnectionFailure;
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.dcs.raft.keys.Backup;
@@ -79,7 +81,7 @@ public final class RaftAdmin implements AutoCloseable {
         PresentMembers presentMembers = present();
         if (presentMembers.isVoter(member)) {
             if (!presentMembers.isEmpty(member)) {
-                throw new RaftFailure(member.text() + " is a member already");
+                throw new RaftFailure(member.text() + " is already a voter");
             }
             change(member, Membership.remove(member));
         }
@@ -93,7 +95,7 @@ public final class RaftAdmin implements AutoCloseable {
      */
     public void remove(HostPort member) throws RaftFailure {
         if (!present().isVoter(member)) {
-            throw new RaftFailure(member.text() + " is no member");
+            throw new RaftFailure(member.text() + " is not a voter");
         }
         change(member, Membership.remove(member));
     }
@@ -111,12 +113,12 @@ public final class RaftAdmin implements AutoCloseable {
         try {
             RaftReply raftReply =
                     memberConnections.ask(heir, RaftRequest.of(RequestKind.SUCCESSION, deadline, new byte[0]));
-            String refusal = raftReply instanceof RaftReply.Done(byte[] body) ? text(body) : raftReply.toString();
+            String refusal = raftReply.text();
             if (!refusal.isEmpty()) {
                 throw new RaftFailure(heir.text() + ": " + refusal);
             }
         } catch (IOException e) {
-            throw new RaftFailure(heir.text() + ": " + e.getMessage());
+            throw new RaftFailure(heir.text() + ": " + ConnectionFailure.describe(e));
         }
         var failures = new TreeMap<String, String>();
         for (HostPort other : presentMembers.others(heir)) {
@@ -141,9 +143,9 @@ public final class RaftAdmin implements AutoCloseable {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             Files.writeString(file, backup);
         } catch (FileAlreadyExistsException e) {
-            throw new RaftFailure(file + " exists already");
+            throw new RaftFailure(file + " already exists");
         } catch (IOException e) {
-            throw new RaftFailure(file + " cannot be written: " + e);
+            throw new RaftFailure(file + " cannot be written: " + ErrorText.of(e));
         }
     }
 
@@ -155,12 +157,12 @@ public final class RaftAdmin implements AutoCloseable {
     public void restore(Path file) throws RaftFailure {
         try {
             Map<String, String> keys = Backup.read(Files.readString(file))
-                    .orElseThrow(() -> new RaftFailure(file + " is no backup that regentctl raft backup has written"));
+                    .orElseThrow(() -> new RaftFailure(file + " is not a file written by regentctl raft backup"));
             ask(
                     RequestKind.WRITE,
                     CommandText.write(new KeyCommand.Restore(keys)).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new RaftFailure(file + " cannot be read: " + e);
+            throw new RaftFailure(file + " cannot be read: " + ErrorText.of(e));
         }
     }
 
@@ -176,7 +178,7 @@ public final class RaftAdmin implements AutoCloseable {
     private PresentMembers present(Function<List<HostPort>, PartnerViews> question) throws RaftFailure {
         PartnerViews first = question.apply(configured);
         if (first.answers().isEmpty()) {
-            throw new RaftFailure("no member answers: " + first.silent());
+            throw new RaftFailure("cannot connect to any member of the embedded DCS: " + first.failures() + ". See docs/embedded-dcs.md");
         }
         List<HostPort> all = Stream.concat(new PresentMembers(first).named(), configured.stream())
                 .distinct()

@@ -37,11 +37,11 @@ public final class RaftMember implements StoreMember {
         HostPort self = settings.self()
                 .orElseThrow(() -> new InvalidDcsSettings(
                         "raft.self_addr",
-                        "nothing is not allowed, it must be the address at which the others reach this member"));
+                        "is missing, it must be the address at which the other members reach this member"));
         Security security = Security.of(settings.tls(), settings.password());
         if (security.protection() == Protection.NONE) {
             LOG.warn(
-                    "raft has neither a password nor certificates: whoever reaches {} can change the cluster",
+                    "The embedded DCS has no authentication: anyone who can connect to {} can change the cluster. Set raft.password or certificates, see docs/embedded-dcs.md",
                     self.text());
         }
         var memberConnections = new MemberConnections(security);
@@ -55,7 +55,7 @@ public final class RaftMember implements StoreMember {
         } catch (IOException e) {
             memberConnections.close();
             throw new InvalidDcsSettings(
-                    "raft.bind_addr", "%s cannot be listened on: %s".formatted(address.text(), e.getMessage()));
+                    "raft.bind_addr", "cannot listen on %s: %s".formatted(address.text(), e.getMessage()));
         }
     }
 

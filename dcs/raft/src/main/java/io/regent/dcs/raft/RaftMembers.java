@@ -1,5 +1,6 @@
 package io.regent.dcs.raft;
 
+import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.RequestRefused;
@@ -72,13 +73,13 @@ final class RaftMembers implements AutoCloseable {
     byte[] ask(RequestKind requestKind, byte[] body, Duration atMost, Duration atLeast) throws StoreUnavailable {
         if (requestKind == RequestKind.WRITE && body.length > CommandText.LARGEST) {
             throw new RequestRefused(
-                    "the members keep no value of %,d bytes, only up to %,d; max_timelines_history limits the history"
+                    "a value of %,d bytes exceeds the embedded DCS's limit of %,d; if it is the timeline history, set max_timelines_history"
                             .formatted(body.length, CommandText.LARGEST));
         }
         var request = new Request(requestKind, body, Budget.of(atMost), atLeast);
         return request.rotation
                 .firstAnswer(request::ask)
-                .orElseThrow(() -> new StoreUnavailable(closed ? "the store was closed" : request.cause));
+                .orElseThrow(() -> new StoreUnavailable(closed ? "the DCS client is closed" : request.cause));
     }
 
     /** What is asked of one member after the other. */
@@ -107,7 +108,7 @@ final class RaftMembers implements AutoCloseable {
                     return Optional.of(answer);
                 }
                 case RaftReply.Elsewhere(Optional<HostPort> leader) -> {
-                    cause = "the members have no leader";
+                    cause = "the embedded DCS has no Raft leader";
                     leader.ifPresent(rotation::prefer);
                 }
                 case RaftReply.Failed(String reason) -> {
@@ -130,7 +131,7 @@ final class RaftMembers implements AutoCloseable {
             return raftReply;
         } catch (IOException e) {
             move(member, Integer.MAX_VALUE);
-            return new RaftReply.Failed(String.valueOf(e.getMessage()));
+            return new RaftReply.Failed(ConnectionFailure.describe(e));
         }
     }
 

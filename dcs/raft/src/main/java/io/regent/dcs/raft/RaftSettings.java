@@ -57,7 +57,7 @@ public record RaftSettings(
 
     static final StoreDescription DESCRIPTION = new StoreDescription(
             SECTION,
-            "the store inside the agents",
+            "the embedded DCS",
             Contact.AGENTS,
             OptionalInt.of(DEFAULT_PORT),
             List.of(),
@@ -132,7 +132,7 @@ public record RaftSettings(
         boolean isWanted = tls.authorities().isPresent() || tls.certificate().isPresent();
         if (isWanted && (tls.authorities().isEmpty() || tls.certificate().isEmpty())) {
             String missing = tls.authorities().isEmpty() ? "cacert" : "cert";
-            throw section.invalid(missing, "nothing", "given, because members show certificates to each other");
+            throw section.invalid(missing, "nothing", "set, because the members use mutual TLS");
         }
         return isWanted ? Optional.of(tls) : Optional.empty();
     }

@@ -75,7 +75,7 @@ class RaftAccessTest {
             new Socket(server.getInetAddress(), server.getLocalPort()).close();
             var settings = Map.<String, Object>of("partner_addrs", "127.0.0.1:" + server.getLocalPort());
 
-            assertTold(settings, "a member of Patroni's own raft, which cannot be mixed with ours, see docs/dcs.md");
+            assertTold(settings, "a member of Patroni's own raft, which cannot be mixed with Regent's. See docs/embedded-dcs.md");
         }
     }
 

@@ -25,13 +25,13 @@ public record HttpAddress(boolean secure, String host, int port, String path) {
     public static HttpAddress of(String url) {
         Matcher matcher = URL.matcher(url);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'" + url + "' is no URL like http://10.0.0.1:8008/patroni");
+            throw new IllegalArgumentException("'" + url + "' is not a URL like http://10.0.0.1:8008/patroni");
         }
         boolean secure = matcher.group(1).equalsIgnoreCase("https");
         String given = matcher.group(3);
         int port = given != null ? Integer.parseInt(given) : secure ? HTTPS : HTTP;
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("'" + url + "' has port " + port + ", allowed is 1 to 65535");
+            throw new IllegalArgumentException("'" + url + "' has port " + port + ", which is not between 1 and 65535");
         }
         String path = matcher.group(4);
         return new HttpAddress(

@@ -104,9 +104,9 @@ final class HttpConnection {
             }
             return response(head, body);
         } catch (ConnectionClosedException | TruncatedChunkException e) {
-            throw new EOFException("the connection was closed within the answer");
+            throw new EOFException("the connection was closed in the middle of the response");
         } catch (HttpException e) {
-            throw new ProtocolException("the answer is no HTTP");
+            throw new ProtocolException("the response is not valid HTTP");
         }
     }
 
@@ -188,7 +188,7 @@ final class HttpConnection {
             public int read(byte[] into, int offset, int length) throws IOException {
                 int count = super.read(into, offset, length);
                 if (count < 0) {
-                    throw new EOFException("the connection was closed before the answer");
+                    throw new EOFException("the connection was closed without a response");
                 }
                 return count;
             }
@@ -238,7 +238,7 @@ final class HttpConnection {
 
     private static void refuseBeyondLimit(long size) throws IOException {
         if (size > BODY_LIMIT) {
-            throw new ProtocolException("the answer is longer than " + BODY_LIMIT + " bytes");
+            throw new ProtocolException("the response is longer than " + BODY_LIMIT + " bytes");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.regent.transport.http;
 
+import io.regent.transport.net.ConnectionFailure;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -14,7 +16,7 @@ public final class HttpFailure extends IOException {
     private final boolean sent;
 
     private HttpFailure(Exception cause, boolean sent) {
-        super(Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()), cause);
+        super(ErrorText.of(cause), cause);
         this.sent = sent;
     }
 
@@ -38,12 +40,6 @@ public final class HttpFailure extends IOException {
 
     /** What went wrong, in a few words that can follow the server's address. */
     public String reason() {
-        if (isTimeout()) {
-            return "no answer in time";
-        }
-        if (getCause() instanceof UnknownHostException) {
-            return "the name is not known";
-        }
-        return !sent && getCause() instanceof SocketException ? "no connection" : String.valueOf(getMessage());
+        return !sent && getCause() instanceof SocketException ? "unreachable (%s)".formatted(getMessage()) : ConnectionFailure.describe(this);
     }
 }

@@ -80,7 +80,7 @@ public final class Json {
             generator.flush();
             return text.getAndClear();
         } catch (IOException e) {
-            throw new IllegalArgumentException(value.getClass() + " has no form in JSON", e);
+            throw new IllegalArgumentException(value.getClass() + " cannot be converted to JSON", e);
         }
     }
 
@@ -101,7 +101,7 @@ public final class Json {
         } else if (value == null || value instanceof String || value instanceof Boolean || value instanceof Number) {
             generator.writePOJO(value);
         } else {
-            throw new IllegalArgumentException(value.getClass() + " has no form in JSON");
+            throw new IllegalArgumentException(value.getClass() + " cannot be converted to JSON");
         }
     }
 

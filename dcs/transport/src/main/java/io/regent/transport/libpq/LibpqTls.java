@@ -1,5 +1,6 @@
 package io.regent.transport.libpq;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.tls.SessionTls;
 import io.regent.transport.pem.PemBlock;
 import io.regent.transport.pem.PrivateKeys;
@@ -33,7 +34,7 @@ public final class LibpqTls implements SessionTls {
         } catch (GeneralSecurityException e) {
             throw new IOException(
                     "%s: the key in %s cannot be read, sslpassword may be wrong: %s"
-                            .formatted(file.word(), file.path(), e),
+                            .formatted(file.word(), file.path(), ErrorText.of(e)),
                     e);
         }
     }

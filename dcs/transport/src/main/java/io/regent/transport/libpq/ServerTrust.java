@@ -1,5 +1,6 @@
 package io.regent.transport.libpq;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.pem.PemBlock;
 import io.regent.transport.tls.TrustingEverybody;
 import java.io.ByteArrayInputStream;
@@ -96,7 +97,7 @@ final class ServerTrust {
             try (var entries = Files.newDirectoryStream(Path.of(directory), Files::isRegularFile)) {
                 entries.forEach(entry -> files.add(new TlsFile("sslcrldir", entry)));
             } catch (IOException e) {
-                throw new IOException("sslcrldir: %s cannot be read: %s".formatted(directory, e), e);
+                throw new IOException("sslcrldir: %s cannot be read: %s".formatted(directory, ErrorText.of(e)), e);
             }
             if (files.isEmpty()) {
                 throw new IOException("sslcrldir: %s is not allowed, it must be a directory with revocation lists"

@@ -1,5 +1,6 @@
 package io.regent.transport.libpq;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.pem.PemBlock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,7 @@ record TlsFile(String word, Path path) {
                     .filter(block -> block.kind().endsWith(kind))
                     .toList();
         } catch (IOException e) {
-            throw new IOException("%s: %s cannot be read: %s".formatted(word, path, e), e);
+            throw new IOException("%s: %s cannot be read: %s".formatted(word, path, ErrorText.of(e)), e);
         }
         if (found.isEmpty()) {
             throw new IOException(

@@ -92,14 +92,14 @@ public final class Dialer {
         });
         try {
             if (!timeout.isPositive() || !resolver.join(timeout)) {
-                throw new SocketTimeoutException("the name " + name + " is not resolved in time");
+                throw new SocketTimeoutException("resolving the host name " + name + " timed out");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while looking up " + name);
         }
         if (found.get().length == 0) {
-            throw new UnknownHostException("the name " + name + " is not known");
+            throw new UnknownHostException("resolving the host name " + name + " is not known");
         }
         return found.get();
     }

@@ -56,7 +56,7 @@ public final class Der {
     Der part(int index) throws InvalidKeySpecException {
         List<Der> parts = parts();
         if (index >= parts.size()) {
-            throw new InvalidKeySpecException("the key ends early");
+            throw new InvalidKeySpecException("the key is truncated");
         }
         return parts.get(index);
     }
@@ -85,7 +85,7 @@ public final class Der {
                 elements.add(new Der(tag, content));
             }
         } catch (BufferUnderflowException e) {
-            throw new InvalidKeySpecException("the key is cut off", e);
+            throw new InvalidKeySpecException("the key is truncated", e);
         }
         return elements;
     }

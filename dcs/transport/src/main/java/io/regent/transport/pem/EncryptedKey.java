@@ -56,7 +56,7 @@ final class EncryptedKey {
         Scheme scheme = known(SCHEMES, encryption.part(0), "cipher");
         if (!derivation.part(0).name().equals(PBKDF2)) {
             throw new InvalidKeySpecException(
-                    "its password is hashed by another function than PBKDF2, such as scrypt; openssl pkcs8 -topk8 writes a key that can be read");
+                    "the key derivation function is not supported (only PBKDF2 is, not scrypt); convert the key with openssl pkcs8 -topk8");
         }
         List<Der> hashing = derivation.part(1).parts();
         Optional<Der> function =
@@ -81,7 +81,7 @@ final class EncryptedKey {
     private static <T> T known(Map<String, T> table, Der name, String what) throws InvalidKeySpecException {
         T found = table.get(name.name());
         if (found == null) {
-            throw new InvalidKeySpecException("it is encrypted with a %s that is not known".formatted(what));
+            throw new InvalidKeySpecException("the key is encrypted with an unsupported %s".formatted(what));
         }
         return found;
     }

@@ -40,7 +40,7 @@ public final class PrivateKeys {
                 return key.get();
             }
         }
-        throw new InvalidKeySpecException("it is of none of the kinds " + ALGORITHMS);
+        throw new InvalidKeySpecException("the key algorithm is not one of " + ALGORITHMS);
     }
 
     private static Optional<PrivateKey> key(String algorithm, PKCS8EncodedKeySpec spec)

@@ -31,7 +31,7 @@ final class TraditionalKey {
         return switch (block.kind()) {
             case "RSA PRIVATE KEY" -> wrapped(RSA, key);
             case "EC PRIVATE KEY" -> wrapped(Der.joined(EC, curve(key)), key);
-            default -> throw new InvalidKeySpecException("keys of the form %s are not known".formatted(block.kind()));
+            default -> throw new InvalidKeySpecException("the key format %s is not supported".formatted(block.kind()));
         };
     }
 
@@ -58,7 +58,7 @@ final class TraditionalKey {
         String[] info = block.header("DEK-Info").orElseThrow().split(",", 2);
         boolean des = info[0].equals("DES-EDE3-CBC");
         if (info.length != 2 || !(des || info[0].matches("AES-(128|192|256)-CBC"))) {
-            throw new InvalidKeySpecException("it is encrypted with %s, which is not known".formatted(info[0]));
+            throw new InvalidKeySpecException("the key is encrypted with the unsupported cipher %s".formatted(info[0]));
         }
         byte[] start = HexFormat.of().parseHex(info[1].strip());
         int size = des ? 24 : Integer.parseInt(info[0].substring(4, 7)) / 8;

@@ -53,7 +53,7 @@ public final class CipherList {
         if (selected.isEmpty()) {
             throw new InvalidTls(
                     setting,
-                    "'%s' is not allowed, it must select at least one cipher that Java has, such as ECDHE-RSA-AES256-GCM-SHA384 or HIGH"
+                    "'%s' is not allowed, it must select at least one cipher that Java supports, such as ECDHE-RSA-AES256-GCM-SHA384 or HIGH"
                             .formatted(list));
         }
         return Stream.concat(

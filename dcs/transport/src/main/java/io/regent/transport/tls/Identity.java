@@ -41,7 +41,7 @@ public record Identity(List<Certificate> chain, PrivateKey key) {
         if (!identity.isWhole()) {
             throw new InvalidTls(
                     key.setting(),
-                    "the key in %s does not belong to the certificate in %s".formatted(key.path(), certificate.path()));
+                    "the key in %s does not match the certificate in %s".formatted(key.path(), certificate.path()));
         }
         return identity;
     }

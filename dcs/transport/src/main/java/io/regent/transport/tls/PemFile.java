@@ -1,5 +1,6 @@
 package io.regent.transport.tls;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.pem.PemBlock;
 import io.regent.transport.pem.PrivateKeys;
 import java.io.IOException;
@@ -39,10 +40,10 @@ public record PemFile(String setting, Path path, Optional<String> part) {
                     .filter(block -> block.kind().equals("CERTIFICATE"))
                     .toList());
         } catch (IOException | CertificateException | IllegalArgumentException e) {
-            throw new InvalidTls(setting, "%s cannot be read: %s".formatted(path, e));
+            throw new InvalidTls(setting, "%s cannot be read: %s".formatted(path, ErrorText.of(e)));
         }
         if (certificates.isEmpty()) {
-            throw new InvalidTls(setting, "%s holds no PEM certificate".formatted(path));
+            throw new InvalidTls(setting, "%s contains no PEM certificate".formatted(path));
         }
         return certificates;
     }
@@ -62,9 +63,9 @@ public record PemFile(String setting, Path path, Optional<String> part) {
             }
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             String how = password.isPresent() ? " with %s_password".formatted(setting) : "";
-            throw new InvalidTls(setting, "the key in %s cannot be read%s: %s".formatted(path, how, e));
+            throw new InvalidTls(setting, "the key in %s cannot be read%s: %s".formatted(path, how, ErrorText.of(e)));
         }
-        throw new InvalidTls(setting, "%s holds no PEM key".formatted(path));
+        throw new InvalidTls(setting, "%s contains no PEM private key".formatted(path));
     }
 
     private List<PemBlock> blocks() throws IOException {

@@ -103,11 +103,11 @@ class HttpClientTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            HTTP/1.1 200 OK~Content-Le                         | the connection was closed before the answer
-            HTTP/1.1 200 OK~Content-Length: 9~~half            | the connection was closed within the answer
-            HTTP/1.1 200 OK~Transfer-Encoding: chunked~~2~ok~  | the connection was closed within the answer
-            HTTP/1.1 200 OK~Content-Length: 16777217~~         | the answer is longer than 16777216 bytes
-            SSH-2.0-OpenSSH~                                   | the answer is no HTTP
+            HTTP/1.1 200 OK~Content-Le                         | the connection was closed without a response
+            HTTP/1.1 200 OK~Content-Length: 9~~half            | the connection was closed in the middle of the response
+            HTTP/1.1 200 OK~Transfer-Encoding: chunked~~2~ok~  | the connection was closed in the middle of the response
+            HTTP/1.1 200 OK~Content-Length: 16777217~~         | the response is longer than 16777216 bytes
+            SSH-2.0-OpenSSH~                                   | the response is not valid HTTP
             """)
     void an_incomplete_or_oversized_response_is_a_failure(String reply, String reason) throws Exception {
         Future<HttpResponse> response = send(WRITE);

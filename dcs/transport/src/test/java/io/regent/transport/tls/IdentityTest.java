@@ -42,7 +42,7 @@ class IdentityTest {
     void a_key_of_another_certificate_is_refused() {
         assertThatThrownBy(() -> read("renewed.pem", "client.key", "secret"))
                 .isInstanceOf(InvalidTls.class)
-                .hasMessage("restapi.keyfile: the key in %s does not belong to the certificate in %s"
+                .hasMessage("restapi.keyfile: the key in %s does not match the certificate in %s"
                         .formatted(folder.resolve("client.key"), folder.resolve("renewed.pem")));
         assertThatThrownBy(() -> read("server.pem", "renewed.key", "secret")).isInstanceOf(InvalidTls.class);
     }

@@ -163,7 +163,7 @@ final class Connection implements AutoCloseable {
         byte[] secret = credential.getBytes(StandardCharsets.UTF_8);
         send(List.of(new RequestHeader(AUTHENTICATION, AUTHENTICATE), new AuthPacket(0, scheme, secret)));
         if (header(receive()).getErr() != 0) {
-            throw new IOException("it refuses the credential for the scheme " + scheme + " (zookeeper.auth_data)");
+            throw new IOException("authentication failed for the scheme " + scheme + " (zookeeper.auth_data)");
         }
     }
 
@@ -195,12 +195,12 @@ final class Connection implements AutoCloseable {
     private InputArchive receive() throws IOException {
         long left = budget.left().toMillis();
         if (left <= 0) {
-            throw new SocketTimeoutException("no answer in time");
+            throw new SocketTimeoutException("timed out");
         }
         socket.setSoTimeout((int) Math.min(left, Integer.MAX_VALUE));
         in.mark(1);
         if (in.read() < 0) {
-            throw new EOFException("it has closed the connection");
+            throw new EOFException("the server closed the connection");
         }
         in.reset();
         return BinaryInputArchive.getArchive(new ByteArrayInputStream(frame()));
@@ -210,13 +210,13 @@ final class Connection implements AutoCloseable {
         try {
             int length = in.readInt();
             if (length < 0 || length > LARGEST_FRAME) {
-                throw new IOException("it does not speak ZooKeeper's protocol");
+                throw new IOException("the server does not use the ZooKeeper protocol");
             }
             byte[] frame = new byte[length];
             in.readFully(frame);
             return frame;
         } catch (SocketTimeoutException e) {
-            throw new IOException("it stopped in the middle of an answer", e);
+            throw new IOException("the server stopped in the middle of a response", e);
         }
     }
 }

@@ -55,13 +55,13 @@ record OperationReply(ErrorCode verdict, long zxid, Optional<Record> found, List
     OperationReply allowed(String path) throws StoreUnavailable {
         String reason = switch (verdict) {
             case DONE, NO_NODE, NODE_EXISTS, OTHER_VERSION -> "";
-            case NOT_ALLOWED -> "it is closed to us (zookeeper.auth_data)";
-            case WRONG_ACCESS -> "it knows no such principals (zookeeper.set_acls)";
-            case HAS_CHILDREN -> "there is something below it";
-            case OVER_QUOTA -> "the quota of a node above it is reached (zkCli.sh listquota)";
+            case NOT_ALLOWED -> "permission denied (check zookeeper.auth_data)";
+            case WRONG_ACCESS -> "invalid ACL (check zookeeper.set_acls)";
+            case HAS_CHILDREN -> "the znode has children";
+            case OVER_QUOTA -> "the quota of a parent znode is exceeded (see zkCli.sh listquota)";
         };
         if (!reason.isEmpty()) {
-            throw new RequestRefused("zookeeper refuses to touch " + path + ": " + reason);
+            throw new RequestRefused("ZooKeeper rejected the request for " + path + ": " + reason);
         }
         return this;
     }
@@ -84,7 +84,7 @@ record OperationReply(ErrorCode verdict, long zxid, Optional<Record> found, List
     private static int errorOfPart(Operation part, InputArchive body) throws IOException {
         MultiHeader next = next(body);
         if (next.getDone() || (next.getType() != FAILED && next.getType() != part.code())) {
-            throw new IOException("it does not answer what it was asked");
+            throw new IOException("the response does not match the request");
         }
         return next.getType() == FAILED ? error(body) : 0;
     }

@@ -1,5 +1,6 @@
 package io.regent.dcs.zookeeper;
 
+import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.LiveSession;
@@ -120,7 +121,7 @@ final class SessionClient implements AutoCloseable {
 
         private final Talk<T> talk;
         private boolean inDoubt;
-        private String cause = "there was no time to ask";
+        private String cause = "timed out before a request could be sent to ZooKeeper";
 
         Request(Talk<T> talk) {
             this.talk = talk;
@@ -129,7 +130,7 @@ final class SessionClient implements AutoCloseable {
         List<HostPort> servers() {
             List<HostPort> servers = ensemble.servers();
             if (servers.isEmpty()) {
-                cause = "exhibitor has not said yet which servers zookeeper has";
+                cause = "Exhibitor has not returned the list of ZooKeeper servers yet";
             }
             return ServerRotation.beginningWith(server, servers);
         }
@@ -140,7 +141,7 @@ final class SessionClient implements AutoCloseable {
             } catch (RequestRefused e) {
                 throw RequestRefused.of(e.cause(), inDoubt);
             } catch (IOException e) {
-                cause = next.text() + ": " + e.getMessage();
+                cause = next.text() + ": " + ConnectionFailure.describe(e);
                 inDoubt |= connection != null;
                 hangUp();
                 server++;
@@ -157,7 +158,7 @@ final class SessionClient implements AutoCloseable {
             connection = open;
         }
         if (closed) {
-            throw new IOException("the store is closed");
+            throw new IOException("the DCS client is closed");
         }
         usedNanos = System.nanoTime();
         open.limit(share);

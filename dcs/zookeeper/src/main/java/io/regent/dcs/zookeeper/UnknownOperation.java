@@ -8,6 +8,6 @@ final class UnknownOperation extends IOException {
     private static final long serialVersionUID = 1L;
 
     UnknownOperation() {
-        super("it does not know the operation");
+        super("the ZooKeeper server does not support the operation");
     }
 }

@@ -47,7 +47,7 @@ record ZooKeeperSettings(Optional<StoreTls> tls, List<ACL> access, Map<String, S
             "zookeeper",
             Login.by("auth_data.digest", "{scope}:a password"),
             Optional.of(new Task(
-                    "in zoo.cfg of every server of ZooKeeper, the new one's too", "server.N=ANOTHER_HOST:2888:3888")));
+                    "in zoo.cfg of every ZooKeeper server, including the new one", "server.N=ANOTHER_HOST:2888:3888")));
 
     /**
      * Reads the section.

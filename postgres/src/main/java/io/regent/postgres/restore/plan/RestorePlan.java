@@ -89,7 +89,7 @@ public record RestorePlan(
         });
         return new RestorePlan(
                 RestoreTarget.parse(field(fields, "target"))
-                        .orElseThrow(() -> new IllegalArgumentException("the plan has a target that is none")),
+                        .orElseThrow(() -> new IllegalArgumentException("the restore plan has an invalid recovery target")),
                 new Timeline(Integer.parseInt(field(fields, "timeline"))),
                 new Timeline(Integer.parseInt(fields.getOrDefault("recovery_timeline", field(fields, "timeline")))),
                 new Base(
@@ -121,6 +121,6 @@ public record RestorePlan(
 
     private static String field(Map<String, String> fields, String name) {
         return Optional.ofNullable(fields.get(name))
-                .orElseThrow(() -> new IllegalArgumentException("the plan has no " + name));
+                .orElseThrow(() -> new IllegalArgumentException("the restore plan has no " + name));
     }
 }

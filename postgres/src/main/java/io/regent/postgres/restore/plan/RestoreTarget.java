@@ -10,8 +10,8 @@ import java.util.Optional;
 public sealed interface RestoreTarget {
 
     /** For whoever has typed something else. */
-    String ALLOWED = "a time like '2027-01-03 14:05', before:XID or xid:XID for a transaction, name:RESTORE_POINT, a"
-            + " position like 16/B374D848, backup:NAME, or latest";
+    String ALLOWED = "a time like '2027-01-03 14:05', before:XID or xid:XID for a transaction, name:RESTORE_POINT, an"
+            + " LSN like 16/B374D848, backup:NAME, or latest";
 
     /** The form that {@link #parse} reads. */
     String text();

@@ -66,7 +66,7 @@ final class WaldumpLine {
     private static LogMark mark(Lsn lsn, String line) {
         Matcher record = RECORD.matcher(line);
         if (!record.matches()) {
-            throw new IllegalArgumentException("pg_waldump has printed a line of an unknown form: " + line);
+            throw new IllegalArgumentException("cannot parse this line of pg_waldump: " + line);
         }
         long xid = Long.parseLong(record.group(2));
         String details = record.group(4);
@@ -92,7 +92,7 @@ final class WaldumpLine {
     private static LogMark commit(Lsn lsn, long xid, String details) {
         Matcher commit = COMMIT.matcher(details);
         if (!commit.lookingAt()) {
-            throw new IllegalArgumentException("the commit at %s has no time in '%s'".formatted(lsn, details));
+            throw new IllegalArgumentException("the commit record at %s has no timestamp in '%s'".formatted(lsn, details));
         }
         return new LogMark.Commit(
                 lsn,

@@ -30,7 +30,7 @@ public record Changes(long revision, Optional<Set<String>> keys) {
     public static Changes read(String text) {
         Map<String, Object> fields = Json.parseObject(text).orElse(Map.of());
         if (!(fields.get("revision") instanceof Number revision)) {
-            throw new IllegalArgumentException("these are no changes: " + text);
+            throw new IllegalArgumentException("invalid list of changes: " + text);
         }
         return new Changes(
                 revision.longValue(),

@@ -52,7 +52,7 @@ public final class CommandText {
      */
     public static KeyCommand read(String text) {
         return new CommandText(Json.parseObject(text)
-                        .orElseThrow(() -> new IllegalArgumentException("this is no command: " + text)))
+                        .orElseThrow(() -> new IllegalArgumentException("invalid Raft command: " + text)))
                 .command();
     }
 
@@ -67,7 +67,7 @@ public final class CommandText {
             case "expire" -> new KeyCommand.Expire(text("key"), number("renewal"));
             case "inherit" -> new KeyCommand.Inherit(text("image"));
             case "restore" -> new KeyCommand.Restore(texts("values"));
-            default -> throw new IllegalArgumentException("this version does not know the command " + text("do"));
+            default -> throw new IllegalArgumentException("this version of Regent does not support the Raft command " + text("do"));
         };
     }
 
@@ -103,7 +103,7 @@ public final class CommandText {
         if (field(name) instanceof Number number) {
             return number.longValue();
         }
-        throw new IllegalArgumentException("a command has no number " + name);
+        throw new IllegalArgumentException("a Raft command lacks the numeric field " + name);
     }
 
     private Map<String, String> texts(String name) {
@@ -117,6 +117,6 @@ public final class CommandText {
     /** Anything else than an {@link IllegalArgumentException} would end every member that reads the log. */
     private Object field(String name) {
         return Optional.ofNullable(fields.get(name))
-                .orElseThrow(() -> new IllegalArgumentException("a command has no " + name));
+                .orElseThrow(() -> new IllegalArgumentException("a Raft command lacks the field " + name));
     }
 }

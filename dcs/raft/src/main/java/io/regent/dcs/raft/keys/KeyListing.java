@@ -52,7 +52,7 @@ public record KeyListing(long revision, List<String> members, Map<String, Item> 
         if (!(fields.get("revision") instanceof Number revision)
                 || !(fields.get("members") instanceof List<?> members)
                 || !(fields.get("keys") instanceof Map<?, ?> entries)) {
-            throw new IllegalArgumentException("this is no listing: " + text);
+            throw new IllegalArgumentException("invalid key listing: " + text);
         }
         var keys = new LinkedHashMap<String, Item>();
         entries.forEach((key, entry) -> {

@@ -26,7 +26,7 @@ public final class KeysSnapshot {
      */
     public static KeyTable read(String text) {
         Map<String, Object> image = Json.parseObject(text)
-                .orElseThrow(() -> new IllegalArgumentException("the snapshot is no JSON object"));
+                .orElseThrow(() -> new IllegalArgumentException("the Raft snapshot is not a JSON object"));
         var entries = new LinkedHashMap<String, KeyEntry>();
         object(image.get("keys")).forEach((key, entry) -> entries.put(key, entry(object(entry))));
         return new KeyTable(entries, number(image, "revision"), number(image, "renewals"));
@@ -58,7 +58,7 @@ public final class KeysSnapshot {
 
     private static Map<String, Object> object(@Nullable Object value) {
         if (!(value instanceof Map<?, ?> map)) {
-            throw new IllegalArgumentException("the snapshot is not whole");
+            throw new IllegalArgumentException("the Raft snapshot is incomplete");
         }
         var named = new LinkedHashMap<String, Object>();
         map.forEach((name, field) -> named.put(String.valueOf(name), field));
@@ -69,6 +69,6 @@ public final class KeysSnapshot {
         if (fields.get(name) instanceof Number number) {
             return number.longValue();
         }
-        throw new IllegalArgumentException("the snapshot has no number " + name);
+        throw new IllegalArgumentException("the Raft snapshot lacks the numeric field " + name);
     }
 }

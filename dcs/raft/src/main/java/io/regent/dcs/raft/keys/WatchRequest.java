@@ -29,6 +29,6 @@ public record WatchRequest(String prefix, long since, Duration atMost) {
                 && fields.get("wait") instanceof Number wait) {
             return new WatchRequest(prefix, since.longValue(), Duration.ofMillis(wait.longValue()));
         }
-        throw new IllegalArgumentException("this is no watch: " + text);
+        throw new IllegalArgumentException("invalid watch request: " + text);
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.link;
 
+import io.regent.postgres.error.ErrorText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class ConnectionTimeouts implements AutoCloseable {
         try {
             connection.close();
         } catch (IOException e) {
-            LOG.trace("closing: {}", e.toString());
+            LOG.trace("closing: {}", ErrorText.of(e));
         }
     }
 

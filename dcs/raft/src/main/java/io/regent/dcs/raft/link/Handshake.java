@@ -35,19 +35,19 @@ final class Handshake {
         byte[] hello = in.readNBytes(HELLO.length + 1);
         if (hello.length <= HELLO.length) {
             throw new EOFException(
-                    "it hung up at once: it stops just now, or it is a member of Patroni's own raft, which cannot be"
-                            + " mixed with ours, see docs/dcs.md");
+                    "the peer closed the connection during the handshake: it is shutting down, or runs Patroni's Raft, which cannot be"
+                            + " mixed with Regent's. See docs/embedded-dcs.md");
         }
         Optional<Protection> theirs = Arrays.equals(hello, 0, HELLO.length, HELLO, 0, HELLO.length)
                 ? Protection.of(hello[HELLO.length])
                 : Optional.empty();
         if (theirs.isEmpty()) {
-            throw new ProtocolMismatch("it does not speak Regent's protocol; members of Patroni's own raft cannot be"
-                    + " mixed with ours, see docs/dcs.md");
+            throw new ProtocolMismatch("the peer does not use Regent's Raft protocol. Patroni's Raft cannot be"
+                    + " mixed with Regent's. See docs/embedded-dcs.md");
         }
         if (theirs.get() != security.protection()) {
             throw new ProtocolMismatch(
-                    "it has %s, and here is %s: raft.password, cacert, cert and key must be the same on all members"
+                    "authentication failed: the peer uses %s, but this host uses %s. Configure raft.password, or cacert, cert and key, consistently on all members"
                             .formatted(
                                     theirs.get().text(), security.protection().text()));
         }

@@ -70,7 +70,7 @@ public final class MemberConnections implements AutoCloseable {
         open.add(socket);
         try (var _ = connectionTimeouts.closing(socket, budget.left())) {
             if (closed) {
-                throw new IOException("the store was closed");
+                throw new IOException("the DCS client is closed");
             }
             return MemberConnection.over(socket, security, true);
         } catch (IOException e) {
@@ -81,7 +81,7 @@ public final class MemberConnections implements AutoCloseable {
     }
 
     private static IOException silent(Duration patience) {
-        return new IOException("no answer within %.1f s".formatted(patience.toMillis() / 1000.0));
+        return new IOException("timed out after %.1f s".formatted(patience.toMillis() / 1000.0));
     }
 
     @Override

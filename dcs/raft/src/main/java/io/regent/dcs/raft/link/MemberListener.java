@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.link;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import java.io.EOFException;
 import java.io.IOException;
@@ -70,7 +71,7 @@ public final class MemberListener implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (!server.isClosed()) {
-                    LOG.debug("no connection: {}", e.toString());
+                    LOG.debug("raft: cannot accept a connection: {}", ErrorText.of(e));
                     // without files to open the next attempt fails at once, and so on
                     LockSupport.parkNanos(AFTER_FAILURE.toNanos());
                 }
@@ -88,12 +89,12 @@ public final class MemberListener implements AutoCloseable {
             }
         } catch (ProtocolMismatch e) {
             if (reported.add(peer)) {
-                LOG.warn("refused a connection from {}: {}", peer, e.getMessage());
+                LOG.warn("raft: refused a connection from {}: {}", peer, e.getMessage());
             }
         } catch (EOFException e) {
-            LOG.trace("{} hung up", peer);
+            LOG.trace("raft: {} closed the connection", peer);
         } catch (IOException e) {
-            LOG.debug("the connection from {} ended: {}", peer, e.toString());
+            LOG.debug("raft: the connection from {} was closed: {}", peer, ErrorText.of(e));
         } finally {
             connections.remove(socket);
         }

@@ -25,7 +25,14 @@ public sealed interface RaftReply {
         return new Done(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes the reply to a connection. */
+    /** The reply as a message for the operator. */
+default String text() { return switch (this) {
+case Done(byte[] body) -> new String(body, StandardCharsets.UTF_8);
+case Elsewhere _ -> "the member is not the Raft leader";
+case Failed(String cause) -> "the request failed: " + cause;
+}; }
+
+/** Writes the reply to a connection. */
     default void write(DataOutputStream out) throws IOException {
         switch (this) {
             case Done(byte[] body) -> send(out, 0, body);
@@ -44,7 +51,7 @@ public sealed interface RaftReply {
             case 0 -> new Done(body);
             case 1 -> new Elsewhere(Addresses.parse(text));
             case 2 -> new Failed(text);
-            default -> throw new ProtocolMismatch("it sent a reply that this version does not know");
+            default -> throw new ProtocolMismatch("the peer sent a reply that this version of Regent does not support");
         };
     }
 

@@ -41,6 +41,6 @@ public enum RequestKind {
                 return requestKind;
             }
         }
-        throw new ProtocolMismatch("it sent a request that this version does not know");
+        throw new ProtocolMismatch("the peer sent a request that this version of Regent does not support");
     }
 }

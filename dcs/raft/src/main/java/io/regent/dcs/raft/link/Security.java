@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.link;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.adapter.StoreTls;
 import io.regent.transport.tls.Authorities;
@@ -79,8 +80,8 @@ public final class Security {
         }
         return new ProtocolMismatch(
                 protection == Protection.PASSWORD
-                        ? "it has another password than raft.password here"
-                        : "its certificate or ours was refused: " + failure.getMessage());
+                        ? "authentication failed: raft.password differs between this host and the peer"
+                        : "TLS verification failed (check raft.cacert, raft.cert and raft.key on both hosts): " + ErrorText.of(failure));
     }
 
     /** Both sides derive the same key from the password, show its certificate, and believe no other. */
@@ -94,7 +95,7 @@ public final class Security {
                     null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new InvalidDcsSettings("raft.password", "this Java cannot derive a key from it: " + e);
+            throw new InvalidDcsSettings("raft.password", "this Java runtime cannot derive a key from the password: " + ErrorText.of(e));
         }
     }
 }

@@ -21,7 +21,7 @@ final class SizedBody {
     static byte[] read(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > LARGEST) {
-            throw new ProtocolMismatch("it announced " + length + " bytes");
+            throw new ProtocolMismatch("the peer announced an invalid message size of " + length + " bytes");
         }
         byte[] body = in.readNBytes(length);
         if (body.length < length) {

@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.member;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.raft.keys.CommandText;
@@ -83,7 +84,7 @@ final class Consensus implements AutoCloseable {
     /** Answers another member, or a client. */
     RaftReply answer(RaftRequest raftRequest) {
         if (closed) {
-            return new RaftReply.Failed("the member stops");
+            return new RaftReply.Failed("the member is shutting down");
         }
         byte[] body = raftRequest.body();
         try {
@@ -93,10 +94,10 @@ final class Consensus implements AutoCloseable {
                 case READ -> isLeading() ? ratisRequests.read(raftRequest) : elsewhere();
                 case WATCH -> watch(WatchRequest.read(new String(body, StandardCharsets.UTF_8)));
                 case MEMBERSHIP -> isLeading() ? membership.change(raftRequest) : elsewhere();
-                case STATE, ADMISSION, SUCCESSION -> new RaftReply.Failed("this is not for the consensus");
+                case STATE, ADMISSION, SUCCESSION -> new RaftReply.Failed("unexpected request type for the Raft server");
             };
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            return new RaftReply.Failed(String.valueOf(e.getMessage()));
+            return new RaftReply.Failed(ErrorText.of(e));
         }
     }
 
@@ -113,7 +114,7 @@ final class Consensus implements AutoCloseable {
                 case APPEND -> server.appendEntries(AppendEntriesRequestProto.parseFrom(body));
                 case SNAPSHOT -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(body));
                 case ELECTION -> server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body));
-                default -> throw new IllegalArgumentException("members do not ask each other for " + requestKind);
+                default -> throw new IllegalArgumentException("unexpected request type between Raft peers: " + requestKind);
             };
             return answer.toByteArray();
         } finally {
@@ -138,7 +139,7 @@ final class Consensus implements AutoCloseable {
         RaftReply raftReply = answer(raftRequest);
         for (int round = 1; !(raftReply instanceof RaftReply.Done); round++) {
             if (budget.isSpent()) {
-                throw new IOException("it cannot write the keys of the lost store: " + raftReply);
+                throw new IOException("cannot write the recovered keys: " + raftReply.text());
             }
             budget.rest(round);
             raftReply = answer(raftRequest);
@@ -178,7 +179,7 @@ final class Consensus implements AutoCloseable {
         try {
             ratisRequests.stepDown(TO_HAND_OVER);
         } catch (IOException e) {
-            LOG.warn("raft: the Raft leader {} cannot step down: {}", self.text(), e.toString());
+            LOG.warn("raft: the Raft leader {} cannot step down: {}", self.text(), ErrorText.of(e));
         }
     }
 
@@ -246,7 +247,7 @@ final class Consensus implements AutoCloseable {
         try {
             server.close();
         } catch (IOException e) {
-            LOG.warn("the member did not stop in order: {}", e.toString());
+            LOG.warn("raft: this member did not shut down cleanly: {}", ErrorText.of(e));
         }
     }
 
@@ -261,7 +262,7 @@ final class Consensus implements AutoCloseable {
                     return;
                 }
             } catch (IOException e) {
-                LOG.debug("{} does not take over: {}", heir, e.toString());
+                LOG.debug("raft: cannot transfer Raft leadership to {}: {}", heir, ErrorText.of(e));
             }
         }
     }

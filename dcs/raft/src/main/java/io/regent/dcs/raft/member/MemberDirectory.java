@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.transport.json.Json;
@@ -61,7 +62,7 @@ final class MemberDirectory {
                     throw new InvalidDcsSettings(
                             SETTING,
                             file
-                                    + " was written by Patroni's own raft, which Regent cannot read or join; see docs/dcs.md for how to move to another directory");
+                                    + " was written by Patroni's Raft, which Regent cannot read or join. Use another directory, see docs/embedded-dcs.md");
                 }
             }
             Path identity = path.resolve(IDENTITY);
@@ -73,7 +74,7 @@ final class MemberDirectory {
             memberDirectory.save(memberDirectory.contents);
             return memberDirectory;
         } catch (IOException e) {
-            throw new InvalidDcsSettings(SETTING, path + " cannot be used: " + e);
+            throw new InvalidDcsSettings(SETTING, path + " cannot be used: " + ErrorText.of(e));
         }
     }
 
@@ -118,7 +119,7 @@ final class MemberDirectory {
     private static MemberDirectory read(Path path, String text) {
         Map<String, Object> fields = Json.parseObject(text).orElse(Map.of());
         if (!(fields.get(DISK) instanceof String disk)) {
-            throw new InvalidDcsSettings(SETTING, path.resolve(IDENTITY) + " is damaged");
+            throw new InvalidDcsSettings(SETTING, path.resolve(IDENTITY) + " is damaged. To replace this voter, see docs/embedded-dcs.md");
         }
         return new MemberDirectory(
                 path,

@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.member;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.raft.keys.CommandText;
@@ -29,7 +30,7 @@ public final class MemberLifecycle implements AutoCloseable {
     /** How long all must agree before they found a store: enough for a member that starts at the same time and names others. */
     private static final Duration TO_SPEAK_AGAINST = Duration.ofSeconds(2);
 
-    private static final String BEGINS_ANEW = "it had to stop, and begins anew soon";
+    private static final String BEGINS_ANEW = "the Raft server stopped and restarts shortly";
 
     private final HostPort self;
     private final List<HostPort> partners;
@@ -38,7 +39,7 @@ public final class MemberLifecycle implements AutoCloseable {
     private final MemberConnections memberConnections;
     private final Thread life = Thread.ofVirtual().name("raft-member").unstarted(this::live);
     private final UnknownPartners unknownPartners = new UnknownPartners();
-    private volatile String waitsFor = "the member starts";
+    private volatile String waitsFor = "the member is starting";
     private String toldOfStrangers = "";
     private volatile @Nullable Consensus consensus;
     private volatile boolean closed;
@@ -154,7 +155,7 @@ public final class MemberLifecycle implements AutoCloseable {
                 if (agreement.isOld(storeIdentity)) {
                     join(storeIdentity);
                 } else {
-                    waitFor("all members are there, and found the store in a moment");
+                    waitFor("all peers are reachable; initializing Raft");
                 }
             }
             case StoreFounding.Step.Wait(String reason) -> {
@@ -187,12 +188,12 @@ public final class MemberLifecycle implements AutoCloseable {
     private void tellOfStrangers() {
         RaftMemberState state = state();
         String told = state.strangers().entrySet().stream()
-                .map(stranger -> "%1$s names %2$s and has no vote: run regentctl raft add %1$s, or stop it"
+                .map(stranger -> "%1$s is configured with %2$s and is not a voter: run regentctl raft add %1$s, or stop it"
                         .formatted(stranger.getKey(), stranger.getValue()))
                 .collect(Collectors.joining("; "));
         if (!told.isEmpty() && !told.equals(toldOfStrangers)) {
             LOG.warn(
-                    "raft: this store has the members {}, but {}",
+                    "raft: the embedded DCS has the voters {}, but {}",
                     state.progress().map(known -> texts(known.members())).orElse(List.of()),
                     told);
         }
@@ -224,7 +225,7 @@ public final class MemberLifecycle implements AutoCloseable {
                 leave();
                 waitFor(obstacle.get());
             } else if (joined == null || !joined.isAlive()) {
-                LOG.warn("raft: this member begins anew: {}", reason());
+                LOG.warn("raft: restarting the Raft server of this member: {}", reason());
                 takePart(storeIdentity);
             }
         }
@@ -240,7 +241,7 @@ public final class MemberLifecycle implements AutoCloseable {
                 .isPresent();
         if (!isKnown) {
             return new RaftReply.Failed(
-                    "it belongs to another store: stop it, empty its data_dir, start it again, then add it");
+                    "the member belongs to a different Raft cluster: stop it, empty its raft.data_dir, start it, then add it again");
         }
         return begin(() -> memberDirectory.join(invited.get()));
     }
@@ -253,13 +254,13 @@ public final class MemberLifecycle implements AutoCloseable {
             return RaftReply.done(waitsFor);
         }
         if (joined.isLed()) {
-            return RaftReply.done("the store has a leader");
+            return RaftReply.done("the embedded DCS has a Raft leader and needs no recovery");
         }
         String keys = joined.image();
         if (keys.length() > CommandText.LARGEST / 2) {
             return RaftReply.done(
-                    "its keys are too large to be carried over at once: stop the members that are left, empty their"
-                            + " data_dir, start them, and restore a backup");
+                    "the DCS data is too large to recover in place: stop the remaining members, empty their"
+                            + " raft.data_dir, start them, and run regentctl raft restore with a backup. See docs/embedded-dcs.md");
         }
         return begin(() -> memberDirectory.succeed(lost.get(), self.text(), keys));
     }
@@ -274,7 +275,7 @@ public final class MemberLifecycle implements AutoCloseable {
         try {
             change.make();
         } catch (IOException e) {
-            waitFor("its directory cannot be written: " + e);
+            waitFor("raft.data_dir cannot be written: " + ErrorText.of(e));
             return new RaftReply.Failed(waitsFor);
         }
         memberDirectory.store().ifPresent(this::takePart);
@@ -297,7 +298,7 @@ public final class MemberLifecycle implements AutoCloseable {
             consensus = joined;
             waitsFor = BEGINS_ANEW;
         } catch (IOException e) {
-            waitFor("its log cannot be used: " + e);
+            waitFor("the Raft log cannot be used: " + ErrorText.of(e));
         }
     }
 
@@ -330,12 +331,12 @@ public final class MemberLifecycle implements AutoCloseable {
             if (theirs.filter(successor -> successor.predecessors().contains(storeIdentity.id()))
                     .isPresent()) {
                 return Optional.of(
-                        "the others went on without this member when the majority was lost: run regentctl raft add %s to give it a vote"
+                        "the embedded DCS was recovered without this member after a loss of quorum: run regentctl raft add %s to make it a voter"
                                 .formatted(self));
             }
             if (theirs.filter(same -> same.id().equals(storeIdentity.id())).isPresent()
                     && partner.getValue().leadsWithout(partner.getKey(), self)) {
-                return Optional.of("this member was removed: run regentctl raft add %s to give it a vote, or stop it"
+                return Optional.of("this member was removed: run regentctl raft add %s to make it a voter, or stop it"
                         .formatted(self));
             }
         }

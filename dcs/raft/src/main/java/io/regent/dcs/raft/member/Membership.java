@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.member;
 
+import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.raft.link.Addresses;
@@ -59,7 +60,7 @@ public final class Membership {
         String text = new String(raftRequest.body(), StandardCharsets.UTF_8);
         Optional<HostPort> named = Addresses.parse(text.substring(Math.min(1, text.length())));
         if (named.isEmpty()) {
-            return RaftReply.done("it names no member");
+            return RaftReply.done("the request has no valid member address");
         }
         List<HostPort> voters = consensus.voters();
         boolean isVoter = voters.contains(named.get());
@@ -67,7 +68,7 @@ public final class Membership {
             return isVoter ? RaftReply.done("") : add(named.get(), voters, raftRequest);
         }
         if (voters.equals(List.of(named.get()))) {
-            return RaftReply.done("it is the last member");
+            return RaftReply.done("the last voter cannot be removed");
         }
         List<HostPort> others =
                 voters.stream().filter(voter -> !voter.equals(named.get())).toList();
@@ -85,7 +86,7 @@ public final class Membership {
                 awaitReady(member, raftRequest.patience());
             }
         } catch (IOException e) {
-            return RaftReply.done("it must run before it can be added: " + e.getMessage());
+            return RaftReply.done("the member must be running before it can be added: " + ConnectionFailure.describe(e));
         }
         return ratisRequests.change(
                 raftRequest, Stream.concat(voters.stream(), Stream.of(member)).toList());
@@ -102,7 +103,7 @@ public final class Membership {
         RaftMemberState state = PartnerViews.ask(member, memberConnections);
         for (int round = 1; !isReady(state); round++) {
             if (budget.isSpent()) {
-                throw new IOException(state.waitsFor().orElse("it does not take part"));
+                throw new IOException(state.waitsFor().orElse("the member has not joined the Raft cluster"));
             }
             budget.rest(round);
             state = PartnerViews.ask(member, memberConnections);

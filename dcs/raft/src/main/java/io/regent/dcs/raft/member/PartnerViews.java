@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.member;
 
+import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.RaftReply;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 
 /**
  * How other members see the store.
@@ -54,11 +56,14 @@ public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, Str
         return partnerViews;
     }
 
-    private void learn(HostPort member, MemberConnections memberConnections, RaftRequest question) {
+    /** The members that did not reply, each with the cause. */
+public String failures() { return silent.entrySet().stream().map(member -> member.getKey() + ": " + member.getValue()).collect(Collectors.joining("; ")); }
+
+private void learn(HostPort member, MemberConnections memberConnections, RaftRequest question) {
         try {
             answers.put(member.text(), ask(member, memberConnections, question));
         } catch (IOException e) {
-            silent.put(member.text(), String.valueOf(e.getMessage()));
+            silent.put(member.text(), ConnectionFailure.describe(e));
         }
     }
 
@@ -71,7 +76,7 @@ public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, Str
         return switch (memberConnections.ask(member, question)) {
             case RaftReply.Done(byte[] body) -> RaftMemberState.read(body);
             case RaftReply.Failed(String cause) -> throw new IOException(cause);
-            case RaftReply.Elsewhere _ -> throw new IOException("it gave an answer that is none");
+            case RaftReply.Elsewhere _ -> throw new IOException("the peer sent an unexpected reply");
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.member;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
@@ -107,17 +108,17 @@ final class RatisRequests {
                         .orElseGet(() -> new byte[0]));
             }
             return reply.getNotLeaderException() == null
-                    ? new RaftReply.Failed(String.valueOf(reply.getException().getMessage()))
+                    ? new RaftReply.Failed(ErrorText.of(reply.getException()))
                     : new RaftReply.Elsewhere(
                             Optional.ofNullable(reply.getNotLeaderException().getSuggestedLeader())
                                     .map(leader -> RatisTransport.addressOf(leader.getId())));
         } catch (TimeoutException e) {
-            return new RaftReply.Failed("no majority of the members agreed in time");
+            return new RaftReply.Failed("timed out waiting for a quorum of the voters");
         } catch (ExecutionException e) {
-            return new RaftReply.Failed(String.valueOf(e.getCause()));
+            return new RaftReply.Failed(ErrorText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new RaftReply.Failed("the member stops");
+            return new RaftReply.Failed("the member is shutting down");
         }
     }
 }

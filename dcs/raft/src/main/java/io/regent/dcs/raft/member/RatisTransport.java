@@ -105,7 +105,7 @@ public final class RatisTransport implements RpcType {
             return switch (ask(member, RaftRequest.of(requestKind, PATIENCE, message.toByteArray()))) {
                 case RaftReply.Done(byte[] body) -> body;
                 case RaftReply.Failed(String cause) -> throw new IOException(member.text() + ": " + cause);
-                case RaftReply.Elsewhere _ -> throw new IOException(member.text() + " gave an answer that is none");
+                case RaftReply.Elsewhere _ -> throw new IOException(member.text() + " sent an unexpected reply");
             };
         }
 
@@ -120,7 +120,7 @@ public final class RatisTransport implements RpcType {
                 return question.get();
             } catch (InterruptedException e) {
                 question.cancel(true);
-                throw new InterruptedIOException("nobody waits for " + member.text() + " any more");
+                throw new InterruptedIOException("the request to " + member.text() + " was interrupted");
             } catch (ExecutionException e) {
                 throw new IOException(
                         Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.raft.keys.Changes;
@@ -106,7 +107,7 @@ final class Replica extends BaseStateMachine {
             return CompletableFuture.completedFuture(
                     Message.valueOf(text(apply(keyCommand, TermIndex.valueOf(entry)))));
         } catch (IllegalArgumentException e) {
-            OWN_LOG.error("the log holds what this version cannot carry out: {}", e.getMessage());
+            OWN_LOG.error("raft: this version of Regent cannot apply an entry of the Raft log: {}", e.getMessage());
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -171,7 +172,7 @@ final class Replica extends BaseStateMachine {
     /** A disk that is full or broken; Ratis ends this member's part then. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        failure = Optional.of(cause.toString());
+        failure = Optional.of(ErrorText.of(cause));
     }
 
     Optional<String> failure() {

@@ -51,15 +51,15 @@ final class StoreFounding {
         SortedMap<String, List<String>> lists = lists(self, mine, partnerViews);
         if (lists.values().stream().distinct().count() > 1) {
             return new Step.Wait(lists.entrySet().stream()
-                    .map(list -> "%s names %s".formatted(list.getKey(), list.getValue()))
+                    .map(list -> "%s lists %s".formatted(list.getKey(), list.getValue()))
                     .collect(Collectors.joining(
                             ", ",
-                            "no store is founded before self_addr and partner_addrs name the same members everywhere: ",
+                            "cannot initialize the embedded DCS until raft.self_addr and raft.partner_addrs list the same members on every host: ",
                             "")));
         }
         if (!partnerViews.silent().isEmpty()) {
             return new Step.Wait(
-                    "a new store needs all its members once, and not all are there: " + partnerViews.silent());
+                    "the embedded DCS needs all peers for its first start; waiting for " + partnerViews.failures() + ". See docs/embedded-dcs.md");
         }
         var founders = new TreeMap<>(Map.of(self, mine.disk()));
         partnerViews.answers().forEach((address, state) -> founders.put(address, state.disk()));
@@ -79,8 +79,8 @@ final class StoreFounding {
         return mine.disk().equals(storeIdentity.founders().get(self))
                 ? new Step.Join(storeIdentity)
                 : new Step.Wait(
-                        ("the directory of this member is empty, but the store exists already: run regentctl raft add %s"
-                                        + " to give it a vote")
+                        ("raft.data_dir of this member is empty, but the embedded DCS already exists: run regentctl raft add %s"
+                                        + " to make it a voter")
                                 .formatted(self));
     }
 

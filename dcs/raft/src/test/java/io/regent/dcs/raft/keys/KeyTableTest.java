@@ -153,7 +153,7 @@ class KeyTableTest {
                 .containsExactlyElementsOf(commands);
         assertThatThrownBy(() -> CommandText.read("{\"do\":\"write\"}")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> CommandText.read("{\"do\":\"dance\"}"))
-                .hasMessage("this version does not know the command dance");
+                .hasMessage("this version of Regent does not support the Raft command dance");
     }
 
     private void write(String key, String value) {

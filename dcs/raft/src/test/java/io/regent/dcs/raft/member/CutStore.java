@@ -271,7 +271,7 @@ final class CutStore implements AutoCloseable {
             case APPEND -> AppendEntriesRequestProto.parseFrom(body).getServerRequest();
             case SNAPSHOT -> InstallSnapshotRequestProto.parseFrom(body).getServerRequest();
             case ELECTION -> StartLeaderElectionRequestProto.parseFrom(body).getServerRequest();
-            default -> throw new IOException("members do not ask each other for " + raftRequest.kind());
+            default -> throw new IOException("unexpected request type between Raft peers: " + raftRequest.kind());
         };
         return RatisTransport.addressOf(RaftPeerId.valueOf(header.getRequestorId()));
     }

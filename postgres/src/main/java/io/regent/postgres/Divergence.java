@@ -1,47 +1,47 @@
 package io.regent.postgres;
 
-import io.regent.postgres.wal.LogRange;
+import io.regent.postgres.wal.WalRange;
 import java.util.Optional;
 
-/** Whether the local data can follow the leader as it is. */
+/** Whether the local data directory can follow the leader without a rewind or a reinitialization. */
 public sealed interface Divergence {
 
-    /** All that is local is part of the leader's history. */
+    /** All local WAL is part of the leader's timeline history. */
     record Follows() implements Divergence {}
 
     /**
-     * The local log went another way than the leader's.
+     * The local WAL has diverged from the leader's; {@code pg_rewind} may fix that.
      *
-     * @param reason positions and timelines, for the log
-     * @param ownLog what only the local server has; at least that after a crash, and empty when it cannot be told
+     * @param reason LSNs and timelines, for the agent log
+     * @param ownLog the local WAL after the divergence point (a lower bound after a crash); empty if unknown
      */
-    record Diverged(String reason, Optional<LogRange> ownLog) implements Divergence {
+    record Diverged(String reason, Optional<WalRange> ownLog) implements Divergence {
 
-        /** Without knowing how much was written apart from the leader. */
+        /** With an unknown range of diverged WAL. */
         public Diverged(String reason) {
             this(reason, Optional.empty());
         }
     }
 
     /**
-     * Both logs say that they are on the same timeline, and they are not the same: two servers were promoted apart from each other and
-     * gave their timelines the same number. Neither streaming nor {@code pg_rewind} would notice, both go by the numbers.
+     * A divergence that {@code pg_rewind} cannot fix. Typically two servers were promoted independently and chose the same timeline ID.
+     * Streaming replication and {@code pg_rewind} would not notice, because both rely on timeline IDs.
      *
-     * @param reason positions and timelines, for the log
-     * @param ownLog what only the local server has: all of that timeline; empty when it cannot be told
+     * @param reason LSNs and timelines, for the agent log
+     * @param ownLog all local WAL of the last timeline; empty if unknown
      */
-    record Irreconcilable(String reason, Optional<LogRange> ownLog) implements Divergence {
+    record Irreconcilable(String reason, Optional<WalRange> ownLog) implements Divergence {
 
-        /** Without knowing how much was written apart from the leader. */
+        /** With an unknown range of diverged WAL. */
         public Irreconcilable(String reason) {
             this(reason, Optional.empty());
         }
     }
 
     /**
-     * It cannot be said now: the leader is not ready or not reachable, or a tool's answer was not understood.
+     * The check is inconclusive for now, for example because the leader is unreachable or not ready, or the control file cannot be read.
      *
-     * @param reason for the log
+     * @param reason for the agent log
      */
     record NotKnown(String reason) implements Divergence {}
 }

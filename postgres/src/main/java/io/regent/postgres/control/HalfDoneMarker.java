@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says on disk that a rewind or a clone is under way, so that a half-done data directory is never started.
+ * A marker file that exists while a rewind or a clone is unfinished, so that PostgreSQL is never started on an inconsistent data directory.
  *
- * <p>The file is beside the data directory, because {@code pg_rewind} deletes what the source does not have and
- * {@code pg_basebackup} wants an empty directory. Where the parent directory cannot be written it is beside the
- * password file, whose directory must be writable anyway.
+ * <p>The file is next to the data directory and not in it, because {@code pg_rewind} deletes files that the source lacks and {@code
+ * pg_basebackup} needs an empty directory. If the parent directory is not writable, the file is next to the password file, whose directory
+ * must be writable anyway.
  *
- * @param places where it may be, the preferred place first
+ * @param places the possible paths of the file, in order of preference
  */
 public record HalfDoneMarker(List<Path> places) {
 
@@ -38,7 +38,7 @@ public record HalfDoneMarker(List<Path> places) {
         return new HalfDoneMarker(List.of(dataDir.resolveSibling(name), fallback));
     }
 
-    /** The work that was begun and not finished; a marker that cannot be read counts as a clone's. */
+    /** The unfinished operation, if any. An unreadable marker counts as an unfinished clone. */
     public Optional<Work> work() {
         for (Path place : places) {
             if (Files.exists(place)) {
@@ -49,10 +49,9 @@ public record HalfDoneMarker(List<Path> places) {
     }
 
     /**
-     * Writes the marker; on return it is on disk. When that fails, everything is as it was: half a marker would say that data are half done
-     * which nobody has touched.
+     * Writes the marker durably. The write is atomic, because a partial marker would declare an untouched data directory inconsistent.
      *
-     * @throws IOException when none of the places can be written
+     * @throws IOException if none of the paths can be written
      */
     public void set(Work work) throws IOException {
         if (work().filter(work::equals).isPresent()) {
@@ -90,9 +89,9 @@ public record HalfDoneMarker(List<Path> places) {
     }
 
     /**
-     * Removes the marker; on return it is gone for good.
+     * Removes the marker durably.
      *
-     * @throws IOException when it is still there
+     * @throws IOException if it cannot be removed
      */
     public void clear() throws IOException {
         for (Path place : places) {

@@ -5,14 +5,14 @@ import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.version.VersionNames;
-import io.regent.postgres.wal.LogRange;
+import io.regent.postgres.wal.WalRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Counts what was committed in a stretch of the log: the first question of an operator who hears that it is thrown away. */
+/** Counts the commit records in a WAL range, so that the operator learns how many transactions a rewind or a reinitialization discards. */
 final class Commits {
 
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -22,8 +22,8 @@ final class Commits {
     private long count;
     private String last = "";
 
-    /** What {@code pg_waldump} finds; empty when it cannot tell, or the stretch passes from one timeline to the next. */
-    static Optional<Commits> in(LogRange range, PostgresSettings settings) throws InterruptedException {
+    /** Counts with {@code pg_waldump}; empty if that fails or the range spans more than one timeline. */
+    static Optional<Commits> in(WalRange range, PostgresSettings settings) throws InterruptedException {
         if (!range.from().timeline().equals(range.to().timeline())) {
             return Optional.empty();
         }
@@ -39,13 +39,13 @@ final class Commits {
                                 "--end=" + range.to().lsn(),
                                 "--rmgr=Transaction"))
                 .within(LIMIT)
-                .heardBy(commits::hear)
+                .heardBy(commits::countIfCommit)
                 .run();
         return result.succeeded() ? Optional.of(commits) : Optional.empty();
     }
 
-    /** Takes a line of {@code pg_waldump}; false when it is none about a commit. */
-    boolean hear(String line) {
+    /** Counts a line of {@code pg_waldump} if it is a commit record, and returns whether it was. */
+    boolean countIfCommit(String line) {
         Matcher commit = COMMIT.matcher(line);
         if (!commit.find()) {
             return false;

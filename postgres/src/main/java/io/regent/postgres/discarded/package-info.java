@@ -1,4 +1,4 @@
-/** What a rewind or a new copy throws away that no other server has. */
+/** Saves the diverged WAL that a rewind or a reinitialization discards. */
 @NullMarked
 package io.regent.postgres.discarded;
 

@@ -8,23 +8,22 @@ import io.regent.postgres.wal.WalPosition;
 import java.util.Optional;
 
 /**
- * Whether local data can follow a leader, by the timelines' numbers and where they were left: it can when all of it
- * is part of the leader's history, that is, when its log ends on the leader's timeline, or on an ancestor not after the point where
- * that one was left, and both came to that timeline the same way. Whether timelines of the same number are the same one is for
- * {@link SameLog} to find out.
+ * Decides from the timeline histories whether the local data can follow a leader. It can if both histories have the same switch points up
+ * to the local timeline, and the local WAL ends either on the leader's timeline or on an ancestor, at or before its switch point. {@link
+ * SameLog} then verifies that equal timeline IDs really mean the same WAL.
  */
 final class DivergenceRule {
 
     private DivergenceRule() {}
 
     /**
-     * Judges.
+     * Compares the end of the local WAL with the leader's timeline history.
      *
-     * @param past how the local log came to its timeline; empty when the server does not know any more
+     * @param localHistory the local timeline history; empty if its history file is missing
      */
-    static Divergence judge(LocalEnd local, Optional<TimelineHistory> past, TimelineHistory leader) {
-        Divergence found = byTimelines(local, past, leader);
-        Timeline common = past.flatMap(history -> history.partsFrom(leader, Lsn.NONE, Lsn.NONE))
+    static Divergence judge(LocalWalEnd local, Optional<TimelineHistory> localHistory, TimelineHistory leader) {
+        Divergence found = byTimelines(local, localHistory, leader);
+        Timeline common = localHistory.flatMap(history -> history.divergencePoint(leader, Lsn.NONE, Lsn.NONE))
                 .orElse(local.position())
                 .timeline();
         return found instanceof Divergence.Diverged(String reason, var _) && leader.overstates(common)
@@ -34,12 +33,12 @@ final class DivergenceRule {
                 : found;
     }
 
-    private static Divergence byTimelines(LocalEnd local, Optional<TimelineHistory> past, TimelineHistory leader) {
+    private static Divergence byTimelines(LocalWalEnd local, Optional<TimelineHistory> localHistory, TimelineHistory leader) {
         WalPosition end = local.position();
         if (leader.current().isBefore(end.timeline())) {
             return diverged(end, "the leader is on the older timeline " + leader.current());
         }
-        if (past.filter(history -> !history.sharesForksWith(leader)).isPresent()) {
+        if (localHistory.filter(history -> !history.sharesForksWith(leader)).isPresent()) {
             String why = "the leader has a different history for timeline %s".formatted(end.timeline());
             return end.timeline().equals(leader.current())
                     ? new Divergence.Irreconcilable(reason(end, why))
@@ -56,8 +55,8 @@ final class DivergenceRule {
             return diverged(end, "the leader left that timeline at " + leftAt);
         }
         return switch (local) {
-            case LocalEnd.Exact _, LocalEnd.Recovering _ -> new Divergence.Follows();
-            case LocalEnd.AtLeast _ ->
+            case LocalWalEnd.Exact _, LocalWalEnd.Recovering _ -> new Divergence.Follows();
+            case LocalWalEnd.AtLeast _ ->
                 new Divergence.NotKnown("the local server crashed; the end of its WAL is unknown until crash recovery has run");
         };
     }

@@ -1,4 +1,4 @@
-/** Whether the local data can follow another server as they are. */
+/** Detects whether the local WAL has diverged from that of another server. */
 @NullMarked
 package io.regent.postgres.divergence;
 

@@ -32,7 +32,7 @@ import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.Volumes;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.directory.SlotDirectories;
-import io.regent.postgres.divergence.DivergenceExamination;
+import io.regent.postgres.divergence.DivergenceCheck;
 import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.progress.ReplayTitle;
@@ -395,7 +395,7 @@ else if (configured instanceof Outcome.Done) { LOG.info("Applied the primary's c
     @Override
     public Divergence examineDivergence(Upstream leader) {
         return Cancellable.look(
-                        () -> Optional.of(new DivergenceExamination(settings).compareWith(leader, process.isAlive())))
+                        () -> Optional.of(new DivergenceCheck(settings).compareWith(leader, process.isAlive())))
                 .orElseGet(() -> new Divergence.NotKnown("the divergence check was cancelled"));
     }
 

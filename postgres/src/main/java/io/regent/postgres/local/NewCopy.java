@@ -13,7 +13,7 @@ import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.directory.Links;
-import io.regent.postgres.discarded.DiscardedLogs;
+import io.regent.postgres.discarded.DiscardedWal;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.DataExchange;
 import io.regent.postgres.server.OrphanedPrograms;
@@ -163,7 +163,7 @@ final class NewCopy {
         boolean whole = now.marker().work().isEmpty()
                 && new DataDirectory(settings.dataDir()).content() == DataDirectory.Content.CLUSTER;
         if (plan.replaces() && whole && source.isPresent()) {
-            new DiscardedLogs(settings).keepWhatOnlyIsHere(source.get(), "reinitialization");
+            new DiscardedWal(settings).saveDivergedWal(source.get(), "reinitialization");
         }
     }
 

@@ -11,39 +11,39 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A segment of the log that {@code pg_rewind} needs and that is not in the data directory any more. From PostgreSQL 13 on it asks the
- * archive itself, where it finds the configuration; for the others the agent does.
+ * Restores a WAL segment that {@code pg_rewind} needs and that is no longer in {@code pg_wal}. This covers the cases without {@code
+ * --restore-target-wal}: PostgreSQL before 13, and before 15 if the configuration is outside the data directory.
  */
 final class MissingSegment {
 
     /** {@code could not open file "/data/pg_wal/000000010000000000000003": No such file or directory}. */
-    private static final Pattern COMPLAINT =
+    private static final Pattern NOT_FOUND =
             Pattern.compile("could not open file \"[^\"]*?([0-9A-F]{24})\": No such file");
 
-    /** Longer than any segment takes that arrives at all. */
-    private static final Duration SEGMENT_LIMIT = Duration.ofMinutes(10);
+    /** The timeout for one run of {@code restore_command}; generous, because it only guards against a hang. */
+    private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Pattern PLACE = Pattern.compile("%[pfr%]");
+    private static final Pattern PLACEHOLDER = Pattern.compile("%[pfr%]");
 
     private MissingSegment() {}
 
-    /** The segment that a failed run complains about; empty when it failed for another reason. */
+    /** The WAL segment that {@code pg_rewind} reported as missing; empty if it failed for another reason. */
     static Optional<String> namedIn(Program.Result result) {
-        Matcher complaint = COMPLAINT.matcher(result.errors() + "\n" + result.output());
-        return complaint.find() ? Optional.of(complaint.group(1)) : Optional.empty();
+        Matcher notFound = NOT_FOUND.matcher(result.errors() + "\n" + result.output());
+        return notFound.find() ? Optional.of(notFound.group(1)) : Optional.empty();
     }
 
     /**
-     * Gets it from the archive, by the command that recovery would use, run by a shell in the data directory as the server would.
+     * Fetches the segment from the WAL archive. As in PostgreSQL, the command runs in a shell in the data directory.
      *
      * @param command {@code restore_command}
-     * @return whether it is there now
+     * @return whether the segment is now in {@code pg_wal}
      */
     static boolean fetch(String segment, String command, Path dataDir) throws InterruptedException {
         Path wal = new DataDirectory(dataDir).wal();
-        String filledIn = PLACE.matcher(command)
-                .replaceAll(place -> Matcher.quoteReplacement(
-                        switch (place.group()) {
+        String filledIn = PLACEHOLDER.matcher(command)
+                .replaceAll(placeholder -> Matcher.quoteReplacement(
+                        switch (placeholder.group()) {
                             case "%p" ->
                                 dataDir.relativize(wal).resolve(segment).toString();
                             case "%f" -> segment;
@@ -53,7 +53,7 @@ final class MissingSegment {
         Program.Result result = Program.of(
                         List.of("sh", "-c", "cd \"$1\" && eval \"$2\"", "sh", dataDir.toString(), filledIn))
                 .inOwnLocale()
-                .within(SEGMENT_LIMIT)
+                .within(FETCH_TIMEOUT)
                 .run();
         return result.succeeded() && Files.isRegularFile(wal.resolve(segment));
     }

@@ -13,7 +13,7 @@ import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.ConfigurationFiles;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.directory.SlotDirectories;
-import io.regent.postgres.discarded.DiscardedLogs;
+import io.regent.postgres.discarded.DiscardedWal;
 import io.regent.postgres.files.ConnectionWords;
 import io.regent.postgres.progress.ProgramWords;
 import io.regent.postgres.progress.ProgressMeter;
@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings diverged local data back to a leader's history with {@code pg_rewind}. */
+/** Rewinds a diverged data directory with {@code pg_rewind}, so that it can follow the leader. */
 public record Rewinder(
         PostgresSettings settings,
         ConfigurationFiles files,
@@ -54,40 +54,40 @@ public record Rewinder(
 
     private static final int RESTORES_TARGET_WAL = 13;
     private static final int TAKES_CONFIG_FILE = 15;
-    /** Older programs copy the leader's replication slots, which would keep log here for readers that never come. */
-    private static final int LEAVES_SLOTS = 11;
+    /** Before this version {@code pg_rewind} copies the source's replication slots, which would retain WAL here with no consumer. */
+    private static final int SKIPS_SLOTS = 11;
 
     /**
-     * Rewinds a server for which {@link #prepare} has done its part. {@link Outcome.Impossible} when {@code pg_rewind} finds that the data cannot be rewound, or has begun to change them and not come
-     * to its end; any other failure has changed nothing. A first run changes nothing and finds what would fail; from the second on the directory is
-     * marked until it is complete.
+     * Runs {@code pg_rewind} after {@link #prepare} has succeeded. A dry run comes first, so that most failures leave the data directory
+     * untouched. The {@link HalfDoneMarker} is set before the real run, and cleared only when the rewind is complete.
      *
-     * @param more further arguments of the operator's
-     * @throws IOException when the marker or a configuration file cannot be written
+     * @param extraArguments additional {@code pg_rewind} arguments from the configuration
+     * @return for a failure, the outcome that {@link #classifyFailure} chooses
+     * @throws IOException if the marker or a configuration file cannot be written
      */
-    public Outcome run(Upstream leader, List<String> more) throws IOException, InterruptedException {
+    public Outcome run(Upstream leader, List<String> extraArguments) throws IOException, InterruptedException {
         if (marker.work().isEmpty()) {
-            Program.Result trial = rewind(
-                    leader, Stream.concat(more.stream(), Stream.of("--dry-run")).toList());
-            if (!trial.succeeded()) {
-                return failed(leader, trial);
+            Program.Result dryRun = rewind(
+                    leader, Stream.concat(extraArguments.stream(), Stream.of("--dry-run")).toList());
+            if (!dryRun.succeeded()) {
+                return failed(leader, dryRun);
             }
-            Optional<Outcome> refusal = protectReserved(leader, more);
+            Optional<Outcome> refusal = protectReserved(leader, extraArguments);
             if (refusal.isPresent()) {
                 return refusal.get();
             }
-            new DiscardedLogs(settings).keepWhatOnlyIsHere(leader, "pg_rewind");
+            new DiscardedWal(settings).saveDivergedWal(leader, "pg_rewind");
         }
         Map<Path, byte[]> configuration = ownConfiguration();
         marker.set(Work.REWIND);
-        Program.Result result = rewind(leader, more);
+        Program.Result result = rewind(leader, extraArguments);
         if (!result.succeeded()) {
             return failed(leader, result);
         }
         for (var file : configuration.entrySet()) {
             AtomicFile.write(file.getKey(), file.getValue(), files.data().allowsGroup());
         }
-        if (majorVersion < LEAVES_SLOTS) {
+        if (majorVersion < SKIPS_SLOTS) {
             SlotDirectories.of(files.data()).clear();
         }
         removeAbandonedSegments();
@@ -96,16 +96,16 @@ public record Rewinder(
     }
 
     /** Older releases of {@code pg_rewind} delete a {@link ReservedArea}. A dry run lists what this one would do. */
-    private Optional<Outcome> protectReserved(Upstream leader, List<String> more)
+    private Optional<Outcome> protectReserved(Upstream leader, List<String> extraArguments)
             throws IOException, InterruptedException {
         List<Path> reserved = new DirectoryTree(settings.dataDir()).reserved();
         if (reserved.isEmpty()) {
             return Optional.empty();
         }
         var deletes = new AtomicBoolean();
-        Program.Result listed = once(
+        Program.Result listed = runOnce(
                 leader,
-                Stream.concat(more.stream(), Stream.of("--dry-run", "--debug")).toList(),
+                Stream.concat(extraArguments.stream(), Stream.of("--dry-run", "--debug")).toList(),
                 line -> {
                     if (line.contains(ReservedArea.NAME) && line.contains("(REMOVE)")) {
                         deletes.set(true);
@@ -126,7 +126,7 @@ public record Rewinder(
      */
     private void removeAbandonedSegments() throws IOException, InterruptedException {
         if (!(new Tools(settings).askControlData() instanceof ControlAnswer.Known(ControlFields fields))) {
-            // The rewind is complete all the same, and the next HA cycle reports the control file.
+            // The rewind is complete anyway, and the next HA cycle reports the unreadable control file.
             return;
         }
         Timeline rewoundTo = fields.data().orElseThrow().newestTimeline();
@@ -140,8 +140,8 @@ public record Rewinder(
     }
 
     /**
-     * Whether the data can be rewound to the leader's at this moment: {@link Outcome.Done} or {@link Outcome.NotReady}. Changes nothing,
-     * and may be asked while the server runs.
+     * Checks whether the leader can be the rewind source now: it has the same system identifier, has left recovery, and has a checkpoint on
+     * its current timeline. Changes nothing locally, so the local server may be running.
      */
     public static Outcome sourceReady(PostgresSettings settings, Upstream leader) throws InterruptedException {
         Optional<SystemIdentifier> ours = new Tools(settings).control().map(ControlData::system);
@@ -156,9 +156,9 @@ public record Rewinder(
     }
 
     /**
-     * Looks at the leader once more, and replays what a crash left, which a rewind needs.
+     * Checks the leader again, and runs crash recovery if needed, because {@code pg_rewind} requires a cleanly shut down target.
      *
-     * @throws IOException when files in the way cannot be removed
+     * @throws IOException if a stale PID or signal file cannot be removed
      */
     public Outcome prepare(Upstream leader) throws IOException, InterruptedException {
         Outcome ready = sourceReady(settings, leader);
@@ -175,9 +175,9 @@ public record Rewinder(
         };
     }
 
-    /** Runs it again as long as it misses a segment that the archive has. */
-    private Program.Result rewind(Upstream leader, List<String> more) throws InterruptedException {
-        Program.Result result = once(leader, more, ProgramWords.REWIND.tell(run));
+    /** Runs {@code pg_rewind}, and retries after each missing WAL segment that could be restored from the archive. */
+    private Program.Result rewind(Upstream leader, List<String> extraArguments) throws InterruptedException {
+        Program.Result result = runOnce(leader, extraArguments, ProgramWords.REWIND.tell(run));
         Optional<String> command = Optional.ofNullable(settings.parameters().get("restore_command"))
                 .map(Object::toString);
         var fetched = new HashSet<String>();
@@ -187,20 +187,20 @@ public record Rewinder(
                 && missing.filter(fetched::add).isPresent()
                 && MissingSegment.fetch(missing.get(), command.get(), settings.dataDir())) {
             LOG.info("Restored WAL segment {} from the archive, because pg_rewind needs it", missing.get());
-            result = once(leader, more, ProgramWords.REWIND.tell(run));
+            result = runOnce(leader, extraArguments, ProgramWords.REWIND.tell(run));
             missing = MissingSegment.namedIn(result);
         }
         return result;
     }
 
-    private Program.Result once(Upstream leader, List<String> more, Predicate<String> listener)
+    private Program.Result runOnce(Upstream leader, List<String> extraArguments, Predicate<String> listener)
             throws InterruptedException {
         var source = ConnectionWords.to(leader, settings.authentication().rewinder(majorVersion), majorVersion)
                 .with("dbname", settings.database())
                 .with("options", "-c statement_timeout=0 -c search_path=pg_catalog");
         var arguments = new ArrayList<>(
                 List.of("--target-pgdata=" + settings.dataDir(), "--source-server=" + source, "--progress"));
-        arguments.addAll(more);
+        arguments.addAll(extraArguments);
         if (majorVersion >= RESTORES_TARGET_WAL && filesHaveRestoreCommand()) {
             if (majorVersion >= TAKES_CONFIG_FILE) {
                 arguments.add("--restore-target-wal");
@@ -215,13 +215,16 @@ public record Rewinder(
         return new SourceWatch(leader).over(program, listener).run();
     }
 
-    /** {@code pg_rewind} reads it from the files, and fails without it. Those of a stopped server may be older than the settings. */
+    /**
+     * {@code --restore-target-wal} fails unless {@code restore_command} is in the configuration files. While the server is stopped, those
+     * files may be older than the agent's settings.
+     */
     private boolean filesHaveRestoreCommand() throws InterruptedException {
         return settings.parameters().containsKey("restore_command")
                 && !new Tools(settings).configured("restore_command").orElse("").isEmpty();
     }
 
-    /** The files in the data directory that are this node's own and that the leader's would replace. */
+    /** The contents of this member's configuration files in the data directory, which {@code pg_rewind} overwrites with the leader's. */
     private Map<Path, byte[]> ownConfiguration() throws IOException {
         var contents = new LinkedHashMap<Path, byte[]>();
         Path base = settings.configDir().resolve(settings.configBaseName() + ".base.conf");
@@ -234,7 +237,7 @@ public record Rewinder(
     }
 
     private Outcome failed(Upstream leader, Program.Result result) throws InterruptedException {
-        return judged(
+        return classifyFailure(
                 "pg_rewind from %s: %s".formatted(leader.name(), result.lastWords()),
                 result,
                 marker.work().isPresent(),
@@ -242,17 +245,18 @@ public record Rewinder(
     }
 
     /**
-     * Whose fault it is. The source's when it is not what it was any more. Data that nobody has touched are given up only for what
-     * {@code pg_rewind} says of them, and not because a disk is full or a program cannot be run.
+     * Classifies a failure of {@code pg_rewind}. It is {@link Outcome.NotReady} if the source is no longer ready. It is {@link
+     * Outcome.Failed} if the data directory is untouched and the cause is on this host, such as a full disk or a missing binary. Otherwise
+     * it is {@link Outcome.Impossible}, which can lead to a reinitialization.
      *
-     * @param touched whether the files were being changed
-     * @param source whether the source is still ready
+     * @param touched whether {@code pg_rewind} may have modified the data directory
+     * @param source the result of {@link #sourceReady} after the failure
      */
-    static Outcome judged(String reason, Program.Result result, boolean touched, Outcome source) {
+    static Outcome classifyFailure(String reason, Program.Result result, boolean touched, Outcome source) {
         if (source instanceof Outcome.NotReady(String why)) {
             return new Outcome.NotReady(reason + "; " + why);
         }
-        boolean hindered = HostTrouble.isIn(result) || !(source instanceof Outcome.Done);
-        return hindered && !touched ? new Outcome.Failed(reason) : new Outcome.Impossible(reason);
+        boolean hostProblem = HostTrouble.isIn(result) || !(source instanceof Outcome.Done);
+        return hostProblem && !touched ? new Outcome.Failed(reason) : new Outcome.Impossible(reason);
     }
 }

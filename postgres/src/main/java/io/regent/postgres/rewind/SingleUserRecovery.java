@@ -13,21 +13,22 @@ import java.nio.file.Files;
 import java.util.List;
 
 /**
- * Replays the log of a crashed server in single-user mode, so that nobody gets in and nothing is archived.
+ * Runs crash recovery in single-user mode, so that no client can connect and no WAL is archived.
  *
- * <p>A rewind needs the log from before the crash, so none of it is removed. {@code archive_mode} stays as it is configured: with it the
- * server finishes the segment when it ends, which the archive wants, and which puts the end of the log where no standby can be.
+ * <p>All WAL is retained, because {@code pg_rewind} needs the WAL from before the crash. {@code archive_mode} keeps its configured value.
+ * If it is on, PostgreSQL switches to a new WAL segment at shutdown. That completes the last segment for the archive, and moves the end of
+ * the local WAL past anything that a standby can have received.
  */
 public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles files) {
 
     private static final String DATABASE = "template1";
-    private static final int KEEPS_BY_SIZE = 13;
+    private static final int HAS_WAL_KEEP_SIZE = 13;
 
     /**
-     * Runs it where no process of the server is alive; a {@code postmaster.pid} is stale then, and would be taken for a living one
-     * when its process is still a zombie.
+     * Runs the recovery. The caller ensures that no PostgreSQL process is running. {@code postmaster.pid} is removed first, because
+     * PostgreSQL would mistake a zombie with that PID for a running postmaster.
      *
-     * @throws IOException when the files in the way cannot be removed
+     * @throws IOException if a stale PID or signal file cannot be removed
      */
     public Outcome run() throws IOException, InterruptedException {
         if (new DataDirectory(settings.dataDir()).hasBackupLabel()) {
@@ -47,7 +48,7 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
                                 "-c",
                                 "archive_command=false",
                                 "-c",
-                                keepingTheLog(),
+                                walRetention(),
                                 DATABASE))
                 .inOwnLocale()
                 .run();
@@ -59,9 +60,9 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
         return HostTrouble.isIn(result) ? new Outcome.Failed(reason) : new Outcome.Impossible(reason);
     }
 
-    /** As much as the parameter takes: a terabyte and more. */
-    private String keepingTheLog() {
-        return new DataDirectory(settings.dataDir()).majorVersion() >= KEEPS_BY_SIZE
+    /** A setting that retains about a terabyte of WAL or more, so that the checkpoints remove no segment. */
+    private String walRetention() {
+        return new DataDirectory(settings.dataDir()).majorVersion() >= HAS_WAL_KEEP_SIZE
                 ? "wal_keep_size=1000000"
                 : "wal_keep_segments=1000000";
     }

@@ -1,4 +1,4 @@
-/** How diverged data are brought back to the history of a leader. */
+/** Rewinds a diverged data directory with {@code pg_rewind}, including the crash recovery that must precede it. */
 @NullMarked
 package io.regent.postgres.rewind;
 

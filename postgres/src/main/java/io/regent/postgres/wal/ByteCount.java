@@ -3,7 +3,7 @@ package io.regent.postgres.wal;
 import java.util.List;
 import java.util.Locale;
 
-/** Numbers of bytes as an operator reads them. */
+/** Formats byte counts for messages. */
 public final class ByteCount {
 
     private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB", "PB");
@@ -26,7 +26,7 @@ public final class ByteCount {
         return digits + " " + UNITS.get(unit);
     }
 
-    /** A lag beside its limit; both to the byte where rounding would make them look the same. */
+    /** A replication lag and its limit; in exact bytes if rounding would make them look equal. */
     public static String behind(long bytes, long limit) {
         return words(bytes).equals(words(limit))
                 ? "%d bytes behind, limit %d bytes".formatted(bytes, limit)

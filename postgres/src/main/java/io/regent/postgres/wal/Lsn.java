@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  */
 public record Lsn(long position) implements Comparable<Lsn> {
 
-    /** The position that PostgreSQL never writes to: {@code 0/0}, "not known". */
+    /** {@code 0/0}, PostgreSQL's invalid LSN; stands for "unknown". */
     public static final Lsn NONE = new Lsn(0);
 
     private static final Pattern TEXT = Pattern.compile("([0-9A-Fa-f]{1,8})/([0-9A-Fa-f]{1,8})");
@@ -27,17 +27,17 @@ public record Lsn(long position) implements Comparable<Lsn> {
         return new Lsn(Long.parseLong(matcher.group(1), 16) << 32 | Long.parseLong(matcher.group(2), 16));
     }
 
-    /** How many bytes this position lags behind the other; zero when it is level or ahead. */
+    /** The lag of this LSN behind the other, in bytes; zero if it is equal or ahead. */
     public long bytesBehind(Lsn other) {
         return compareTo(other) < 0 ? other.position - position : 0;
     }
 
-    /** Whether this position is further than the other. */
+    /** Whether this LSN is higher than the other. */
     public boolean isAfter(Lsn other) {
         return compareTo(other) > 0;
     }
 
-    /** The further one of the two. */
+    /** The higher of the two LSNs. */
     public Lsn max(Lsn other) {
         return isAfter(other) ? this : other;
     }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What initdb stamps into a data directory; two servers with the same one descend from the same initdb.
+ * The database system identifier, which initdb assigns. All physical copies of a cluster share it.
  *
  * @param digits at least ten decimal digits
  */
@@ -18,7 +18,7 @@ public record SystemIdentifier(String digits) {
         }
     }
 
-    /** The identifier, or empty when the text cannot be one. */
+    /** The identifier; empty if the text is not a valid one. */
     public static Optional<SystemIdentifier> of(String text) {
         return VALID.matcher(text).matches() ? Optional.of(new SystemIdentifier(text)) : Optional.empty();
     }

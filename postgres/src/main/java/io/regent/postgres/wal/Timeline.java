@@ -16,7 +16,7 @@ public record Timeline(int number) implements Comparable<Timeline> {
         }
     }
 
-    /** Whether this timeline began earlier than the other. */
+    /** Whether this timeline has a lower ID than the other. */
     public boolean isBefore(Timeline other) {
         return compareTo(other) < 0;
     }

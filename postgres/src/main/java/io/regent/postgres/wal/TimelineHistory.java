@@ -6,20 +6,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Which timelines led to a timeline and where each was left: the content of a {@code .history} file plus the timeline it
- * belongs to (manual, "Timelines").
+ * A timeline with its ancestors and their switch points, as recorded in its {@code .history} file (manual, "Timelines").
  *
- * @param current the timeline that this history ends in
+ * @param current the timeline to which the file belongs
  * @param forks the lines of the file, oldest first; empty on timeline 1
  */
 public record TimelineHistory(Timeline current, List<Fork> forks) {
 
     /**
-     * The end of one timeline.
+     * A timeline switch: one line of a history file.
      *
-     * @param timeline the timeline that was left
-     * @param at the position at which the next one begins
-     * @param reason why, as PostgreSQL noted it
+     * @param timeline the parent timeline
+     * @param at the switch point, the LSN at which the next timeline begins
+     * @param reason the reason that PostgreSQL recorded
      */
     public record Fork(Timeline timeline, Lsn at, String reason) {}
 
@@ -73,14 +72,17 @@ public record TimelineHistory(Timeline current, List<Fork> forks) {
         return ancestors;
     }
 
-    /** Whether the file lets an ancestor end later than it does. {@code pg_rewind} goes by that line, and would leave abandoned changes in place. */
+    /**
+     * Whether the file records a later switch point for the ancestor than the effective one (see {@link #ancestors}). {@code pg_rewind}
+     * trusts the recorded one, and would leave abandoned changes in place.
+     */
     public boolean overstates(Timeline ancestor) {
         return forks.stream()
                 .anyMatch(fork -> fork.timeline().equals(ancestor)
                         && leftAt(ancestor).filter(fork.at()::isAfter).isPresent());
     }
 
-    /** The history of a timeline that this one names. */
+    /** This history truncated at the given timeline; empty if that timeline does not occur in it. */
     public Optional<TimelineHistory> upTo(Timeline timeline) {
         List<Fork> before = forks.stream()
                 .takeWhile(fork -> !fork.timeline().equals(timeline))
@@ -90,7 +92,7 @@ public record TimelineHistory(Timeline current, List<Fork> forks) {
                 : Optional.empty();
     }
 
-    /** Where the given timeline was left, or empty when it is no ancestor of {@link #current()}. */
+    /** The switch point at which the given timeline ends; empty if it is not an ancestor of {@link #current()}. */
     public Optional<Lsn> leftAt(Timeline timeline) {
         return ancestors().stream()
                 .filter(fork -> fork.timeline().equals(timeline))
@@ -98,14 +100,14 @@ public record TimelineHistory(Timeline current, List<Fork> forks) {
                 .findFirst();
     }
 
-    /** Whether every ancestor was left at the same point in the other history, too. */
+    /** Whether every ancestor has the same switch point in the other history. */
     public boolean sharesForksWith(TimelineHistory other) {
         return ancestors().stream()
                 .allMatch(fork ->
                         other.leftAt(fork.timeline()).filter(fork.at()::equals).isPresent());
     }
 
-    /** The timeline that a position of this history is on; where one was left, the older of the two. */
+    /** The timeline that contains the LSN. A switch point belongs to the older timeline. */
     public Timeline at(Lsn position) {
         return ancestors().stream()
                 .filter(fork -> !position.isAfter(fork.at()))
@@ -114,18 +116,18 @@ public record TimelineHistory(Timeline current, List<Fork> forks) {
                 .orElse(current);
     }
 
-    /** Where the timeline that this history ends in began; {@link Lsn#NONE} on timeline 1. */
+    /** The LSN at which the current timeline begins; {@link Lsn#NONE} on timeline 1. */
     public Lsn beginning() {
         return forks.isEmpty() ? Lsn.NONE : forks.getLast().at();
     }
 
     /**
-     * Where this history and another part, by the numbers of timelines and where they were left; empty when they have nothing in common.
+     * The last position that both histories share, judging by timeline IDs and switch points; empty if they share none.
      *
-     * @param end where the log of this history ends
-     * @param otherEnd where the log of the other one ends
+     * @param end the end of the WAL of this history
+     * @param otherEnd the end of the WAL of the other history
      */
-    public Optional<WalPosition> partsFrom(TimelineHistory other, Lsn end, Lsn otherEnd) {
+    public Optional<WalPosition> divergencePoint(TimelineHistory other, Lsn end, Lsn otherEnd) {
         List<Fork> ancestors = ancestors();
         for (int older = ancestors.size(); older >= 0; older--) {
             boolean newest = older == ancestors.size();

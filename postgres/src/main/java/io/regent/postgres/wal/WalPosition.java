@@ -2,7 +2,7 @@ package io.regent.postgres.wal;
 
 import java.util.Comparator;
 
-/** An LSN on a timeline. An older timeline is behind a newer one whatever the LSNs say. */
+/** An LSN on a timeline. Positions are ordered by timeline first, then by LSN. */
 public record WalPosition(Timeline timeline, Lsn lsn) implements Comparable<WalPosition> {
 
     private static final Comparator<WalPosition> ORDER =

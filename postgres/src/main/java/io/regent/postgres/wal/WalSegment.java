@@ -4,9 +4,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One file of the log (manual, "WAL Internals").
+ * A WAL segment file (manual, "WAL Internals").
  *
- * @param number which one of its timeline's, from 0 on
+ * @param number the segment number: its first LSN divided by the segment size
  */
 public record WalSegment(Timeline timeline, long number) {
 
@@ -23,7 +23,7 @@ public record WalSegment(Timeline timeline, long number) {
                 position.timeline(), Long.divideUnsigned(position.lsn().position(), segmentBytes));
     }
 
-    /** The segment of a file's name; empty when it is not the name of a whole segment. */
+    /** Parses a WAL file name; empty for other files, including {@code .partial} segments. */
     public static Optional<WalSegment> named(String fileName, int segmentBytes) {
         var matcher = NAME.matcher(fileName);
         if (!matcher.matches()) {

@@ -1,4 +1,4 @@
-/** Values of the write-ahead log: positions, timelines, histories, system identifiers. The bottom of the project. */
+/** Value types for the WAL: LSNs, timelines, timeline histories and system identifiers. Depends on no other package of Regent. */
 @NullMarked
 package io.regent.postgres.wal;
 

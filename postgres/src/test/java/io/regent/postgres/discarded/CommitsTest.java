@@ -15,9 +15,9 @@ class CommitsTest {
     void commits_are_counted_and_the_last_one_is_dated() {
         var commits = new Commits();
 
-        commits.hear(RECORD + "desc: COMMIT 2026-12-20 04:38:40.123456 UTC");
-        commits.hear(RECORD + "desc: ABORT 2026-12-20 04:38:41.000000 UTC");
-        commits.hear(RECORD + "desc: COMMIT 2026-12-20 04:38:42.654321 UTC; inval msgs: catcache 51");
+        commits.countIfCommit(RECORD + "desc: COMMIT 2026-12-20 04:38:40.123456 UTC");
+        commits.countIfCommit(RECORD + "desc: ABORT 2026-12-20 04:38:41.000000 UTC");
+        commits.countIfCommit(RECORD + "desc: COMMIT 2026-12-20 04:38:42.654321 UTC; inval msgs: catcache 51");
 
         assertThat(commits).hasToString("2 commits are in it, the last of 2026-12-20 04:38:42.654321 UTC");
     }

@@ -112,7 +112,7 @@ class DivergenceRuleTest {
                 ours.size() <= theirs.size() && theirs.subList(0, ours.size()).equals(ours);
 
         Divergence decision =
-                DivergenceRule.judge(new LocalEnd.Exact(end), Optional.of(history(ours)), history(theirs));
+                DivergenceRule.judge(new LocalWalEnd.Exact(end), Optional.of(history(ours)), history(theirs));
 
         assertThat(newest).isPositive();
         if (!sameTimeline) {
@@ -170,11 +170,11 @@ class DivergenceRuleTest {
         return DivergenceRule.judge(exact(timeline, lsn), Optional.empty(), LEADER);
     }
 
-    private static LocalEnd exact(int timeline, String lsn) {
-        return new LocalEnd.Exact(new WalPosition(new Timeline(timeline), Lsn.parse(lsn)));
+    private static LocalWalEnd exact(int timeline, String lsn) {
+        return new LocalWalEnd.Exact(new WalPosition(new Timeline(timeline), Lsn.parse(lsn)));
     }
 
-    private static LocalEnd atLeast(int timeline, String lsn) {
-        return new LocalEnd.AtLeast(new WalPosition(new Timeline(timeline), Lsn.parse(lsn)));
+    private static LocalWalEnd atLeast(int timeline, String lsn) {
+        return new LocalWalEnd.AtLeast(new WalPosition(new Timeline(timeline), Lsn.parse(lsn)));
     }
 }

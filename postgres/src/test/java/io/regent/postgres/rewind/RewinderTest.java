@@ -103,9 +103,9 @@ class RewinderTest {
             int exitCode, String errors, boolean touched, boolean givenUp) {
         var result = new Program.Result(exitCode, "", errors);
 
-        assertThat(Rewinder.judged("why", result, touched, new Outcome.Done()))
+        assertThat(Rewinder.classifyFailure("why", result, touched, new Outcome.Done()))
                 .isEqualTo(givenUp ? new Outcome.Impossible("why") : new Outcome.Failed("why"));
-        assertThat(Rewinder.judged("why", result, touched, new Outcome.NotReady("gone")))
+        assertThat(Rewinder.classifyFailure("why", result, touched, new Outcome.NotReady("gone")))
                 .isEqualTo(new Outcome.NotReady("why; gone"));
     }
 

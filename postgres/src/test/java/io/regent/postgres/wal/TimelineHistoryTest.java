@@ -71,13 +71,13 @@ class TimelineHistoryTest {
         var ahead = TimelineHistory.parse(new Timeline(2), "1\t0/3000000\n");
         var elsewhere = TimelineHistory.parse(new Timeline(3), "1\t0/2000000\n");
 
-        assertThat(HISTORY.partsFrom(ahead, Lsn.parse("0/6000000"), Lsn.parse("0/4000000")))
+        assertThat(HISTORY.divergencePoint(ahead, Lsn.parse("0/6000000"), Lsn.parse("0/4000000")))
                 .contains(new WalPosition(new Timeline(2), Lsn.parse("0/4000000")));
-        assertThat(ahead.partsFrom(HISTORY, Lsn.parse("0/7000000"), Lsn.parse("0/9000000")))
+        assertThat(ahead.divergencePoint(HISTORY, Lsn.parse("0/7000000"), Lsn.parse("0/9000000")))
                 .contains(new WalPosition(new Timeline(2), Lsn.parse("0/5000000")));
-        assertThat(HISTORY.partsFrom(elsewhere, Lsn.parse("0/6000000"), Lsn.parse("0/9000000")))
+        assertThat(HISTORY.divergencePoint(elsewhere, Lsn.parse("0/6000000"), Lsn.parse("0/9000000")))
                 .contains(new WalPosition(Timeline.FIRST, Lsn.parse("0/2000000")));
-        assertThat(HISTORY.partsFrom(
+        assertThat(HISTORY.divergencePoint(
                         TimelineHistory.parse(new Timeline(5), "4\t0/1000000\n"), Lsn.parse("0/6000000"), Lsn.NONE))
                 .isEmpty();
     }

@@ -42,7 +42,7 @@ class WalSegmentTest {
 
     @Test
     void a_range_touches_the_segments_from_its_first_to_its_last_byte() {
-        var range = new LogRange(
+        var range = new WalRange(
                 new WalPosition(new Timeline(2), Lsn.parse("0/3FFFFFF")),
                 new WalPosition(new Timeline(3), Lsn.parse("0/6000000")));
 

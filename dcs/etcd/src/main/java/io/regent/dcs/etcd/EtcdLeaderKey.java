@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The leader key, which is the lease itself: it ends when nobody has prolonged its life for the ttl. Each grant is a write that a
- * majority of etcd agreed to. Used by one thread at a time.
+ * The leader key in etcd's v2 API. The key's own TTL is the leader lease. Every acquisition and renewal is a conditional write, so a quorum
+ * of etcd has confirmed it. Not thread-safe.
  */
 final class EtcdLeaderKey {
 
-    /** How often the key may change under our hands before we say that we do not know. */
-    private static final int ROUNDS = 4;
+    /** After this many attempts that raced with a change of the key, the DCS is reported as unavailable. */
+    private static final int MAX_ATTEMPTS = 4;
 
     private final EtcdClient client;
     private Optional<Deadline> heldUntil = Optional.empty();
@@ -28,45 +28,45 @@ final class EtcdLeaderKey {
         this.client = client;
     }
 
-    /** Takes the key if nobody has it. One that holds our name may be from a request of ours of which no answer came back. */
+    /** Creates the key if it is absent. A key with this member's name is accepted too: a request whose response was lost may have created it. */
     LeaseAnswer acquire(MemberName candidate, Duration ttl, Budget budget) throws StoreUnavailable {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             long sent = System.nanoTime();
-            Map<String, Object> unlessThere =
+            Map<String, Object> ifAbsent =
                     Map.of("value", candidate, "ttl", Ttl.wholeSeconds(ttl), "prevExist", false);
-            if (client.put(ClusterKey.LEADER, unlessThere, budget).isDone()) {
+            if (client.put(ClusterKey.LEADER, ifAbsent, budget).isDone()) {
                 return granted(sent, ttl);
             }
-            EtcdAnswer prolonged = prolong(candidate, ttl, budget);
-            if (!prolonged.isNotFound()) {
-                return prolonged.isDone() ? granted(sent, ttl) : refused();
+            EtcdAnswer refreshed = refresh(candidate, ttl, budget);
+            if (!refreshed.isNotFound()) {
+                return refreshed.isDone() ? granted(sent, ttl) : refused();
             }
         }
         throw new StoreUnavailable("cannot acquire the leader lease: the leader key changed during every attempt");
     }
 
     /**
-     * Prolongs the life of the key if it is ours. One that somebody deleted before its time is put back; after its time another may have had
-     * it since, and it must be acquired anew.
+     * Refreshes the TTL if the key has this member's name. A key that was deleted while the lease is still valid is created again. After
+     * the lease has expired, another member may have been leader in between, so the renewal is refused.
      */
     LeaseAnswer renew(MemberName holder, Duration ttl, Budget budget) throws StoreUnavailable {
         long sent = System.nanoTime();
-        EtcdAnswer prolonged = prolong(holder, ttl, budget);
-        if (prolonged.isDone()) {
+        EtcdAnswer refreshed = refresh(holder, ttl, budget);
+        if (refreshed.isDone()) {
             return granted(sent, ttl);
         }
-        return prolonged.isNotFound() && isStillOurTime() ? acquire(holder, ttl, budget) : refused();
+        return refreshed.isNotFound() && isLeaseValid() ? acquire(holder, ttl, budget) : refused();
     }
 
-    /** Deletes the key if it is ours. */
+    /** Deletes the key if it has this member's name. */
     WriteAnswer release(MemberName holder, Budget budget) throws StoreUnavailable {
         heldUntil = Optional.empty();
         return client.delete(ClusterKey.LEADER, Map.of("prevValue", holder), budget)
                 .written();
     }
 
-    /** Nobody who watches the key is told of it. */
-    private EtcdAnswer prolong(MemberName holder, Duration ttl, Budget budget) throws StoreUnavailable {
+    /** Resets the TTL with {@code refresh}, which does not wake the watchers of the key. */
+    private EtcdAnswer refresh(MemberName holder, Duration ttl, Budget budget) throws StoreUnavailable {
         return client.put(
                 ClusterKey.LEADER, Map.of("refresh", true, "ttl", Ttl.wholeSeconds(ttl), "prevValue", holder), budget);
     }
@@ -82,7 +82,7 @@ final class EtcdLeaderKey {
         return new LeaseAnswer.Refused();
     }
 
-    private boolean isStillOurTime() {
+    private boolean isLeaseValid() {
         return heldUntil.filter(end -> !end.passedAt(System.nanoTime())).isPresent();
     }
 }

@@ -15,56 +15,56 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The one lease of this agent, which its member key and its leader key share.
+ * The etcd lease of this agent. Both its member key and its leader key are attached to it.
  *
- * <p>Another ttl is another lease: etcd cannot change one. Each key moves to it when it is next renewed or announced, and
- * the old lease, kept alive no more, ends by itself; until then it keeps what has not moved. Used by one thread at a time.
+ * <p>etcd cannot change the TTL of a lease, so a new {@code ttl} needs a new lease. Each key moves to the new lease with its next update.
+ * The old lease gets no more keep-alives, and holds the remaining keys until it expires. Not thread-safe.
  */
 final class AgentLease {
 
     /**
-     * A lease that lived a moment ago.
+     * etcd's confirmation that the lease was granted or kept alive.
      *
-     * @param ttl what etcd granted, counted from a moment after the request was sent
-     * @param term the raft term of the member that said so
+     * @param ttl the granted TTL, which starts no earlier than the request was sent
+     * @param term the Raft term of the etcd server that responded
      */
     record Proof(long id, Duration ttl, long term) {}
 
-    private record Held(long id, Duration asked) {}
+    private record Held(long id, Duration requestedTtl) {}
 
-    /** How {@code etcd grpc-proxy} ends a stream whose requests have ended, with or without an answer. */
+    /** The error with which {@code etcd grpc-proxy} cancels a stream that the client has half-closed, even if a response is outstanding. */
     private static final String PROXY_ENDED = "context canceled";
 
     private final Etcd3Client client;
     private Optional<Held> held = Optional.empty();
     private Optional<Proof> lastProof = Optional.empty();
     private long provedNanos;
-    /** Whether such a proxy was met. */
+    /** Whether a gRPC proxy was detected. Keep-alive streams then stay open until the response arrives. */
     private boolean proxied;
 
     AgentLease(Etcd3Client client) {
         this.client = client;
     }
 
-    /** The lease for a member's record: a leader has prolonged it a moment ago, and does not do so twice in a turn. */
-    Proof present(Duration ttl, Budget budget) throws StoreUnavailable {
+    /** The lease for the member key. Reuses a recent confirmation, so that a leader sends one keep-alive per HA cycle and not two. */
+    Proof renewUnlessRecent(Duration ttl, Budget budget) throws StoreUnavailable {
         boolean fresh = System.nanoTime() - provedNanos < Freshness.of(ttl).toNanos()
-                && held.filter(lease -> lease.asked().equals(ttl)).isPresent();
-        return fresh && lastProof.isPresent() ? lastProof.get() : alive(ttl, budget);
+                && held.filter(lease -> lease.requestedTtl().equals(ttl)).isPresent();
+        return fresh && lastProof.isPresent() ? lastProof.get() : renew(ttl, budget);
     }
 
-    /** Prolongs the lease, or gets a new one when there is none, it was lost, or its ttl is to change. */
-    Proof alive(Duration ttl, Budget budget) throws StoreUnavailable {
+    /** Sends a keep-alive. Requests a new lease if there is none, it has expired, or {@code ttl} has changed. */
+    Proof renew(Duration ttl, Budget budget) throws StoreUnavailable {
         long sent = System.nanoTime();
         lastProof = Optional.empty();
-        Proof proof = prolonged(ttl, budget);
+        Proof proof = keepAliveOrGrant(ttl, budget);
         lastProof = Optional.of(proof);
         provedNanos = sent;
         return proof;
     }
 
-    private Proof prolonged(Duration ttl, Budget budget) throws StoreUnavailable {
-        Optional<Held> usable = held.filter(lease -> lease.asked().equals(ttl));
+    private Proof keepAliveOrGrant(Duration ttl, Budget budget) throws StoreUnavailable {
+        Optional<Held> usable = held.filter(lease -> lease.requestedTtl().equals(ttl));
         if (usable.isPresent()) {
             LeaseKeepAliveResponse kept = keepAlive(usable.get().id(), budget);
             if (kept.getTTL() > 0) {
@@ -77,7 +77,7 @@ final class AgentLease {
         return grant(ttl, budget);
     }
 
-    /** Drops a lease that etcd does not know any more. */
+    /** Forgets a lease that etcd has reported as not found. */
     void forget(long lost) {
         held = held.filter(lease -> lease.id() != lost);
         lastProof = lastProof.filter(proof -> proof.id() != lost);
@@ -115,14 +115,14 @@ final class AgentLease {
             }
         }
         LeaseKeepAliveResponse kept = FirstAnswer.beforeTheEnd(stubs.leaseStreams()::leaseKeepAlive, request);
-        return kept.getTTL() > 0 ? asItIsNow(id, stubs) : kept;
+        return kept.getTTL() > 0 ? remainingTtl(id, stubs) : kept;
     }
 
     /**
-     * What a proxy passes on may be the answer to an earlier request of its own for this lease, so that only the time which etcd says is left
-     * counts: in whole seconds, up to one less than it is.
+     * Asks etcd for the remaining TTL. A gRPC proxy may answer a keep-alive with the response to an earlier one, which would overstate the
+     * lease. etcd rounds the remaining TTL down to whole seconds.
      */
-    private static LeaseKeepAliveResponse asItIsNow(long id, Stubs stubs) {
+    private static LeaseKeepAliveResponse remainingTtl(long id, Stubs stubs) {
         LeaseTimeToLiveResponse now = stubs.leases()
                 .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build());
         return LeaseKeepAliveResponse.newBuilder()

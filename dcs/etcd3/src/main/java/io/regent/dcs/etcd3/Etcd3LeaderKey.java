@@ -16,21 +16,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The leader key and its holder.
+ * Acquires, renews and releases the leader key in etcd 3. Not thread-safe.
  *
- * <p>A grant rests on two proofs, taken in this order: the lease was prolonged, and afterwards a majority of etcd showed the
- * key to hold our name under that lease, or wrote it so. Both must come from the same raft term, because a deposed leader of
- * etcd may prolong a lease of which its successor knows nothing. Used by one thread at a time.
+ * <p>The leader lease is held only after two confirmations, in this order. First, etcd has granted the agent's lease or kept it alive.
+ * Second, a linearizable read or a write shows that the key has this member's name and is attached to that lease. Both must come from the
+ * same Raft term, because a deposed etcd leader can accept a keep-alive that its successor never sees.
  *
- * <p>Neither proof of a renewal is a write, not even a transaction without one: an etcd that is out of space answers both,
- * and the primary stays.
+ * <p>A normal renewal uses neither a write nor a transaction. It therefore succeeds while etcd has a NOSPACE alarm, and the primary is not
+ * demoted.
  */
 final class Etcd3LeaderKey {
 
-    /** How often the key and the lease may change under our hands before we say that we do not know. */
-    private static final int ROUNDS = 4;
+    /** After this many attempts that raced with a change of the key, the lease or the Raft term, the DCS is reported as unavailable. */
+    private static final int MAX_ATTEMPTS = 4;
 
-    private static final String TOO_FAST = "cannot confirm the leader lease: the leader key changed during every attempt";
+    private static final String CONTENDED = "cannot confirm the leader lease: the leader key changed during every attempt";
 
     private final Etcd3Client client;
     private final AgentLease lease;
@@ -43,13 +43,13 @@ final class Etcd3LeaderKey {
         this.key = key;
     }
 
-    /** Takes the key if nobody has it, without looking first: who hands over keeps the writes waiting for every question. */
+    /** Creates the key if it is absent. Does not read it first, because every round trip lengthens the write outage of a switchover. */
     LeaseAnswer acquire(MemberName candidate, Duration ttl, Budget budget) throws StoreUnavailable {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             long sent = System.nanoTime();
-            AgentLease.Proof proof = lease.alive(ttl, budget);
+            AgentLease.Proof proof = lease.renew(ttl, budget);
             Optional<TxnResponse> answer = put(Txn.on(key).ifAbsent(), candidate, proof, budget);
-            // an earlier request of which no answer came back may have written it
+            // An earlier request whose response was lost may have created the key.
             boolean refused = answer.filter(
                             response -> !response.getSucceeded() && !isOurs(Txn.read(response), candidate, proof))
                     .isPresent();
@@ -57,26 +57,26 @@ final class Etcd3LeaderKey {
                 heldUntil = Optional.empty();
                 return new LeaseAnswer.Refused();
             }
-            if (answer.filter(response -> isOfSameTerm(response.getHeader(), proof))
+            if (answer.filter(response -> hasSameTerm(response.getHeader(), proof))
                     .isPresent()) {
                 return granted(sent, proof);
             }
         }
-        throw new StoreUnavailable(TOO_FAST);
+        throw new StoreUnavailable(CONTENDED);
     }
 
     /**
-     * Finds the key still ours and prolongs it. A key that somebody deleted before its time is put back; after its time
-     * another may have had it since, and it must be acquired anew.
+     * Keeps the etcd lease alive and verifies that this member still owns the key. A key that was deleted while the leader lease is still
+     * valid is created again. After the lease has expired, another member may have been leader in between, so the renewal is refused.
      */
     LeaseAnswer renew(MemberName holder, Duration ttl, Budget budget) throws StoreUnavailable {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             long sent = System.nanoTime();
-            AgentLease.Proof proof = lease.alive(ttl, budget);
+            AgentLease.Proof proof = lease.renew(ttl, budget);
             RangeResponse look = client.look(key, budget);
             Optional<KeyValue> found = look.getKvsList().stream().findFirst();
             boolean ours = isOurs(found, holder, proof);
-            if (!ours && !mayBePutBack(found, holder)) {
+            if (!ours && !mayRewrite(found, holder)) {
                 heldUntil = Optional.empty();
                 return new LeaseAnswer.Refused();
             }
@@ -85,14 +85,14 @@ final class Etcd3LeaderKey {
                     : put(unchanged(found), holder, proof, budget)
                             .filter(TxnResponse::getSucceeded)
                             .map(TxnResponse::getHeader);
-            if (proved.filter(header -> isOfSameTerm(header, proof)).isPresent()) {
+            if (proved.filter(header -> hasSameTerm(header, proof)).isPresent()) {
                 return granted(sent, proof);
             }
         }
-        throw new StoreUnavailable(TOO_FAST);
+        throw new StoreUnavailable(CONTENDED);
     }
 
-    /** Deletes the key if it is ours. */
+    /** Deletes the key if it has this member's name. */
     WriteAnswer release(MemberName holder, Budget budget) throws StoreUnavailable {
         heldUntil = Optional.empty();
         Etcd3Reply<TxnResponse> etcd3Reply =
@@ -100,12 +100,18 @@ final class Etcd3LeaderKey {
         return Etcd3Store.written(etcd3Reply);
     }
 
-    /** Whether a key that is not attached to our lease, or is not there at all, may be written by us. */
-    private boolean mayBePutBack(Optional<KeyValue> found, MemberName holder) {
-        return found.map(kv -> isNamed(kv, holder)).orElseGet(this::isStillOurTime);
+    /**
+     * Whether a renewal may write the key: it has this member's name under another etcd lease, or was deleted before the leader lease
+     * expired.
+     */
+    private boolean mayRewrite(Optional<KeyValue> found, MemberName holder) {
+        return found.map(kv -> isNamed(kv, holder)).orElseGet(this::isLeaseValid);
     }
 
-    /** Writes the key under the condition. What wrote it proves as much as finding it; without an answer the next round tells. */
+    /**
+     * Writes the key conditionally; success confirms ownership as a read would. Empty if the etcd lease has expired, so that the caller
+     * retries.
+     */
     private Optional<TxnResponse> put(Txn condition, MemberName member, AgentLease.Proof proof, Budget budget)
             throws StoreUnavailable {
         try {
@@ -127,7 +133,7 @@ final class Etcd3LeaderKey {
         return new LeaseAnswer.Granted(proof.ttl());
     }
 
-    private static boolean isOfSameTerm(ResponseHeader header, AgentLease.Proof proof) {
+    private static boolean hasSameTerm(ResponseHeader header, AgentLease.Proof proof) {
         return header.getRaftTerm() == proof.term();
     }
 
@@ -140,7 +146,7 @@ final class Etcd3LeaderKey {
                 budget, TxnResponse::getHeader, stubs -> stubs.keys().txn(request));
     }
 
-    private boolean isStillOurTime() {
+    private boolean isLeaseValid() {
         return heldUntil.filter(end -> !end.passedAt(System.nanoTime())).isPresent();
     }
 

@@ -175,7 +175,7 @@ final class Etcd3Store implements DcsStore {
                 .filter(kv -> kv.getValue().toStringUtf8().equals(value));
         String key = path.of(ClusterKey.member(member));
         for (int round = 0; round < ROUNDS; round++) {
-            AgentLease.Proof proof = lease.present(ttl, budget);
+            AgentLease.Proof proof = lease.renewUnlessRecent(ttl, budget);
             if (Txn.isUnder(proof.id(), seen)) {
                 return new WriteAnswer.Done(seen.orElseThrow().getModRevision());
             }

@@ -75,8 +75,8 @@ class LoginTokenTest {
         try (var client = new Etcd3Client(Etcd3Backend.settings(settings))) {
             var lease = new AgentLease(client);
 
-            assertThat(lease.alive(LONG, Budget.of(LONG)).id()).isEqualTo(7);
-            assertThat(lease.alive(LONG, Budget.of(LONG)).id()).isEqualTo(7);
+            assertThat(lease.renew(LONG, Budget.of(LONG)).id()).isEqualTo(7);
+            assertThat(lease.renew(LONG, Budget.of(LONG)).id()).isEqualTo(7);
 
             listed.get(LONG.toSeconds(), TimeUnit.SECONDS);
             assertThat(refused).containsExactlyInAnyOrder("LeaseGrant", "LeaseKeepAlive", "MemberList");

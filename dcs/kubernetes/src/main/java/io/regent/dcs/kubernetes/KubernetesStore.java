@@ -49,7 +49,7 @@ final class KubernetesStore implements DcsStore {
         this.objectNames = objectNames;
         this.observedLease = new ObservedLease(objectNames.of(ClusterObject.LEADER));
         String kind = settings.endpoints().isPresent() ? "endpoints" : "configmaps";
-        this.objects = new ApiObjects(api, settings.namespace(), kind, observedLease::saw);
+        this.objects = new ApiObjects(api, settings.namespace(), kind, observedLease::observe);
         this.podObjects = new ApiObjects(api, settings.namespace(), "pods", pod -> {});
         this.pods = new MemberPods(podObjects, objectNames, settings.roles());
         this.leader = new LeaderObject(
@@ -183,7 +183,7 @@ final class KubernetesStore implements DcsStore {
         entries.computeIfPresent(
                 ClusterKey.FAILOVER,
                 (_, request) -> new Versioned<>(EndOfLogField.heard(request.value(), lease), request.revision()));
-        observedLease.last().lost().ifPresent(holder -> {
+        observedLease.last().expiredHolder().ifPresent(holder -> {
             // both are still written, but elsewhere both end with the lease, and who saw them would wait
             entries.remove(ClusterKey.LEADER);
             entries.remove(ClusterKey.member(holder));
@@ -196,10 +196,10 @@ final class KubernetesStore implements DcsStore {
         if (!object.name().equals(objectNames.of(ClusterObject.LEADER))) {
             return;
         }
-        observedLease.saw(object);
+        observedLease.observe(object);
         CompletableFuture.delayedExecutor(observedLease.last().lease().ttl().toNanos(), TimeUnit.NANOSECONDS)
                 .execute(() -> {
-                    if (observedLease.last().lost().isPresent()) {
+                    if (observedLease.last().expiredHolder().isPresent()) {
                         watch.tell(ClusterKey.LEADER);
                     }
                 });

@@ -13,16 +13,16 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * The object that the lease is written on. It is changed only as it was seen last, so that of two who want the
- * lease the API server refuses one. A refusal says nothing about the lease, because others write on the object as well: then it is looked at
- * again, and only another holder means that the lease is lost.
+ * The Endpoints or ConfigMap whose annotations hold the leader lease. Not thread-safe.
  *
- * <p>Used by one thread at a time.
+ * <p>Every update is conditional on the last observed {@code resourceVersion}, so only one of two competing members succeeds. A conflict
+ * alone does not mean that the lease is lost, because the object is also updated for other reasons. After a conflict the object is read
+ * again and its holder is checked.
  */
 final class LeaderObject {
 
-    /** How often the object may change under our hands before we say that we do not know. */
-    private static final int ROUNDS = 4;
+    /** After this many conflicting updates, the DCS is reported as unavailable. */
+    private static final int MAX_ATTEMPTS = 4;
 
     private final ApiObjects objects;
     private final ObjectNames objectNames;
@@ -30,17 +30,19 @@ final class LeaderObject {
     private final ObservedLease observedLease;
     private Optional<Held> held = Optional.empty();
 
-    /** A lease that we were granted and have not released. */
+    /** A lease that this member has acquired and not released. */
     private record Held(LeaseRecord lease, Deadline until) {
 
-        /** Whether nobody else can have had it since, although its object names nobody. */
-        private boolean isOnlyMissingIn(LeaseRecord now) {
-            return now.holder().isEmpty() && now.isLeftOf(lease) && !until.passedAt(System.nanoTime());
+        /** Whether the holder was removed from the object before this lease expired, with no sign of another leader in between. */
+        private boolean wasDeletedWhileValid(LeaseRecord now) {
+            return now.holder().isEmpty() && now.isRemainderOf(lease) && !until.passedAt(System.nanoTime());
         }
     }
 
     /**
-     * @param objects that tell the sighting of each object that they see
+     * Creates the accessor without reading the object.
+     *
+     * @param objects the API client, which must report every object that it receives to {@code observedLease}
      */
     LeaderObject(ApiObjects objects, ObjectNames objectNames, ServiceAddress address, ObservedLease observedLease) {
         this.objects = objects;
@@ -49,9 +51,9 @@ final class LeaderObject {
         this.observedLease = observedLease;
     }
 
-    /** Takes the lease if nobody else holds it. */
+    /** Acquires the lease unless another member holds it. */
     LeaseAnswer acquire(MemberName candidate, Duration ttl, Budget budget) throws StoreUnavailable {
-        look(budget);
+        read(budget);
         return hold(
                 candidate,
                 ttl,
@@ -60,28 +62,28 @@ final class LeaderObject {
     }
 
     /**
-     * Renews the lease if it is the holder's. One that somebody deleted before its time is put back; after its time another may have had it
-     * since, and it must be acquired anew.
+     * Renews the lease if this member holds it. A lease that was deleted while still valid is written again. After it has expired, another
+     * member may have been leader in between, so the renewal is refused.
      */
     LeaseAnswer renew(MemberName holder, Duration ttl, Budget budget) throws StoreUnavailable {
-        lookFirst(budget);
+        readIfUnknown(budget);
         return hold(
                 holder,
                 ttl,
                 budget,
                 seen -> seen.isHeldBy(holder)
-                        || held.filter(own -> own.isOnlyMissingIn(seen.lease())).isPresent());
+                        || held.filter(own -> own.wasDeletedWhileValid(seen.lease())).isPresent());
     }
 
-    /** Gives the lease up if it is the holder's. The object stays, without a leader and without an address. */
+    /** Releases the lease if it has this member's name. The object remains, without a leader and without an endpoint address. */
     WriteAnswer release(MemberName holder, Budget budget) throws StoreUnavailable {
         held = Optional.empty();
-        lookFirst(budget);
-        for (int round = 0; round < ROUNDS; round++) {
+        readIfUnknown(budget);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             ObservedLease.Seen seen = observedLease.last();
             if (!seen.lease().names(holder)) {
-                // after a request whose answer was lost, nobody is there any more
-                return round > 0 && seen.lease().holder().isEmpty()
+                // No holder on a retry means that an earlier attempt succeeded and its response was lost.
+                return attempt > 0 && seen.lease().holder().isEmpty()
                         ? new WriteAnswer.Done(seen.revision())
                         : new WriteAnswer.Conflict();
             }
@@ -89,17 +91,19 @@ final class LeaderObject {
             if (write(change, seen, budget) instanceof WriteAnswer.Done done) {
                 return done;
             }
-            look(budget);
+            read(budget);
         }
-        throw restless();
+        throw tooManyConflicts();
     }
 
     /**
-     * @param allowed whether the member may write itself on the object as it was seen
+     * Writes the member as the holder, and retries after a conflict.
+     *
+     * @param allowed whether the observed state of the lease permits the write
      */
     private LeaseAnswer hold(MemberName member, Duration ttl, Budget budget, Predicate<ObservedLease.Seen> allowed)
             throws StoreUnavailable {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             ObservedLease.Seen seen = observedLease.last();
             if (!allowed.test(seen)) {
                 held = Optional.empty();
@@ -111,22 +115,22 @@ final class LeaderObject {
             if (write(change, seen, budget) instanceof WriteAnswer.Done(long revision)) {
                 return granted(new ObservedLease.Seen(wanted, revision, sent), ttl);
             }
-            look(budget);
+            read(budget);
             ObservedLease.Seen now = observedLease.last();
             if (now.lease().equals(wanted)) {
                 return granted(new ObservedLease.Seen(wanted, now.revision(), sent), ttl);
             }
         }
-        throw restless();
+        throw tooManyConflicts();
     }
 
     private LeaseAnswer granted(ObservedLease.Seen own, Duration ttl) {
-        observedLease.saw(own);
+        observedLease.observe(own);
         held = Optional.of(new Held(own.lease(), Deadline.after(own.sinceNanos(), ttl)));
         return new LeaseAnswer.Granted(ttl);
     }
 
-    /** Changes the object as it was seen, and no other. */
+    /** Compare-and-set on the observed {@code resourceVersion}; creates the object if none was observed. */
     private WriteAnswer write(Change change, ObservedLease.Seen seen, Budget budget) throws StoreUnavailable {
         return seen.revision() == 0
                 ? objects.create(name(), change, budget)
@@ -134,19 +138,22 @@ final class LeaderObject {
                         .orElseGet(WriteAnswer.Conflict::new);
     }
 
-    private void lookFirst(Budget budget) throws StoreUnavailable {
+    private void readIfUnknown(Budget budget) throws StoreUnavailable {
         if (observedLease.last().revision() == 0) {
-            look(budget);
+            read(budget);
         }
     }
 
-    /** What was seen before the question is no newer than the answer, unless Kubernetes was set back to a backup. */
-    private void look(Budget budget) throws StoreUnavailable {
+    /**
+     * Reads the object. If it is missing, or its version went backwards because Kubernetes was restored from a backup, the earlier
+     * observation is discarded.
+     */
+    private void read(Budget budget) throws StoreUnavailable {
         long before = observedLease.last().revision();
         Optional<ApiObject> found = objects.look(name(), budget);
         if (found.filter(object -> object.revision() >= before).isEmpty()) {
-            observedLease.sawNothing();
-            found.ifPresent(observedLease::saw);
+            observedLease.observeAbsent();
+            found.ifPresent(observedLease::observe);
         }
     }
 
@@ -154,7 +161,7 @@ final class LeaderObject {
         return objectNames.of(ClusterObject.LEADER);
     }
 
-    private static StoreUnavailable restless() {
+    private static StoreUnavailable tooManyConflicts() {
         return new StoreUnavailable("the leader object cannot be updated: every attempt conflicted with a concurrent change");
     }
 }

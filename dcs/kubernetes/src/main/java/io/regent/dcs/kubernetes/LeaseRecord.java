@@ -55,7 +55,7 @@ record LeaseRecord(Map<String, String> annotations) {
     }
 
     /** Whether this is what is left of another record when its leader is taken away; of a deleted object nothing is. */
-    boolean isLeftOf(LeaseRecord before) {
+    boolean isRemainderOf(LeaseRecord before) {
         return annotations.isEmpty() || text(ACQUIRED).equals(before.text(ACQUIRED));
     }
 

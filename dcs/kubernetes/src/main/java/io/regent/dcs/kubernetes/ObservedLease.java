@@ -4,34 +4,35 @@ import io.regent.dcs.MemberName;
 import java.util.Optional;
 
 /**
- * What was seen last of the lease, and since when, by our own clock: it has ended when nothing of it has changed for its ttl. The
- * times that others have written into it are never compared with any clock.
+ * The last observed state of the leader lease in Kubernetes, which has no TTLs of its own. The lease has expired once it has stayed
+ * unchanged for {@code ttl} on the local monotonic clock. The timestamps in the annotations are never compared with a clock, so clock skew
+ * has no effect.
  */
 final class ObservedLease {
 
     /**
-     * One state of the lease. Whoever judges by it changes the object only if that still has its revision.
+     * One observed state of the lease. An update that is based on it must be conditional on its revision.
      *
-     * @param revision of the object; 0 when there is none
-     * @param sinceNanos when this state was first seen, on the clock of {@link System#nanoTime}
+     * @param revision the object's {@code resourceVersion}; 0 if the object does not exist
+     * @param sinceNanos the {@link System#nanoTime} at which this state was first observed
      */
     record Seen(LeaseRecord lease, long revision, long sinceNanos) {
 
-        /** Who holds the lease; empty when it was released or has ended. */
+        /** The holder; empty if the lease was released or has expired. */
         Optional<MemberName> holder() {
-            return lease.holder().filter(holder -> !isOver());
+            return lease.holder().filter(holder -> !isExpired());
         }
 
         boolean isHeldBy(MemberName member) {
             return holder().filter(member::equals).isPresent();
         }
 
-        /** Who has held the lease until it ended, and has not released it. */
-        Optional<MemberName> lost() {
-            return lease.holder().filter(holder -> isOver());
+        /** The former holder, if the lease has expired without being released. */
+        Optional<MemberName> expiredHolder() {
+            return lease.holder().filter(holder -> isExpired());
         }
 
-        private boolean isOver() {
+        private boolean isExpired() {
             return System.nanoTime() - sinceNanos >= lease.ttl().toNanos();
         }
     }
@@ -40,7 +41,9 @@ final class ObservedLease {
     private volatile Seen last = new Seen(LeaseRecord.NONE, 0, System.nanoTime());
 
     /**
-     * @param name of the object that the lease is written on
+     * Starts with no lease observed.
+     *
+     * @param name the name of the leader object
      */
     ObservedLease(String name) {
         this.name = name;
@@ -50,18 +53,18 @@ final class ObservedLease {
         return last;
     }
 
-    /** An object was just seen; other objects tell nothing. */
-    void saw(ApiObject object) {
+    /** Records the lease of the leader object, and ignores all other objects. */
+    void observe(ApiObject object) {
         if (object.name().equals(name)) {
-            saw(new Seen(LeaseRecord.of(object), object.revision(), System.nanoTime()));
+            observe(new Seen(LeaseRecord.of(object), object.revision(), System.nanoTime()));
         }
     }
 
     /**
-     * The lease was seen; of no effect when something newer was seen before. What we wrote ourselves counts from before that was sent, so that
-     * its holder is the first to see it end.
+     * Records a state unless a newer revision is known. An unchanged lease keeps its earliest observation time. The holder's own write
+     * counts from before the request was sent, so the lease expires for the holder before it does for any other member.
      */
-    synchronized void saw(Seen now) {
+    synchronized void observe(Seen now) {
         if (now.revision() < last.revision()) {
             return;
         }
@@ -69,8 +72,8 @@ final class ObservedLease {
         last = isKnown ? new Seen(last.lease(), now.revision(), last.sinceNanos()) : now;
     }
 
-    /** There is no object that a lease could be written on. */
-    synchronized void sawNothing() {
+    /** Records that the leader object does not exist. */
+    synchronized void observeAbsent() {
         last = new Seen(LeaseRecord.NONE, 0, System.nanoTime());
     }
 }

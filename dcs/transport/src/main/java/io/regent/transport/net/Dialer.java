@@ -99,7 +99,7 @@ public final class Dialer {
             throw new IOException("interrupted while looking up " + name);
         }
         if (found.get().length == 0) {
-            throw new UnknownHostException("resolving the host name " + name + " is not known");
+            throw new UnknownHostException(name);
         }
         return found.get();
     }

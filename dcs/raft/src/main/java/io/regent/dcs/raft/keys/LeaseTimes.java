@@ -10,53 +10,53 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * When leases end.
+ * Tracks when the leases of the embedded DCS expire.
  *
- * <p>Every member measures on its own monotonic clock from the moment at which <em>it</em> learned of a renewal. That is after the holder
- * sent it, and the holder counts from before it sent it, so whoever leads the consensus may end a lease when its own measure says so,
- * whatever the other members' clocks show. A member that was restarted, or got a snapshot, learns late and ends late, never early. Between
- * the measure and the end stands {@link KeyCommand.Expire}, which is void when a renewal came before it in the log.
+ * <p>Each voter starts the TTL on its own monotonic clock when it applies a renewal. The holder starts it earlier, before sending the
+ * renewal. So any voter that is the Raft leader can expire a lease by its own timer, without synchronized clocks. After a restart or a
+ * snapshot the timers start again, which can only delay expiry. Expiry takes effect through {@link KeyCommand.Expire}, which is ignored if
+ * a newer renewal precedes it in the Raft log.
  *
- * <p>The bound: with clocks whose speeds differ by less than one in a thousand, a lease ends no earlier than its ttl after the holder sent
- * the last renewal that the store took.
+ * <p>Guarantee: if clock rates differ by less than 0.1%, a lease expires no earlier than {@code ttl} after its holder sent the last
+ * committed renewal.
  */
 public final class LeaseTimes {
 
-    /** What two clocks may drift apart in the time of a lease, as a part of it. */
+    /** Each timer is longer by {@code ttl / DRIFT}, to allow for clock drift. */
     private static final int DRIFT = 1000;
 
-    private final Map<String, Measure> measures = new HashMap<>();
+    private final Map<String, Timer> timers = new HashMap<>();
 
-    private record Measure(long renewal, Deadline end) {}
+    private record Timer(long renewal, Deadline end) {}
 
-    /** Takes note of the leases as they are now; the time of those that were not renewed goes on. */
+    /** Starts a timer for each new or renewed lease, and drops the timers of removed leases. The others keep running. */
     public void learn(SortedMap<String, KeyEntry> entries, long nowNanos) {
-        measures.keySet().retainAll(entries.keySet());
+        timers.keySet().retainAll(entries.keySet());
         entries.forEach((key, keyEntry) ->
-                keyEntry.lease().ifPresentOrElse(lease -> measure(key, lease, nowNanos), () -> measures.remove(key)));
+                keyEntry.lease().ifPresentOrElse(lease -> startTimer(key, lease, nowNanos), () -> timers.remove(key)));
     }
 
-    /** The leases whose time is over. */
-    public List<KeyCommand.Expire> overAt(long nowNanos) {
-        return measures.entrySet().stream()
-                .filter(measure -> measure.getValue().end().passedAt(nowNanos))
-                .map(measure -> new KeyCommand.Expire(
-                        measure.getKey(), measure.getValue().renewal()))
+    /** An expiry command for each lease whose timer has run out. */
+    public List<KeyCommand.Expire> expiredAt(long nowNanos) {
+        return timers.entrySet().stream()
+                .filter(timer -> timer.getValue().end().passedAt(nowNanos))
+                .map(timer -> new KeyCommand.Expire(
+                        timer.getKey(), timer.getValue().renewal()))
                 .toList();
     }
 
-    /** How long until the next lease is over, if none is renewed. */
+    /** The time until the next lease expires, unless it is renewed. */
     public Optional<Duration> untilNext(long nowNanos) {
-        return measures.values().stream()
-                .map(measure -> measure.end().leftAt(nowNanos))
+        return timers.values().stream()
+                .map(timer -> timer.end().leftAt(nowNanos))
                 .min(Comparator.naturalOrder());
     }
 
-    private void measure(String key, KeyEntry.Lease lease, long nowNanos) {
-        Measure known = measures.get(key);
+    private void startTimer(String key, KeyEntry.Lease lease, long nowNanos) {
+        Timer known = timers.get(key);
         if (known == null || known.renewal() != lease.renewal()) {
             Duration wait = lease.ttl().plus(lease.ttl().dividedBy(DRIFT));
-            measures.put(key, new Measure(lease.renewal(), Deadline.after(nowNanos, wait)));
+            timers.put(key, new Timer(lease.renewal(), Deadline.after(nowNanos, wait)));
         }
     }
 }

@@ -185,7 +185,7 @@ final class Replica extends BaseStateMachine {
 
     /** The leases that are over by this member's measure. */
     synchronized List<KeyCommand.Expire> expired() {
-        return leases.overAt(System.nanoTime());
+        return leases.expiredAt(System.nanoTime());
     }
 
     /** How long until the next one is. */

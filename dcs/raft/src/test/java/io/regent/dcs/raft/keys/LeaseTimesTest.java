@@ -97,7 +97,7 @@ class LeaseTimesTest {
             }
             Member leading = members.get(leader);
             leading.follow(log, log.size(), now);
-            leading.times.overAt(leading.clock(now)).forEach(this::send);
+            leading.times.expiredAt(leading.clock(now)).forEach(this::send);
         }
 
         /** It arrives sooner or later; some renewals never do. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Timeline 2 began at 0/3000148, timeline 3 at 0/3000500, and the control file has not heard of either. */
 @Spec("LES-066")
-class ReplayedTest {
+class ReplayPositionTest {
 
     private static final int SEGMENT = 16 << 20;
 
@@ -42,7 +42,7 @@ class ReplayedTest {
 
     @Test
     void the_servers_own_word_counts_most() {
-        assertThat(position(new Replayed(Lsn.parse("0/3000600"), Optional.of(new Timeline(2))), 1))
+        assertThat(position(new ReplayPosition(Lsn.parse("0/3000600"), Optional.of(new Timeline(2))), 1))
                 .contains(at(2, "0/3000600"));
     }
 
@@ -70,10 +70,10 @@ class ReplayedTest {
     }
 
     private Optional<WalPosition> position(String lsn, int noted) {
-        return position(new Replayed(Lsn.parse(lsn), Optional.empty()), noted);
+        return position(new ReplayPosition(Lsn.parse(lsn), Optional.empty()), noted);
     }
 
-    private Optional<WalPosition> position(Replayed replayed, int noted) {
+    private Optional<WalPosition> position(ReplayPosition replayed, int noted) {
         var control = new ControlData(
                 ControlData.State.IN_ARCHIVE_RECOVERY,
                 SystemIdentifier.of("7300000000000000001").orElseThrow(),

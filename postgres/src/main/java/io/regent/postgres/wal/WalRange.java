@@ -1,19 +1,19 @@
 package io.regent.postgres.wal;
 
 /**
- * A stretch of a server's log. It may pass from one timeline to the next.
+ * A range of WAL, which may span timelines.
  *
- * @param from its first byte
- * @param to the first byte behind it
+ * @param from the start, inclusive
+ * @param to the end, exclusive
  */
-public record LogRange(WalPosition from, WalPosition to) {
+public record WalRange(WalPosition from, WalPosition to) {
 
     /** Its length in bytes. */
     public long bytes() {
         return from.lsn().bytesBehind(to.lsn());
     }
 
-    /** Whether a segment holds some of it. */
+    /** Whether the WAL segment contains part of this range. */
     public boolean touches(WalSegment segment, int segmentBytes) {
         WalSegment first = WalSegment.at(from, segmentBytes);
         WalSegment last =

@@ -10,24 +10,23 @@ import io.regent.postgres.wal.WalSegment;
 import java.util.Optional;
 
 /**
- * How far a running standby has replayed. A position means nothing without its timeline, and the server tells that over the replication
- * protocol only.
+ * The replay position of a running standby. PostgreSQL reports the timeline of that LSN only on a replication connection.
  *
- * @param lsn the end of what was replayed
- * @param said the timeline in the server's own words; empty where the agent may not ask for it
+ * @param lsn the end of the last replayed record
+ * @param reportedTimeline the timeline that the server reported; empty if the agent cannot open a replication connection to it
  */
-public record Replayed(Lsn lsn, Optional<Timeline> said) {
+public record ReplayPosition(Lsn lsn, Optional<Timeline> reportedTimeline) {
 
     /**
-     * The position with its timeline. Where the server does not say, its files do: the control file learns of a timeline with the next restart
-     * point only, and so names the oldest that it can be; the newest segment that holds the position names the newest, and the history of that
-     * one says which of them the position is on.
+     * The replay LSN with its timeline. If the server did not report the timeline, it is derived from the data directory. The control file
+     * can lag until the next restartpoint, so it gives a lower bound. The highest timeline among the WAL segments that contain the LSN
+     * gives an upper bound. The history file of that timeline then determines which timeline the LSN is on.
      *
-     * @param segmentBytes the size of a segment, in bytes
-     * @return empty when it cannot be told
+     * @param segmentBytes the WAL segment size
+     * @return empty if the timeline cannot be determined
      */
     Optional<WalPosition> position(ControlData control, DataDirectory data, int segmentBytes) {
-        return said.or(() -> newest(data, segmentBytes)
+        return reportedTimeline.or(() -> newest(data, segmentBytes)
                         .flatMap(data::history)
                         .flatMap(history -> on(history, control.newestTimeline())))
                 .map(timeline -> new WalPosition(timeline, lsn));

@@ -10,7 +10,7 @@ import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.sql.Queries;
 import io.regent.postgres.sql.Readiness;
-import io.regent.postgres.wal.LogRange;
+import io.regent.postgres.wal.WalRange;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
@@ -19,36 +19,37 @@ import io.regent.postgres.wal.WalPosition;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Collects the facts for {@link DivergenceRule} and {@link SameLog} from the local data and from the leader. */
-public record DivergenceExamination(PostgresSettings settings) {
+/** Checks for divergence: collects the inputs of {@link DivergenceRule} and {@link WalComparison} from the local server and the leader. */
+public record DivergenceCheck(PostgresSettings settings) {
 
-    /** What the leader's answer to a question in the middle of the comparison is when there is none. */
-    private static final class Unanswered extends RuntimeException {
+    /** Carries a failure to read the leader's WAL out of a {@link WalComparison.Reader}, which cannot throw checked exceptions. */
+    private static final class LeaderReadFailure extends RuntimeException {
 
         private static final long serialVersionUID = 1;
 
-        Unanswered(SQLException cause) {
+        LeaderReadFailure(SQLException cause) {
             super(cause.getMessage(), cause);
         }
     }
 
     /**
-     * Compares. A leader that cannot be rewound from yet may still look like its past, so that a difference is not believed.
+     * Compares the local WAL with the leader's. {@link Divergence.Diverged} is withheld while the leader is still in recovery or has no
+     * checkpoint on its new timeline, because it may still report its state from before the promotion.
      *
-     * @param runs whether a server runs here
+     * @param isRunning whether the local server is running
      */
-    public Divergence compareWith(Upstream leader, boolean runs) throws InterruptedException {
-        Optional<Replayed> replayed = runs
-                ? Queries.replayed(settings).map(lsn -> new Replayed(lsn, Queries.timeline(settings)))
+    public Divergence compareWith(Upstream leader, boolean isRunning) throws InterruptedException {
+        Optional<ReplayPosition> replayed = isRunning
+                ? Queries.replayed(settings).map(lsn -> new ReplayPosition(lsn, Queries.timeline(settings)))
                 : Optional.empty();
-        if (runs && replayed.isEmpty()) {
+        if (isRunning && replayed.isEmpty()) {
             return new Divergence.NotKnown("the local server is not a standby, or does not report its replay LSN");
         }
         Divergence found = histories(leader, replayed);
-        return found instanceof Divergence.Diverged ? believed(found, leader) : found;
+        return found instanceof Divergence.Diverged ? confirmed(found, leader) : found;
     }
 
-    private Divergence believed(Divergence found, Upstream leader) throws InterruptedException {
+    private Divergence confirmed(Divergence found, Upstream leader) throws InterruptedException {
         Optional<SystemIdentifier> ours = new Tools(settings).control().map(ControlData::system);
         if (ours.isEmpty()) {
             return new Divergence.NotKnown("the local control file can no longer be read");
@@ -59,23 +60,23 @@ public record DivergenceExamination(PostgresSettings settings) {
     }
 
     /**
-     * Compares with a server that need not be a leader.
+     * Compares the local WAL with that of any server, whether or not it is ready to be a rewind source.
      *
-     * @param replayed how far a running standby has replayed; empty when no server runs here
+     * @param replayed the replay position of the running local standby; empty if the local server is stopped
      */
-    public Divergence histories(Upstream server, Optional<Replayed> replayed) throws InterruptedException {
+    public Divergence histories(Upstream server, Optional<ReplayPosition> replayed) throws InterruptedException {
         Optional<ControlFields> fields = new Tools(settings).controlFields();
         Optional<ControlData> control = fields.flatMap(ControlFields::data);
         if (control.isEmpty()) {
             return new Divergence.NotKnown("the local control file cannot be read");
         }
-        Optional<LocalEnd> local = replayed.isPresent()
+        Optional<LocalWalEnd> local = replayed.isPresent()
                 ? replayed.get()
                         .position(
                                 control.get(),
                                 new DataDirectory(settings.dataDir()),
                                 fields.get().segmentBytes())
-                        .map(LocalEnd.Exact::new)
+                        .map(LocalWalEnd.Exact::new)
                 : localEnd(control.get());
         if (local.isEmpty()) {
             return new Divergence.NotKnown(
@@ -89,44 +90,44 @@ public record DivergenceExamination(PostgresSettings settings) {
             return theirs.system().equals(control.get().system())
                     ? compare(local.get(), server, theirs, fields.get().segmentBytes())
                     : new Divergence.NotKnown("the leader has a different system identifier, " + theirs.system());
-        } catch (SQLException | Unanswered e) {
+        } catch (SQLException | LeaderReadFailure e) {
             return new Divergence.NotKnown("leader %s: %s".formatted(server.name(), e.getMessage()));
         }
     }
 
-    private Divergence compare(LocalEnd local, Upstream leader, LeaderProbe.Log theirs, int segmentBytes) {
+    private Divergence compare(LocalWalEnd local, Upstream leader, LeaderProbe.Log theirs, int segmentBytes) {
         WalPosition end = local.position();
-        Optional<TimelineHistory> past = new DataDirectory(settings.dataDir()).history(end.timeline());
-        Divergence byNumbers = DivergenceRule.judge(local, past, theirs.history());
-        Divergence found = byNumbers instanceof Divergence.Follows
-                ? sameLog(leader, segmentBytes)
+        Optional<TimelineHistory> localHistory = new DataDirectory(settings.dataDir()).history(end.timeline());
+        Divergence byHistory = DivergenceRule.judge(local, localHistory, theirs.history());
+        Divergence found = byHistory instanceof Divergence.Follows
+                ? walComparison(leader, segmentBytes)
                         .judge(
                                 local,
-                                past.map(TimelineHistory::beginning).orElse(Lsn.NONE),
+                                localHistory.map(TimelineHistory::beginning).orElse(Lsn.NONE),
                                 endOf(end.timeline(), theirs))
-                : byNumbers;
+                : byHistory;
         return switch (found) {
             case Divergence.Diverged(String reason, var _) ->
                 new Divergence.Diverged(
                         reason,
-                        past.flatMap(history -> history.partsFrom(theirs.history(), end.lsn(), theirs.end()))
-                                .map(common -> new LogRange(common, end)));
+                        localHistory.flatMap(history -> history.divergencePoint(theirs.history(), end.lsn(), theirs.end()))
+                                .map(common -> new WalRange(common, end)));
             case Divergence.Irreconcilable(String reason, var _) ->
                 new Divergence.Irreconcilable(
                         reason,
-                        past.map(history -> new LogRange(new WalPosition(end.timeline(), history.beginning()), end)));
+                        localHistory.map(history -> new WalRange(new WalPosition(end.timeline(), history.beginning()), end)));
             case Divergence.Follows _, Divergence.NotKnown _ -> found;
         };
     }
 
-    private SameLog sameLog(Upstream leader, int segmentBytes) {
-        return new SameLog(
+    private WalComparison walComparison(Upstream leader, int segmentBytes) {
+        return new WalComparison(
                 (from, bytes) -> new DataDirectory(settings.dataDir()).log(from, bytes, segmentBytes),
                 (from, bytes) -> {
                     try {
                         return new LeaderProbe(settings).read(leader, from, bytes);
                     } catch (SQLException e) {
-                        throw new Unanswered(e);
+                        throw new LeaderReadFailure(e);
                     }
                 });
     }
@@ -136,18 +137,18 @@ public record DivergenceExamination(PostgresSettings settings) {
                 .orElseThrow(() -> new IllegalStateException("WAL that has not diverged must be on a timeline in the leader's history"));
     }
 
-    /** The end of the log of a server that does not run. */
-    private Optional<LocalEnd> localEnd(ControlData control) throws InterruptedException {
+    /** The end of the WAL of a stopped server, according to its control file. */
+    private Optional<LocalWalEnd> localEnd(ControlData control) throws InterruptedException {
         return switch (control.state()) {
             case SHUT_DOWN ->
                 new Tools(settings)
                         .shutdownCheckpoint()
                         .map(checkpoint ->
-                                new LocalEnd.Exact(new WalPosition(checkpoint.timeline(), checkpoint.end())));
+                                new LocalWalEnd.Exact(new WalPosition(checkpoint.timeline(), checkpoint.end())));
             case SHUT_DOWN_IN_RECOVERY, IN_ARCHIVE_RECOVERY ->
-                Optional.of(new LocalEnd.Recovering(control.recoveryEnd()));
+                Optional.of(new LocalWalEnd.Recovering(control.recoveryEnd()));
             case IN_PRODUCTION, SHUTTING_DOWN, IN_CRASH_RECOVERY, STARTING_UP ->
-                Optional.of(new LocalEnd.AtLeast(new WalPosition(control.timeline(), control.checkpoint())));
+                Optional.of(new LocalWalEnd.AtLeast(new WalPosition(control.timeline(), control.checkpoint())));
             case UNKNOWN -> Optional.empty();
         };
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SampleSettings;
-import io.regent.postgres.wal.LogRange;
+import io.regent.postgres.wal.WalRange;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is kept of a log that is thrown away. */
 @Spec("LES-076")
-class DiscardedLogsTest {
+class DiscardedWalTest {
 
     private static final int SEGMENT = 1024 * 1024;
 
@@ -52,7 +52,7 @@ class DiscardedLogsTest {
 
     @Test
     void the_oldest_go_when_all_together_would_be_larger_than_the_limit() throws IOException {
-        DiscardedLogs logs = logs(3 * SEGMENT + 1000);
+        DiscardedWal logs = logs(3 * SEGMENT + 1000);
         logs.keep(range("0/300100", "0/500000"), "3 commits", "pg_rewind", SEGMENT);
         logs.keep(range("0/500100", "0/600000"), "3 commits", "pg_rewind", SEGMENT);
         assertThat(kept()).hasSize(2);
@@ -84,9 +84,9 @@ class DiscardedLogsTest {
         assertThat(folder.resolve("pg.discarded")).isRegularFile();
     }
 
-    private DiscardedLogs logs(long limit) {
+    private DiscardedWal logs(long limit) {
         PostgresSettings settings = SampleSettings.keepingDiscardedLog(folder, limit);
-        return new DiscardedLogs(settings);
+        return new DiscardedWal(settings);
     }
 
     private List<Path> kept() throws IOException {
@@ -101,8 +101,8 @@ class DiscardedLogsTest {
         }
     }
 
-    private static LogRange range(String from, String to) {
-        return new LogRange(
+    private static WalRange range(String from, String to) {
+        return new WalRange(
                 new WalPosition(Timeline.FIRST, Lsn.parse(from)), new WalPosition(Timeline.FIRST, Lsn.parse(to)));
     }
 }

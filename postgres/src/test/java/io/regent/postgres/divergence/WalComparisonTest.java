@@ -16,9 +16,9 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 @Spec("LES-023")
-class SameLogTest {
+class WalComparisonTest {
 
-    private static final int LENGTH = 5 * SameLog.PAGE_BYTES;
+    private static final int LENGTH = 5 * WalComparison.PAGE_BYTES;
     private static final int BEGINNING = 1_000;
     private static final Timeline TIMELINE = new Timeline(3);
 
@@ -26,7 +26,7 @@ class SameLogTest {
     private final byte[] theirs = log();
     private int oldestOfOurs;
     private int oldestOfTheirs;
-    private Function<WalPosition, LocalEnd> end = LocalEnd.Exact::new;
+    private Function<WalPosition, LocalWalEnd> end = LocalWalEnd.Exact::new;
 
     @Test
     void the_same_log_follows() {
@@ -62,7 +62,7 @@ class SameLogTest {
     /** A rewind and a base backup copy the files of the log while the leader goes on writing them. */
     @Test
     void what_recovery_has_to_reach_may_still_have_to_come_from_the_leader() {
-        end = LocalEnd.Recovering::new;
+        end = LocalWalEnd.Recovering::new;
         Arrays.fill(ours, BEGINNING + 24, LENGTH, (byte) 0);
 
         assertThat(judge(LENGTH - 100, LENGTH)).isEqualTo(new Divergence.Follows());
@@ -93,7 +93,7 @@ class SameLogTest {
     @Test
     void when_the_beginning_was_removed_the_end_still_tells() {
         theirs[BEGINNING + 20]++;
-        oldestOfOurs = SameLog.PAGE_BYTES;
+        oldestOfOurs = WalComparison.PAGE_BYTES;
         assertThat(judge(LENGTH - 100, LENGTH)).isEqualTo(new Divergence.Follows());
 
         theirs[LENGTH - 101]++;
@@ -133,7 +133,7 @@ class SameLogTest {
     }
 
     private Divergence judge(int ourEnd, int theirEnd) {
-        return new SameLog(
+        return new WalComparison(
                         (from, bytes) -> bytes(ours, oldestOfOurs, from, bytes),
                         (from, bytes) -> bytes(theirs, oldestOfTheirs, from, bytes))
                 .judge(end.apply(new WalPosition(TIMELINE, new Lsn(ourEnd))), new Lsn(BEGINNING), new Lsn(theirEnd));
@@ -142,9 +142,9 @@ class SameLogTest {
     private static Optional<byte[]> bytes(byte[] log, int oldest, WalPosition from, int bytes) {
         assertThat(from.timeline()).isEqualTo(TIMELINE);
         int begin = Math.toIntExact(from.lsn().position());
-        assertThat(begin / SameLog.PAGE_BYTES)
+        assertThat(begin / WalComparison.PAGE_BYTES)
                 .as("all on one page")
-                .isEqualTo((begin + bytes - 1) / SameLog.PAGE_BYTES);
+                .isEqualTo((begin + bytes - 1) / WalComparison.PAGE_BYTES);
         return begin < oldest ? Optional.empty() : Optional.of(Arrays.copyOfRange(log, begin, begin + bytes));
     }
 

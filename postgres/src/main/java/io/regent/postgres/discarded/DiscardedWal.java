@@ -8,9 +8,9 @@ import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.DirectoryTree;
-import io.regent.postgres.divergence.DivergenceExamination;
+import io.regent.postgres.divergence.DivergenceCheck;
 import io.regent.postgres.server.Tools;
-import io.regent.postgres.wal.LogRange;
+import io.regent.postgres.wal.WalRange;
 import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,77 +30,77 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what a rewind or a new copy throws away, so that a commit that never reached another server can still be looked up with
- * {@code pg_waldump}. Each time gets a folder of its own in {@code <data_dir>.discarded}: the segments, and a text that says
- * what they are. The oldest ones go when all together would be larger than the limit.
+ * Saves diverged WAL before a rewind or a reinitialization discards it, so that unreplicated commits can still be inspected with {@code
+ * pg_waldump}. Each occasion gets a subdirectory of {@code <data_dir>.discarded} with the WAL segments and a description. The oldest
+ * subdirectories are deleted to stay within {@code discarded_wal_limit}.
  */
-public record DiscardedLogs(PostgresSettings settings) {
+public record DiscardedWal(PostgresSettings settings) {
 
-    /** What is added to the name of the data directory. */
+    /** The suffix that is appended to the name of the data directory. */
     public static final String ENDING = ".discarded";
 
-    private static final Logger LOG = LoggerFactory.getLogger(DiscardedLogs.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DiscardedWal.class);
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     /**
-     * Keeps what the stopped server here has and the other has not, as far as that can be told.
+     * Saves the WAL of the stopped local server that is not in the other server's history. Does nothing if that range is unknown.
      *
-     * @param why what is about to throw it away
+     * @param operation the operation that is about to discard the WAL
      */
-    public void keepWhatOnlyIsHere(Upstream other, String why) throws InterruptedException {
-        Optional<LogRange> ownLog = switch (new DivergenceExamination(settings).histories(other, Optional.empty())) {
-            case Divergence.Diverged(String _, Optional<LogRange> range) -> range;
-            case Divergence.Irreconcilable(String _, Optional<LogRange> range) -> range;
+    public void saveDivergedWal(Upstream other, String operation) throws InterruptedException {
+        Optional<WalRange> ownLog = switch (new DivergenceCheck(settings).histories(other, Optional.empty())) {
+            case Divergence.Diverged(String _, Optional<WalRange> range) -> range;
+            case Divergence.Irreconcilable(String _, Optional<WalRange> range) -> range;
             case Divergence.Follows _, Divergence.NotKnown _ -> Optional.empty();
         };
         Optional<ControlFields> fields = new Tools(settings).controlFields();
         if (ownLog.isPresent() && fields.isPresent()) {
-            LogRange range = ownLog.get();
+            WalRange range = ownLog.get();
             String contents = Commits.in(range, settings)
                     .map(Commits::toString)
                     .orElse("its commits could not be counted");
-            keep(range, contents, why + " from " + other.name(), fields.get().segmentBytes());
+            keep(range, contents, operation + " from " + other.name(), fields.get().segmentBytes());
         }
     }
 
     /**
-     * Keeps the range, whose files are still in the data directory. What cannot be kept is told in the log, and holds nobody up: a
-     * full disk must not keep a member out of the cluster.
+     * Copies the WAL segments of the range out of the data directory. A failure is only logged: a full disk must not prevent the member
+     * from rejoining the cluster.
      *
-     * @param contents what was committed in it
-     * @param why what is about to throw it away
+     * @param contents a summary of the commits in the range
+     * @param operation the operation that is about to discard the WAL
      */
-    void keep(LogRange range, String contents, String why, int segmentBytes) {
-        LOG.warn("{} discards diverged WAL: {}, {}", why, range, contents);
+    void keep(WalRange range, String contents, String operation, int segmentBytes) {
+        LOG.warn("{} discards diverged WAL: {}, {}", operation, range, contents);
         try {
             List<Path> segments = segments(range, segmentBytes);
             long bytes = (long) segments.size() * segmentBytes;
             boolean fits = bytes <= settings.discardedLogLimit();
-            Path all = settings.dataDir().resolveSibling(settings.dataDir().getFileName() + ENDING);
+            Path root = settings.dataDir().resolveSibling(settings.dataDir().getFileName() + ENDING);
             if (fits) {
-                makeRoomFor(bytes, all);
+                makeRoomFor(bytes, root);
             }
-            Path folder = all.resolve(NAME.format(Instant.now()));
-            Files.createDirectories(folder);
+            Path directory = root.resolve(NAME.format(Instant.now()));
+            Files.createDirectories(directory);
             AtomicFile.write(
-                    folder.resolve("range.txt"),
-                    "%s%n%s%ndiscarded by %s at %s%n".formatted(range, contents, why, Instant.now()),
+                    directory.resolve("range.txt"),
+                    "%s%n%s%ndiscarded by %s at %s%n".formatted(range, contents, operation, Instant.now()),
                     false);
             if (!fits) {
                 LOG.warn("The discarded WAL is not saved: its segments ({} bytes) exceed discarded_wal_limit", bytes);
                 return;
             }
             for (Path segment : segments) {
-                copy(segment, folder.resolve(segment.getFileName()));
+                copy(segment, directory.resolve(segment.getFileName()));
             }
-            LOG.warn("Saved {} discarded WAL segment(s) in {}", segments.size(), folder);
+            LOG.warn("Saved {} discarded WAL segment(s) in {}", segments.size(), directory);
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("Cannot save the discarded WAL: {}", ErrorText.of(e));
         }
     }
 
-    private List<Path> segments(LogRange range, int segmentBytes) throws IOException {
+    private List<Path> segments(WalRange range, int segmentBytes) throws IOException {
         try (Stream<Path> files = Files.list(new DataDirectory(settings.dataDir()).wal())) {
             return files.filter(file -> WalSegment.named(file.getFileName().toString(), segmentBytes)
                             .filter(segment -> range.touches(segment, segmentBytes))
@@ -110,11 +110,11 @@ public record DiscardedLogs(PostgresSettings settings) {
         }
     }
 
-    private void makeRoomFor(long bytes, Path all) throws IOException {
-        Deque<Path> oldestFirst = new ArrayDeque<>(folders(all));
+    private void makeRoomFor(long bytes, Path root) throws IOException {
+        Deque<Path> oldestFirst = new ArrayDeque<>(directories(root));
         long kept = 0;
-        for (Path folder : oldestFirst) {
-            kept += size(folder);
+        for (Path directory : oldestFirst) {
+            kept += size(directory);
         }
         while (!oldestFirst.isEmpty() && kept + bytes > settings.discardedLogLimit()) {
             Path oldest = oldestFirst.removeFirst();
@@ -124,18 +124,18 @@ public record DiscardedLogs(PostgresSettings settings) {
         }
     }
 
-    private static List<Path> folders(Path all) throws IOException {
-        if (!Files.isDirectory(all)) {
+    private static List<Path> directories(Path root) throws IOException {
+        if (!Files.isDirectory(root)) {
             return List.of();
         }
-        try (Stream<Path> folders = Files.list(all)) {
-            return folders.filter(Files::isDirectory).sorted().toList();
+        try (Stream<Path> directories = Files.list(root)) {
+            return directories.filter(Files::isDirectory).sorted().toList();
         }
     }
 
-    private static long size(Path folder) throws IOException {
+    private static long size(Path directory) throws IOException {
         long size = 0;
-        try (var files = Files.newDirectoryStream(folder)) {
+        try (var files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 size += Files.size(file);
             }

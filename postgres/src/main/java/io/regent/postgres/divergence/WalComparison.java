@@ -1,0 +1,96 @@
+package io.regent.postgres.divergence;
+
+import io.regent.postgres.Divergence;
+import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalPosition;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Detects different timelines with the same ID, which arise when two servers are promoted independently. It compares samples of the WAL
+ * byte by byte. The first record of a timeline has a timestamp in microseconds and every record has a CRC, so equal samples come from the
+ * same primary.
+ *
+ * @param local reads the local WAL
+ * @param leader reads the leader's WAL
+ */
+record WalComparison(Reader local, Reader leader) {
+
+    /** The size of a WAL page. */
+    static final int PAGE_BYTES = 8192;
+
+    /** The size of a long WAL page header. Skipping this much after a short header still stops before the CRC of the first record. */
+    private static final int LONGEST_HEADER = 40;
+
+    /** The size of a WAL record header, which ends with the CRC. The first record of a timeline is longer than this. */
+    private static final int RECORD_BYTES = 24;
+
+    /** Reads the WAL of one server. */
+    @FunctionalInterface
+    interface Reader {
+
+        /** The WAL bytes starting at a position; empty unless the server still has all of them. */
+        Optional<byte[]> read(WalPosition from, int bytes);
+    }
+
+    /** A range of LSNs; {@code to} is exclusive. */
+    private record Sample(long from, long to) {
+
+        int bytes() {
+            return Math.toIntExact(to - from);
+        }
+    }
+
+    /**
+     * Compares the first record of the timeline and the last page that both servers have. A sample whose WAL segment has been removed on
+     * either side is skipped.
+     *
+     * @param local the end of the local WAL
+     * @param beginning the first LSN of the timeline
+     * @param leaderEnd the end of the leader's WAL on that timeline
+     * @return {@link Divergence.NotKnown} if no sample differs but the local WAL is ahead of the leader's
+     */
+    Divergence judge(LocalWalEnd local, Lsn beginning, Lsn leaderEnd) {
+        WalPosition end = local.position();
+        long common = Math.min(end.lsn().position(), leaderEnd.position());
+        long begin = beginning.position();
+        if (common <= begin) {
+            return new Divergence.Follows();
+        }
+        for (Sample sample : samples(local, begin, common)) {
+            if (differs(end.timeline(), sample)) {
+                return new Divergence.Irreconcilable(
+                        "the local WAL and the leader's WAL are both on timeline %s, but differ between %s and %s"
+                                .formatted(end.timeline(), new Lsn(sample.from()), new Lsn(sample.to())));
+            }
+        }
+        return end.lsn().isAfter(leaderEnd)
+                ? new Divergence.NotKnown("the local WAL ends at %s, and the leader is still at %s on that timeline"
+                        .formatted(end, leaderEnd))
+                : new Divergence.Follows();
+    }
+
+    private List<Sample> samples(LocalWalEnd local, long begin, long common) {
+        long first = begin % PAGE_BYTES == 0 ? begin + LONGEST_HEADER : begin;
+        long end = Math.min(first + RECORD_BYTES, page(first) + PAGE_BYTES);
+        List<Sample> known = end <= common ? List.of(new Sample(first, end)) : List.of();
+        return local instanceof LocalWalEnd.Recovering
+                ? known
+                : Stream.concat(known.stream(), Stream.of(new Sample(Math.max(begin, page(common - 1)), common)))
+                        .toList();
+    }
+
+    private boolean differs(Timeline timeline, Sample sample) {
+        var from = new WalPosition(timeline, new Lsn(sample.from()));
+        Optional<byte[]> mine = local.read(from, sample.bytes());
+        Optional<byte[]> theirs = mine.isEmpty() ? mine : leader.read(from, sample.bytes());
+        return theirs.isPresent() && !Arrays.equals(mine.orElseThrow(), theirs.orElseThrow());
+    }
+
+    private static long page(long position) {
+        return position / PAGE_BYTES * PAGE_BYTES;
+    }
+}

@@ -76,7 +76,7 @@ class EditConfigTest {
                             .run("edit-config", "demo", "--force", "-p", "io_method=sync")
                             .errors())
                     .contains(
-                            "postgresql.parameters.io_method: PostgreSQL 15 does not know it, it exists in PostgreSQL 18");
+                            "postgresql.parameters.io_method: unknown parameter in PostgreSQL 15, it exists in PostgreSQL 18");
         }
     }
 

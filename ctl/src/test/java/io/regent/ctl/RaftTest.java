@@ -93,7 +93,7 @@ class RaftTest {
         assertThat(run("", "backup", file).output())
                 .isEqualTo("Success: what lasts of all clusters is in " + file + "\n");
         assertThat(Path.of(file)).exists();
-        assertThat(run("", "backup", file).errors()).contains("exists already");
+        assertThat(run("", "backup", file).errors()).contains("already exists");
         assertThat(run("n", "restore", file).errors()).contains("Aborted, nothing was changed");
         assertThat(run("", "restore", file, "--force").output())
                 .contains("Success: the store holds what was in " + file);
@@ -109,7 +109,8 @@ class RaftTest {
         assertThat(run("", "recover").errors()).contains("nothing is to be recovered");
         assertThat(run("", "backup").errors()).contains("the FILE of the backup is missing");
         assertThat(run("", "restore", "/no/such/file").errors()).contains("/no/such/file is not allowed");
-        assertThat(run("", "restore", other.toString(), "--force").errors()).contains("is no backup");
+        assertThat(run("", "restore", other.toString(), "--force").errors())
+                .contains("is not a file written by regentctl raft backup");
         assertThat(new Cli().run("raft", "status").errors()).contains("this configuration has no section raft");
     }
 

@@ -229,7 +229,7 @@ class MainTest {
         assertThat(errors())
                 .contains(file + ":6: error: bootstrap.dcs.postgresql.parameters.wal_level: logicall is not allowed")
                 .containsPattern(
-                        ":6: warning: bootstrap.dcs.postgresql.parameters.work_memm: PostgreSQL [0-9]+ does not know it");
+                        ":6: warning: bootstrap.dcs.postgresql.parameters.work_memm: unknown parameter in PostgreSQL [0-9]+");
     }
 
     @Test

@@ -59,8 +59,8 @@ class PostgresqlSettingsTest {
         assertThat(loaded("postgresql: {parameters: %s}".formatted(parameters.formatted("off")))
                         .warnings())
                 .containsExactly(
-                        "postgresql.parameters.listen_addresses: has no effect, postgresql.listen says it.",
-                        "postgresql.parameters.PORT: has no effect, postgresql.listen says it.",
+                        "postgresql.parameters.listen_addresses: has no effect, postgresql.listen sets it.",
+                        "postgresql.parameters.PORT: has no effect, postgresql.listen sets it.",
                         "postgresql.parameters.cluster_name: has no effect, the agent sets it to the value of scope.",
                         "postgresql.parameters.hot_standby: has no effect, it is always on.",
                         "postgresql.parameters.primary_conninfo: has no effect, the agent manages the replication source and the recovery target.");

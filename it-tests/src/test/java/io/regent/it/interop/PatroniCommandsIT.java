@@ -67,7 +67,7 @@ class PatroniCommandsIT {
                     .ctl("reinit", processCluster.scope(), replica.name(), "--force", "--wait")
                     .orFail();
             processCluster.awaitSettled();
-            assertThat(replica.logText()).contains("Restoring the base backup: since the backup of");
+            assertThat(replica.logText()).contains("Restoring the base backup: since the base backup");
 
             processCluster.switchOver(leader, replica);
             WaitFor.until("Barman to be told", LIMIT, () -> !orders.isEmpty());

@@ -49,7 +49,7 @@ class RejoinIT {
             assertThat(kept.map(folder -> read(folder.resolve("range.txt"))))
                     .singleElement()
                     .asString()
-                    .contains("discarded by a new copy from ");
+                    .contains("discarded by reinitialization from ");
         }
     }
 

@@ -83,7 +83,7 @@ class DisasterRecoveryIT {
         cluster.nodes().forEach(node -> awaitProblem(node, "has base backups"));
         assertThat(host.refusal("--restore")).contains("Stop the agent of pg-1");
         host.node().stop();
-        killAt("ending the recovery", host.words("--restore", "--to", time));
+        killAt("ending recovery", host.words("--restore", "--to", time));
         host.succeeds("--restore", "--to", time);
         assertThat(host.refusal("--restore")).contains("is not empty");
         cluster.startAgents();

@@ -74,7 +74,8 @@ class RestoreIT {
         assertThat(witness).doesNotExist();
         assertThat(restoring.logText(before)).doesNotContain("ERROR");
 
-        assertThat(restored.refusal("--to", "xid:999999")).contains("Transaction 999999 has no commit record in the WAL");
+        assertThat(restored.refusal("--to", "xid:999999"))
+                .contains("Transaction 999999 has no commit record in the WAL");
         assertThat(restored.restore().orFail()).contains("to backup:" + backup, "waits on " + restoring.name());
         assertThat(restored.ctl("list", cluster.scope()).orFail()).contains("waits on " + restoring.name());
         restored.restore("--abort").orFail();
@@ -106,9 +107,11 @@ class RestoreIT {
 
     private void what_cannot_be_reached_is_refused_before_anything_is_touched(String third) throws Exception {
         String started = restored.ask("SELECT pg_postmaster_start_time()::text");
-        assertThat(restored.refusal("--to", "2099-01-01 00:00")).contains("is after the end of the log", "--to latest");
-        assertThat(restored.refusal("--to", "2001-01-01 00:00")).contains("is before the end of the oldest backup");
-        assertThat(restored.refusal("--to", "latest", "--timeline", "9")).contains("knows no timeline 9");
+        assertThat(restored.refusal("--to", "2099-01-01 00:00")).contains("is after the end of the WAL", "--to latest");
+        assertThat(restored.refusal("--to", "2001-01-01 00:00"))
+                .contains("is before the end of the oldest base backup");
+        assertThat(restored.refusal("--to", "latest", "--timeline", "9"))
+                .contains("Timeline 9 is not in the WAL archive");
 
         restored.commit("INSERT INTO steps VALUES (9)");
         String lost = repository.archiveNow();

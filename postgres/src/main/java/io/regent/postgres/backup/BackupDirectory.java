@@ -1,9 +1,9 @@
 package io.regent.postgres.backup;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.DirectoryTree;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgramWords;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.server.Program;
@@ -121,7 +121,8 @@ public record BackupDirectory(
             files.forEach(file -> log.add(file.getFileName().toString()));
             return Optional.of(log);
         } catch (IOException | UncheckedIOException e) {
-            throw new BackupFailure("the WAL archive in %s cannot be read: %s".formatted(archiveDirectory.get(), ErrorText.of(e)), e);
+            throw new BackupFailure(
+                    "the WAL archive in %s cannot be read: %s".formatted(archiveDirectory.get(), ErrorText.of(e)), e);
         }
     }
 

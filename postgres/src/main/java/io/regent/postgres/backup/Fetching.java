@@ -1,9 +1,9 @@
 package io.regent.postgres.backup;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.backup.RelocatingTool.Tablespace;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,8 +47,8 @@ final class Fetching {
     static void complete(String tool, Path directory, Map<Tablespace, Path> locations) throws BackupFailure {
         var data = new DataDirectory(directory);
         if (!data.hasBackupLabel() || !Files.exists(data.file("PG_VERSION"))) {
-            throw new BackupFailure(
-                    "%s exited with code 0, but %s contains no base backup with a backup_label".formatted(tool, directory));
+            throw new BackupFailure("%s exited with code 0, but %s contains no base backup with a backup_label"
+                    .formatted(tool, directory));
         }
         try {
             if (!locations.keySet().stream().map(Tablespace::oid).toList().containsAll(tablespaceOids(directory))) {

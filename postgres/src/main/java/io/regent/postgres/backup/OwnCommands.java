@@ -66,8 +66,8 @@ public record OwnCommands(
 
     @Override
     public void take(BackupOrder order, ProgressMeter.Run run) throws BackupFailure, InterruptedException {
-        List<String> command = backupCommand.orElseThrow(
-                () -> new BackupFailure("backup.backup_command is missing, it must be a command that takes a base backup"));
+        List<String> command = backupCommand.orElseThrow(() ->
+                new BackupFailure("backup.backup_command is missing, it must be a command that takes a base backup"));
         run.phase("running " + command.getFirst());
         ToolHost.LOCAL.work(
                 "backup.backup_command",

@@ -36,7 +36,8 @@ record ToolAnswer(String what, Object value) {
     }
 
     ToolAnswer at(String field) throws BackupFailure {
-        return optional(field).orElseThrow(() -> new BackupFailure("the output of %s has no field '%s'".formatted(what, field)));
+        return optional(field)
+                .orElseThrow(() -> new BackupFailure("the output of %s has no field '%s'".formatted(what, field)));
     }
 
     /** The items of a list; none of anything else. */
@@ -76,7 +77,8 @@ record ToolAnswer(String what, Object value) {
         try {
             return reading.apply(text);
         } catch (RuntimeException e) {
-            throw new BackupFailure("the output of %s has an invalid value in field '%s': '%s'".formatted(what, field, text), e);
+            throw new BackupFailure(
+                    "the output of %s has an invalid value in field '%s': '%s'".formatted(what, field, text), e);
         }
     }
 }

@@ -95,7 +95,8 @@ public record ToolHost(List<String> ssh) {
             if (Thread.interrupted()) {
                 throw new InterruptedException(what);
             }
-            throw new BackupFailure("cannot store the output of %s in a temporary file: %s".formatted(what, ErrorText.of(e)), e);
+            throw new BackupFailure(
+                    "cannot store the output of %s in a temporary file: %s".formatted(what, ErrorText.of(e)), e);
         }
     }
 

@@ -64,7 +64,8 @@ public record SettingsTable(List<String> sources, List<Row> rows) {
     private static SettingsTable read() {
         try (var stream = SettingsTable.class.getResourceAsStream("settings.tsv")) {
             if (stream == null) {
-                throw new IllegalStateException("the catalog of PostgreSQL parameters is missing from this installation of Regent");
+                throw new IllegalStateException(
+                        "the catalog of PostgreSQL parameters is missing from this installation of Regent");
             }
             List<String> lines = new String(stream.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

@@ -1,7 +1,7 @@
 package io.regent.postgres.control;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.PostgresState.HalfDone.Work;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -66,8 +66,9 @@ public record HalfDoneMarker(List<Path> places) {
                 failures.add(ErrorText.of(e));
             }
         }
-        throw new IOException("the data directory was not changed, because the agent cannot write the marker file for an unfinished clone or rewind: "
-                + String.join("; ", failures));
+        throw new IOException(
+                "the data directory was not changed, because the agent cannot write the marker file for an unfinished clone or rewind: "
+                        + String.join("; ", failures));
     }
 
     private static void write(Path place, Work work) throws IOException {

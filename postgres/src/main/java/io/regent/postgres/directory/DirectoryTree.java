@@ -1,8 +1,8 @@
 package io.regent.postgres.directory;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.ReservedArea;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;

@@ -57,8 +57,6 @@ final class Commits {
 
     @Override
     public String toString() {
-        return count == 0
-                ? "it contains no commits"
-                : "it contains %d commits, the last at %s".formatted(count, last);
+        return count == 0 ? "it contains no commits" : "it contains %d commits, the last at %s".formatted(count, last);
     }
 }

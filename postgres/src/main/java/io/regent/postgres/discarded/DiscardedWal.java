@@ -1,6 +1,5 @@
 package io.regent.postgres.discarded;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Upstream;
@@ -9,6 +8,7 @@ import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.divergence.DivergenceCheck;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.wal.WalRange;
 import io.regent.postgres.wal.WalSegment;
@@ -57,10 +57,13 @@ public record DiscardedWal(PostgresSettings settings) {
         Optional<ControlFields> fields = new Tools(settings).controlFields();
         if (ownLog.isPresent() && fields.isPresent()) {
             WalRange range = ownLog.get();
-            String contents = Commits.in(range, settings)
-                    .map(Commits::toString)
-                    .orElse("its commits could not be counted");
-            keep(range, contents, operation + " from " + other.name(), fields.get().segmentBytes());
+            String contents =
+                    Commits.in(range, settings).map(Commits::toString).orElse("its commits could not be counted");
+            keep(
+                    range,
+                    contents,
+                    operation + " from " + other.name(),
+                    fields.get().segmentBytes());
         }
     }
 

@@ -10,12 +10,12 @@ import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.sql.Queries;
 import io.regent.postgres.sql.Readiness;
-import io.regent.postgres.wal.WalRange;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
+import io.regent.postgres.wal.WalRange;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -110,12 +110,14 @@ public record DivergenceCheck(PostgresSettings settings) {
             case Divergence.Diverged(String reason, var _) ->
                 new Divergence.Diverged(
                         reason,
-                        localHistory.flatMap(history -> history.divergencePoint(theirs.history(), end.lsn(), theirs.end()))
+                        localHistory
+                                .flatMap(history -> history.divergencePoint(theirs.history(), end.lsn(), theirs.end()))
                                 .map(common -> new WalRange(common, end)));
             case Divergence.Irreconcilable(String reason, var _) ->
                 new Divergence.Irreconcilable(
                         reason,
-                        localHistory.map(history -> new WalRange(new WalPosition(end.timeline(), history.beginning()), end)));
+                        localHistory.map(
+                                history -> new WalRange(new WalPosition(end.timeline(), history.beginning()), end)));
             case Divergence.Follows _, Divergence.NotKnown _ -> found;
         };
     }
@@ -134,7 +136,8 @@ public record DivergenceCheck(PostgresSettings settings) {
 
     private static Lsn endOf(Timeline timeline, LeaderProbe.Log theirs) {
         return theirs.endOf(timeline)
-                .orElseThrow(() -> new IllegalStateException("WAL that has not diverged must be on a timeline in the leader's history"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "WAL that has not diverged must be on a timeline in the leader's history"));
     }
 
     /** The end of the WAL of a stopped server, according to its control file. */

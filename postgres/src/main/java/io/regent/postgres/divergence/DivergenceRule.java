@@ -23,7 +23,8 @@ final class DivergenceRule {
      */
     static Divergence judge(LocalWalEnd local, Optional<TimelineHistory> localHistory, TimelineHistory leader) {
         Divergence found = byTimelines(local, localHistory, leader);
-        Timeline common = localHistory.flatMap(history -> history.divergencePoint(leader, Lsn.NONE, Lsn.NONE))
+        Timeline common = localHistory
+                .flatMap(history -> history.divergencePoint(leader, Lsn.NONE, Lsn.NONE))
                 .orElse(local.position())
                 .timeline();
         return found instanceof Divergence.Diverged(String reason, var _) && leader.overstates(common)
@@ -33,7 +34,8 @@ final class DivergenceRule {
                 : found;
     }
 
-    private static Divergence byTimelines(LocalWalEnd local, Optional<TimelineHistory> localHistory, TimelineHistory leader) {
+    private static Divergence byTimelines(
+            LocalWalEnd local, Optional<TimelineHistory> localHistory, TimelineHistory leader) {
         WalPosition end = local.position();
         if (leader.current().isBefore(end.timeline())) {
             return diverged(end, "the leader is on the older timeline " + leader.current());
@@ -57,7 +59,8 @@ final class DivergenceRule {
         return switch (local) {
             case LocalWalEnd.Exact _, LocalWalEnd.Recovering _ -> new Divergence.Follows();
             case LocalWalEnd.AtLeast _ ->
-                new Divergence.NotKnown("the local server crashed; the end of its WAL is unknown until crash recovery has run");
+                new Divergence.NotKnown(
+                        "the local server crashed; the end of its WAL is unknown until crash recovery has run");
         };
     }
 

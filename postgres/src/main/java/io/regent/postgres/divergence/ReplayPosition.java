@@ -26,7 +26,8 @@ public record ReplayPosition(Lsn lsn, Optional<Timeline> reportedTimeline) {
      * @return empty if the timeline cannot be determined
      */
     Optional<WalPosition> position(ControlData control, DataDirectory data, int segmentBytes) {
-        return reportedTimeline.or(() -> newest(data, segmentBytes)
+        return reportedTimeline
+                .or(() -> newest(data, segmentBytes)
                         .flatMap(data::history)
                         .flatMap(history -> on(history, control.newestTimeline())))
                 .map(timeline -> new WalPosition(timeline, lsn));

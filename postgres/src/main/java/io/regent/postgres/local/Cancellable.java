@@ -1,7 +1,7 @@
 package io.regent.postgres.local;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Outcome;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;

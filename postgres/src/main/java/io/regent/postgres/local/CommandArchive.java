@@ -1,6 +1,5 @@
 package io.regent.postgres.local;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.LogArchive;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
@@ -9,6 +8,7 @@ import io.regent.postgres.control.CloneMarker;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.ArchiveComplaint;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;

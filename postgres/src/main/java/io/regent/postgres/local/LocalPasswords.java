@@ -89,7 +89,8 @@ record LocalPasswords(PostgresSettings settings, Optional<Upstream> upstream) im
         Optional<String> next = credentials.flatMap(Credentials::nextPassword).filter(wanted::isOf);
         Optional<String> user = credentials.flatMap(Credentials::username);
         if (next.isEmpty()) {
-            return new Outcome.Failed("next_password for %s is missing or different on this member".formatted(role.word()));
+            return new Outcome.Failed(
+                    "next_password for %s is missing or different on this member".formatted(role.word()));
         }
         if (user.isEmpty()) {
             return new Outcome.Failed("postgresql.authentication.%s has no username".formatted(role.word()));

@@ -1,6 +1,5 @@
 package io.regent.postgres.local;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.BootstrapPlan;
 import io.regent.postgres.ClonePlan;
 import io.regent.postgres.CommitQueue;
@@ -33,6 +32,7 @@ import io.regent.postgres.control.Volumes;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.directory.SlotDirectories;
 import io.regent.postgres.divergence.DivergenceCheck;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.progress.ReplayTitle;
@@ -185,8 +185,11 @@ public final class LocalPostgres implements Postgres {
             Outcome promoted = prepared().control().promote(timeout);
             if (promoted instanceof Outcome.Done && !settings.forRoles().isEmpty()) {
                 Outcome configured = Cancellable.work(() -> roleConfiguration.writeAndReload(settings));
-                if (configured instanceof Outcome.Failed(String reason)) { LOG.warn("Cannot apply the primary's configuration after the promotion: {}", reason); }
-else if (configured instanceof Outcome.Done) { LOG.info("Applied the primary's configuration after the promotion"); }
+                if (configured instanceof Outcome.Failed(String reason)) {
+                    LOG.warn("Cannot apply the primary's configuration after the promotion: {}", reason);
+                } else if (configured instanceof Outcome.Done) {
+                    LOG.info("Applied the primary's configuration after the promotion");
+                }
             }
             return promoted;
         });
@@ -394,8 +397,7 @@ else if (configured instanceof Outcome.Done) { LOG.info("Applied the primary's c
 
     @Override
     public Divergence examineDivergence(Upstream leader) {
-        return Cancellable.look(
-                        () -> Optional.of(new DivergenceCheck(settings).compareWith(leader, process.isAlive())))
+        return Cancellable.look(() -> Optional.of(new DivergenceCheck(settings).compareWith(leader, process.isAlive())))
                 .orElseGet(() -> new Divergence.NotKnown("the divergence check was cancelled"));
     }
 
@@ -524,7 +526,9 @@ else if (configured instanceof Outcome.Done) { LOG.info("Applied the primary's c
         Map<String, Integer> needed =
                 new Tools(settings).control().map(ControlData::settings).orElse(Map.of());
         if (Queries.resumeReplayFor(settings, needed)) {
-            LOG.info("Resumed WAL replay, which PostgreSQL had paused because of insufficient parameter settings. The control file requires {}", needed);
+            LOG.info(
+                    "Resumed WAL replay, which PostgreSQL had paused because of insufficient parameter settings. The control file requires {}",
+                    needed);
         }
         return new Outcome.Done();
     }

@@ -80,7 +80,8 @@ final class NewCopy {
             return new Outcome.Failed(refusal.get());
         }
         if (!OrphanedPrograms.end(settings.dataDir())) {
-            return new Outcome.Failed("a program started by a previous agent process is still writing to " + settings.dataDir());
+            return new Outcome.Failed(
+                    "a program started by a previous agent process is still writing to " + settings.dataDir());
         }
         if (source.isPresent()) {
             List<Credentials> roles = List.of(settings.authentication().replication());

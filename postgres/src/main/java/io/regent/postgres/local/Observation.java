@@ -114,7 +114,10 @@ final class Observation {
     private PostgresState withoutPostmaster(PostgresSettings settings, DataDirectory data) throws InterruptedException {
         int orphans = process.endOrphans();
         if (orphans > 0) {
-            LOG.warn("Terminated {} orphaned PostgreSQL processes of {}: their postmaster has exited", orphans, settings.dataDir());
+            LOG.warn(
+                    "Terminated {} orphaned PostgreSQL processes of {}: their postmaster has exited",
+                    orphans,
+                    settings.dataDir());
         }
         ConditionWait.of(A_MOMENT)
                 .await(() ->
@@ -125,7 +128,11 @@ final class Observation {
         }
         return process.isGone()
                 ? stopped(settings)
-                : silent(settings, OptionalLong.empty(), "the postmaster has exited, but its child processes are still running", false);
+                : silent(
+                        settings,
+                        OptionalLong.empty(),
+                        "the postmaster has exited, but its child processes are still running",
+                        false);
     }
 
     private static PostgresState stopped(PostgresSettings settings) throws InterruptedException {
@@ -184,10 +191,8 @@ final class Observation {
                         "postgresql.data_dir: the control file of %s is damaged (checksum mismatch); reinitialize the member with regentctl reinit"
                                 .formatted(settings.dataDir()));
             case ControlAnswer.Silent(String reason) ->
-                new PostgresState.UnreadableData(
-                        "postgresql.bin_dir: cannot inspect %s, because %s cannot be used: %s"
-                                .formatted(
-                                        settings.dataDir(), settings.programs().command("pg_controldata"), reason));
+                new PostgresState.UnreadableData("postgresql.bin_dir: cannot inspect %s, because %s cannot be used: %s"
+                        .formatted(settings.dataDir(), settings.programs().command("pg_controldata"), reason));
         };
     }
 }

@@ -1,6 +1,5 @@
 package io.regent.postgres.local;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.catalogue.SettingsTable;
@@ -8,6 +7,7 @@ import io.regent.postgres.control.CloneMarker;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.HalfDoneMarker;
 import io.regent.postgres.directory.ConfigurationFiles;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.parameters.ControlledParameters;
 import io.regent.postgres.parameters.ServerSetting;
 import io.regent.postgres.parameters.SettingsCatalogue;
@@ -76,8 +76,9 @@ record PreparedSettings(
     /** Why no server may be started on the data; empty when one may. */
     Optional<Outcome> refusal() {
         return marker().work()
-                .map(work -> new Outcome.Failed("the data directory contains an unfinished %s, so PostgreSQL must not be started"
-                        .formatted(work.name().toLowerCase(Locale.ROOT))));
+                .map(work -> new Outcome.Failed(
+                        "the data directory contains an unfinished %s, so PostgreSQL must not be started"
+                                .formatted(work.name().toLowerCase(Locale.ROOT))));
     }
 
     private static Map<String, String> usable(
@@ -105,8 +106,8 @@ record PreparedSettings(
 
     private static int supported(String place, String version) throws Unusable {
         return MajorVersion.supported(version)
-                .orElseThrow(
-                        () -> new Unusable("%s belongs to PostgreSQL %s, which is not supported; the oldest supported version is %s"
+                .orElseThrow(() -> new Unusable(
+                        "%s belongs to PostgreSQL %s, which is not supported; the oldest supported version is %s"
                                 .formatted(place, version, MajorVersion.OLDEST)));
     }
 }

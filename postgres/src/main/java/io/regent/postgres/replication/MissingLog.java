@@ -1,10 +1,10 @@
 package io.regent.postgres.replication;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.SpareLog;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import java.io.IOException;

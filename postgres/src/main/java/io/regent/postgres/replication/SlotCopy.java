@@ -1,12 +1,12 @@
 package io.regent.postgres.replication;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.SpareLog;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import io.regent.postgres.wal.Lsn;
@@ -95,7 +95,8 @@ public record SlotCopy(PostgresSettings settings) {
     /** The leader makes a slot anew that reads something else than it should. */
     private static Optional<String> mismatch(Source source, Map<String, Decoder> wanted, boolean isOurs) {
         if (!source.decoder().equals(wanted.get(source.name()))) {
-            return Optional.of("differs on the leader, where it has database %s and plugin %s".formatted(source.decoder().database(), source.decoder().plugin()));
+            return Optional.of("differs on the leader, where it has database %s and plugin %s"
+                    .formatted(source.decoder().database(), source.decoder().plugin()));
         }
         return isOurs ? Optional.empty() : Optional.of("is a failover slot, which PostgreSQL synchronizes itself");
     }

@@ -1,7 +1,7 @@
 package io.regent.postgres.restore;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.backup.BackupFailure;
+import io.regent.postgres.error.ErrorText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;

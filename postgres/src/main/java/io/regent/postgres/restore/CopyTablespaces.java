@@ -26,7 +26,7 @@ record CopyTablespaces(PostgresSettings live, BackupTool tool) {
         }
         if (!(tool instanceof RelocatingTool relocating)) {
             throw new RestoreFailure(
-                    "Backup %s has tablespaces, which Regent cannot relocate with %s. See \"Restore by hand\" in the manual"
+                    "Backup %s has tablespaces, which Regent cannot relocate with %s. See \"Restore by hand\" in docs/restore-reference.md"
                             .formatted(backup.name(), tool.name()));
         }
         Map<String, Path> own = Links.in(live.dataDir()).tablespaces();
@@ -38,7 +38,7 @@ record CopyTablespaces(PostgresSettings live, BackupTool tool) {
                     .orElseThrow(
                             () -> new RestoreFailure(
                                     subject
-                                            + " has no location: this member lacks it, and a plain-format backup does not record it. See \"Restore by hand\" in the manual"));
+                                            + " has no location: this member lacks it, and a plain-format backup does not record it. See \"Restore by hand\" in docs/restore-reference.md"));
             Optional<String> problem = locations.containsValue(location)
                     ? Optional.of("another tablespace needs too. Choose another member with --member")
                     : own.containsValue(location) ? Optional.empty() : problem(location);
@@ -57,7 +57,7 @@ record CopyTablespaces(PostgresSettings live, BackupTool tool) {
             return Optional.of("is not a writable directory. Create it on every member, owned by the agent's user");
         }
         if (location.toRealPath().startsWith(DataPlace.of(live.dataDir()).path())) {
-            return Optional.of("is inside data_dir. See \"Restore by hand\" in the manual");
+            return Optional.of("is inside data_dir. See \"Restore by hand\" in docs/restore-reference.md");
         }
         return TablespaceLinks.filesIn(
                         location, ServerVersion.installed(live).orElse("").replaceFirst("\\D.*", ""))

@@ -124,10 +124,12 @@ public final class DataExchange {
         if (!isSwapped(id)) {
             place.reunite(folder.data());
             if (sealedAt(id).isEmpty() || new DataDirectory(folder.data()).content() != DataDirectory.Content.CLUSTER) {
-                throw new RestoreFailure("There is no finished restored copy for restore %s in %s".formatted(id, folder.path()));
+                throw new RestoreFailure(
+                        "There is no finished restored copy for restore %s in %s".formatted(id, folder.path()));
             }
             if (!place.isVacant() || halfDone().work().isPresent()) {
-                throw new RestoreFailure("%s is not empty. Check whether the cluster was resumed during the restore".formatted(place.path()));
+                throw new RestoreFailure("%s is not empty. Check whether the cluster was resumed during the restore"
+                        .formatted(place.path()));
             }
             takeConfigurationOver(id);
             new WalLink(folder.data()).takeOverFrom(place.path());

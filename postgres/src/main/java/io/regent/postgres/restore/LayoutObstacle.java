@@ -20,7 +20,8 @@ final class LayoutObstacle {
         Path data = place.path();
         Path parent = data.resolveSibling(".").normalize();
         if (!place.isMountPoint() && !Files.isWritable(parent)) {
-            return Optional.of("The agent has no write permission in %s, the parent of its data directory".formatted(parent));
+            return Optional.of(
+                    "The agent has no write permission in %s, the parent of its data directory".formatted(parent));
         }
         Path lostAndFound = data.resolve("lost+found");
         if (Files.exists(lostAndFound) && !Files.isReadable(lostAndFound)) {
@@ -52,7 +53,8 @@ final class LayoutObstacle {
 
     private static Optional<String> ofLink(Path link, Path data) throws IOException {
         if (!Files.isDirectory(link)) {
-            return Optional.of("%s does not point to a directory. Mount its volume, or create the directory".formatted(link));
+            return Optional.of(
+                    "%s does not point to a directory. Mount its volume, or create the directory".formatted(link));
         }
         Path target = link.toRealPath();
         if (target.startsWith(data)) {

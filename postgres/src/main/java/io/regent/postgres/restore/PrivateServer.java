@@ -217,7 +217,8 @@ final class PrivateServer {
     void stop(StopMode mode) throws IOException, InterruptedException, RestoreFailure {
         Optional<Path> socket = socket().filter(directory -> !directory.equals(folder.path()));
         if (new ServerControl(own, process).stop(mode, NO_LIMIT, _ -> {}) instanceof Outcome.Failed(String reason)) {
-            throw new RestoreFailure("Cannot stop PostgreSQL on the restored copy %s: %s".formatted(folder.data(), reason));
+            throw new RestoreFailure(
+                    "Cannot stop PostgreSQL on the restored copy %s: %s".formatted(folder.data(), reason));
         }
         if (socket.isPresent() && FileMoves.entries(socket.get()).isEmpty()) {
             Files.deleteIfExists(socket.get());

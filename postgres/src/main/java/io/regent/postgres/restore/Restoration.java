@@ -190,8 +190,9 @@ public final class Restoration {
             copy.stop();
             ControlData control = copy.control();
             if (control.state() != ControlData.State.SHUT_DOWN || !isOnNewTimeline(wish)) {
-                throw new RestoreFailure("The restored copy is %s on timeline %s, but should be shut down on a new timeline"
-                        .formatted(control.state().text(), control.timeline()));
+                throw new RestoreFailure(
+                        "The restored copy is %s on timeline %s, but should be shut down on a new timeline"
+                                .formatted(control.state().text(), control.timeline()));
             }
             save(state().sealedAt(control.checkpoint().toString()));
         }
@@ -351,7 +352,8 @@ public final class Restoration {
         String name = plan.backup().name();
         if (!copy.fetch(listed(name), wish.system()).equals(name)) {
             throw new RestoreFailure(
-                    "%s restored a different base backup than before. Repeat the command with the recovery target".formatted(tool.name()));
+                    "%s restored a different base backup than before. Repeat the command with the recovery target"
+                            .formatted(tool.name()));
         }
     }
 

@@ -84,8 +84,8 @@ final class RestoreCopy {
         }
         SystemIdentifier system = control().system();
         if (cluster.filter(ours -> !ours.equals(system)).isPresent()) {
-            throw new RestoreFailure(
-                    "The base backup has the system identifier %s, but this cluster has %s".formatted(system, cluster.get()));
+            throw new RestoreFailure("The base backup has the system identifier %s, but this cluster has %s"
+                    .formatted(system, cluster.get()));
         }
         FileMoves.copy(data.file("backup_label"), folder.label());
         server.prepare();
@@ -189,7 +189,9 @@ final class RestoreCopy {
         boolean ended = ConditionWait.of(TO_END)
                 .await(() -> Optional.of(server).filter(looked -> !looked.isAlive()))
                 .isPresent();
-        return ended ? server.ended() : new RestoreFailure("A query on the restored copy failed: " + refusal.getMessage());
+        return ended
+                ? server.ended()
+                : new RestoreFailure("A query on the restored copy failed: " + refusal.getMessage());
     }
 
     /** Leaves recovery at the stop, and the server stopped: the control file tells of a new timeline with the first checkpoint on it. */

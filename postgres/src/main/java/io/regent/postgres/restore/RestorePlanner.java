@@ -75,7 +75,7 @@ record RestorePlanner(
                 .map(backup -> " Or to the next base backup, or later: --to backup:%s.".formatted(backup.name()))
                 .orElse("");
         throw new RestoreFailure(
-                "The WAL between backup %s and the target has a CREATE TABLESPACE, whose replay would write into the live location %s. Restore to before it: --to %s.%s For this target see \"Restore by hand\" in the manual"
+                "The WAL between backup %s and the target has a CREATE TABLESPACE, whose replay would write into the live location %s. Restore to before it: --to %s.%s For this target see \"Restore by hand\" in docs/restore-reference.md"
                         .formatted(
                                 found.backup().name(),
                                 created.location(),
@@ -304,7 +304,8 @@ record RestorePlanner(
                 "The recovery target %s is after the end of the WAL"
                                 .formatted(wish.target().text())
                         + where;
-            case Transaction(long xid, boolean _) -> "Transaction %d has no commit record in the WAL".formatted(xid) + where;
+            case Transaction(long xid, boolean _) ->
+                "Transaction %d has no commit record in the WAL".formatted(xid) + where;
             case RestorePoint(String name) -> "There is no restore point '%s' in the WAL".formatted(name) + where;
             case EndOfBackup _, Latest _ ->
                 "The WAL that the base backup needs cannot be fetched from the archive. Check that restore_command works on this member";

@@ -94,8 +94,7 @@ public record StandaloneRestore(String id, PostgresSettings settings, BackupTool
         RestorePlan plan = restoration.restore(checked.wish()).plan();
         restoration.seal(checked.wish());
         if (checked.plan().stop().lsn().isAfter(plan.stop().lsn())) {
-            throw new RestoreFailure(
-                    "The WAL archive returned less WAL than during the check. Repeat the command");
+            throw new RestoreFailure("The WAL archive returned less WAL than during the check. Repeat the command");
         }
         return plan;
     }

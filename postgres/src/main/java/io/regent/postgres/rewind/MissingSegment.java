@@ -41,7 +41,8 @@ final class MissingSegment {
      */
     static boolean fetch(String segment, String command, Path dataDir) throws InterruptedException {
         Path wal = new DataDirectory(dataDir).wal();
-        String filledIn = PLACEHOLDER.matcher(command)
+        String filledIn = PLACEHOLDER
+                .matcher(command)
                 .replaceAll(placeholder -> Matcher.quoteReplacement(
                         switch (placeholder.group()) {
                             case "%p" ->

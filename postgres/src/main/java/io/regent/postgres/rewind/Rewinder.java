@@ -68,7 +68,9 @@ public record Rewinder(
     public Outcome run(Upstream leader, List<String> extraArguments) throws IOException, InterruptedException {
         if (marker.work().isEmpty()) {
             Program.Result dryRun = rewind(
-                    leader, Stream.concat(extraArguments.stream(), Stream.of("--dry-run")).toList());
+                    leader,
+                    Stream.concat(extraArguments.stream(), Stream.of("--dry-run"))
+                            .toList());
             if (!dryRun.succeeded()) {
                 return failed(leader, dryRun);
             }
@@ -105,7 +107,8 @@ public record Rewinder(
         var deletes = new AtomicBoolean();
         Program.Result listed = runOnce(
                 leader,
-                Stream.concat(extraArguments.stream(), Stream.of("--dry-run", "--debug")).toList(),
+                Stream.concat(extraArguments.stream(), Stream.of("--dry-run", "--debug"))
+                        .toList(),
                 line -> {
                     if (line.contains(ReservedArea.NAME) && line.contains("(REMOVE)")) {
                         deletes.set(true);

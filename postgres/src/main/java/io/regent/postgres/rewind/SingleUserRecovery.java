@@ -32,7 +32,8 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
      */
     public Outcome run() throws IOException, InterruptedException {
         if (new DataDirectory(settings.dataDir()).hasBackupLabel()) {
-            return new Outcome.Impossible("crash recovery in single-user mode is not possible: the data directory has a backup_label");
+            return new Outcome.Impossible(
+                    "crash recovery in single-user mode is not possible: the data directory has a backup_label");
         }
         Files.deleteIfExists(new DataDirectory(settings.dataDir()).file("postmaster.pid"));
         files.signalPrimary();

@@ -15,8 +15,6 @@ public final class ArchiveComplaint {
     /** The server puts two blanks after the severity, and a tab before the further lines of a message; tools do neither. */
     private static final Pattern OF_THE_SERVER = Pattern.compile("\t.*|.*\\b[A-Z]+[1-5]?:  .*");
 
-    
-
     private static final int LINES = 4;
 
     private ArchiveComplaint() {}
@@ -51,8 +49,9 @@ public final class ArchiveComplaint {
 
     /** The last lines that a tool has printed, without the hints and diagnostics that would crowd its error out. */
     private static String reason(List<String> printed) {
-        List<String> said = StackTraces.removeFrom(printed).stream().map(String::strip)
-                .filter(line ->  !line.contains("INFO: ") && !line.startsWith("HINT: "))
+        List<String> said = StackTraces.removeFrom(printed).stream()
+                .map(String::strip)
+                .filter(line -> !line.contains("INFO: ") && !line.startsWith("HINT: "))
                 .toList();
         return String.join("; ", said.subList(Math.max(0, said.size() - LINES), said.size()));
     }

@@ -30,17 +30,17 @@ public final class Complaint {
             + "entering standby mode|redo .*|consistent recovery state reached .*|restored log file .*|started streaming WAL .*|"
             + "logical decoding is (en|dis)abled .*|checkpoint (starting|complete).*|shutting down.*|"
             + "starting (archive|backup|point-in-time) recovery.*|completed backup recovery .*|"
-+ "restartpoint (starting|complete).*|recovery restart point .*|"
-+ "redirecting log output .*|(starting|ending) log output .*";
+            + "restartpoint (starting|complete).*|recovery restart point .*|"
+            + "redirecting log output .*|(starting|ending) log output .*";
 
     /** What follows from an end and does not tell the cause. */
     private static final String CONSEQUENCE = "startup process .* exited with exit code 1|"
             + "aborting startup due to startup process failure|terminating any other active server processes|"
-+ "terminating .* due to administrator command|terminating connection .*";
+            + "terminating .* due to administrator command|terminating connection .*";
 
     /** What clients do. It may hold secrets, and a complaint is shown to everybody. */
     private static final String CLIENTS = "statement: .*|execute .*|duration: .*|(dis)?connection.*|automatic .*|"
-+ "\\w+ authentication failed for user .*|no pg_hba.conf entry .*|sorry, too many clients already";
+            + "\\w+ authentication failed for user .*|no pg_hba.conf entry .*|sorry, too many clients already";
 
     private static final Pattern ROUTINE = Pattern.compile(LIFE + "|" + CONSEQUENCE + "|" + CLIENTS);
 
@@ -66,25 +66,32 @@ public final class Complaint {
             };
             if (belongsToComplaint) {
                 String text = message.group(1) + ": " + message.group(2);
-complaints.add(message.group(1).matches("DETAIL|HINT") ? complaints.removeLast() + "; " + text : text);
+                complaints.add(message.group(1).matches("DETAIL|HINT") ? complaints.removeLast() + "; " + text : text);
             }
         }
         // Of a repeated message the last occurrence counts, because it is nearest to the exit.
-List<String> distinct = complaints.reversed().stream().distinct().toList().reversed();
-return String.join("; ", distinct.isEmpty() ? last(PARTS, besides) : aroundFatal(distinct));
-}
+        List<String> distinct =
+                complaints.reversed().stream().distinct().toList().reversed();
+        return String.join("; ", distinct.isEmpty() ? last(PARTS, besides) : aroundFatal(distinct));
+    }
 
-private static List<String> aroundFatal(List<String> messages) {
-List<String> fatal = last(FATAL_MESSAGES, messages.stream().filter(message -> message.startsWith("FATAL") || message.startsWith("PANIC")).toList());
-if (fatal.isEmpty()) { return last(PARTS, messages); }
-int at = messages.indexOf(fatal.getLast());
-var reported = new HashSet<>(fatal);
-reported.addAll(last(PRECEDING_MESSAGES, messages.subList(0, at)));
-messages.stream().skip(at + 1L).filter(EXIT.asPredicate()).findFirst().ifPresent(reported::add);
-return messages.stream().filter(reported::contains).toList();
-}
+    private static List<String> aroundFatal(List<String> messages) {
+        List<String> fatal = last(
+                FATAL_MESSAGES,
+                messages.stream()
+                        .filter(message -> message.startsWith("FATAL") || message.startsWith("PANIC"))
+                        .toList());
+        if (fatal.isEmpty()) {
+            return last(PARTS, messages);
+        }
+        int at = messages.indexOf(fatal.getLast());
+        var reported = new HashSet<>(fatal);
+        reported.addAll(last(PRECEDING_MESSAGES, messages.subList(0, at)));
+        messages.stream().skip(at + 1L).filter(EXIT.asPredicate()).findFirst().ifPresent(reported::add);
+        return messages.stream().filter(reported::contains).toList();
+    }
 
-private static List<String> last(int count, List<String> parts) {
-return parts.subList(Math.max(0, parts.size() - count), parts.size());
-}
+    private static List<String> last(int count, List<String> parts) {
+        return parts.subList(Math.max(0, parts.size() - count), parts.size());
+    }
 }

@@ -64,9 +64,16 @@ public record Program(
 
         /** The exit code and the last lines of output, without stack traces and without statements that contain a password. */
         public String lastWords() {
-            List<String> lines = StackTraces.removeFrom((errors.isBlank() ? output : errors).strip().lines().toList()).stream().filter(line -> !SETS_PASSWORD.matcher(line).find()).toList();
+            List<String> lines =
+                    StackTraces.removeFrom((errors.isBlank() ? output : errors)
+                                    .strip()
+                                    .lines()
+                                    .toList())
+                            .stream()
+                            .filter(line -> !SETS_PASSWORD.matcher(line).find())
+                            .toList();
             String reason = String.join("; ", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
-return "exit code %d: %s".formatted(exitCode, reason);
+            return "exit code %d: %s".formatted(exitCode, reason);
         }
     }
 

@@ -81,7 +81,8 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                 return isReady(file.get()) ? Optional.of(new Outcome.Done()) : Optional.empty();
             }
             return ended
-                    ? Optional.of(new Outcome.Failed("PostgreSQL exited during startup: " + log().complaintSince(logStart)))
+                    ? Optional.of(
+                            new Outcome.Failed("PostgreSQL exited during startup: " + log().complaintSince(logStart)))
                     : Optional.empty();
         });
         if (outcome.isEmpty()) {
@@ -226,7 +227,9 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
             }
             if (moment.isOver() || !process.titles().stream().allMatch(ProcessTitle::isAuxiliary)) {
                 if (!told) {
-                    LOG.warn("Terminating orphaned PostgreSQL processes of {}: their postmaster has exited", settings.dataDir());
+                    LOG.warn(
+                            "Terminating orphaned PostgreSQL processes of {}: their postmaster has exited",
+                            settings.dataDir());
                     told = true;
                 }
                 process.signal(Signal.KILL);

@@ -33,7 +33,8 @@ final class StackTraces {
         var kept = new ArrayList<String>();
         boolean inTrace = false;
         for (String line : lines) {
-            inTrace = inTrace && (C_FRAME.matcher(line).matches() || RULE.matcher(line).matches());
+            inTrace = inTrace
+                    && (C_FRAME.matcher(line).matches() || RULE.matcher(line).matches());
             if (line.strip().equalsIgnoreCase("stack trace:")) {
                 removePreamble(kept);
                 inTrace = true;

@@ -73,7 +73,8 @@ public record Tools(PostgresSettings settings) {
                 .run();
         return Optional.of(ServerVersion.parse(result.output()).orElse("an unknown version"))
                 .filter(program -> !program.equals(data) && !program.startsWith(data + "."))
-                .map(program -> "it belongs to PostgreSQL %s, but the data directory to PostgreSQL %s".formatted(program, data));
+                .map(program -> "it belongs to PostgreSQL %s, but the data directory to PostgreSQL %s"
+                        .formatted(program, data));
     }
 
     /** The fields of {@code pg_controldata}; empty when they are not known. */

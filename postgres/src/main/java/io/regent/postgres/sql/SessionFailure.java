@@ -1,8 +1,8 @@
 package io.regent.postgres.sql;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.LoginFailure;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.error.ErrorText;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -73,10 +73,7 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
     }
 
     private static SessionFailure advised(LoginFailure kind, Throwable cause, String settings) {
-        String said = ErrorText.of(cause)
-                .strip()
-                .replaceAll("\\s+", " ")
-                .replaceFirst("\\.$", "");
+        String said = ErrorText.of(cause).strip().replaceAll("\\s+", " ").replaceFirst("\\.$", "");
         return new SessionFailure(Optional.of(kind), "%s. Check %s".formatted(said, settings));
     }
 

@@ -92,7 +92,9 @@ public final class Slots {
             case SlotChange.CreateLogical(String name, Decoder decoder) -> create(name, decoder);
             case SlotChange.Drop(String name) -> {
                 drop(sqlSession, name);
-                LOG.info("Dropped the inactive replication slot {}. To keep a slot that Regent does not manage, list it in ignore_slots", name);
+                LOG.info(
+                        "Dropped the inactive replication slot {}. To keep a slot that Regent does not manage, list it in ignore_slots",
+                        name);
             }
             case SlotChange.Advance(String name, Lsn to) -> advance(sqlSession, name, to);
             case SlotChange.AdvanceLogical advance -> advance(advance);

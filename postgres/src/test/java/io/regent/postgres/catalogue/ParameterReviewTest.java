@@ -46,7 +46,7 @@ class ParameterReviewTest {
         assertThat(ParameterReview.of(Map.of("io_method", "sync"), 15).warnings())
                 .singleElement()
                 .asString()
-                .contains("it belongs to PostgreSQL 18 and later");
+                .contains("it exists in PostgreSQL 18 and later");
     }
 
     @Test
@@ -56,6 +56,6 @@ class ParameterReviewTest {
         assertThat(ParameterReview.inAnyVersion(Map.of("work_memm", 1)).warnings())
                 .singleElement()
                 .asString()
-                .contains("does not know it; it is ignored");
+                .contains("unknown parameter in PostgreSQL", "; it is ignored");
     }
 }

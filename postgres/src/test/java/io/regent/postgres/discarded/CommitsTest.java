@@ -19,7 +19,7 @@ class CommitsTest {
         commits.countIfCommit(RECORD + "desc: ABORT 2026-12-20 04:38:41.000000 UTC");
         commits.countIfCommit(RECORD + "desc: COMMIT 2026-12-20 04:38:42.654321 UTC; inval msgs: catcache 51");
 
-        assertThat(commits).hasToString("2 commits are in it, the last of 2026-12-20 04:38:42.654321 UTC");
+        assertThat(commits).hasToString("it contains 2 commits, the last at 2026-12-20 04:38:42.654321 UTC");
     }
 
     @Test

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SampleSettings;
-import io.regent.postgres.wal.WalRange;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
+import io.regent.postgres.wal.WalRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,13 +39,13 @@ class DiscardedWalTest {
 
     @Test
     void the_segments_of_the_range_are_kept_with_a_text_that_says_what_they_are() throws IOException {
-        logs(2 * SEGMENT).keep(range("0/400100", "0/600000"), "3 commits", "a new copy from pg-2", SEGMENT);
+        logs(2 * SEGMENT).keep(range("0/400100", "0/600000"), "3 commits", "reinitialization from pg-2", SEGMENT);
 
         Path kept = kept().getFirst();
         assertThat(names(kept)).containsExactly("000000010000000000000004", "000000010000000000000005", "range.txt");
         assertThat(Files.readString(kept.resolve("range.txt")))
                 .startsWith("2096896 bytes from 0/400100 on timeline 1 to 0/600000 on timeline 1\n3 commits\n"
-                        + "discarded by a new copy from pg-2 at 20");
+                        + "discarded by reinitialization from pg-2 at 20");
         assertThat(Files.getPosixFilePermissions(kept.resolve("range.txt")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }

@@ -75,8 +75,8 @@ class DivergenceRuleTest {
     void a_timeline_of_the_same_number_that_began_elsewhere_is_another_one() {
         assertThat(DivergenceRule.judge(exact(3, "0/5000100"), past(3, "0/4FFFF00"), LEADER))
                 .isEqualTo(new Divergence.Irreconcilable(
-                        "the local WAL ends at 0/5000100 on timeline 3, and the leader came to"
-                                + " timeline 3 another way"));
+                        "the local WAL ends at 0/5000100 on timeline 3, and the leader has a different history for"
+                                + " timeline 3"));
         assertThat(DivergenceRule.judge(exact(3, "0/5000100"), past(3, "0/5000000"), LEADER))
                 .isEqualTo(new Divergence.Follows());
     }

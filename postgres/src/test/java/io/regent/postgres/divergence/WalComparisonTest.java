@@ -39,9 +39,8 @@ class WalComparisonTest {
         theirs[BEGINNING + 20]++;
 
         assertThat(judge(LENGTH - 100, LENGTH))
-                .isEqualTo(new Divergence.Irreconcilable(
-                        "the local log of timeline 3 is not the leader's log of that number:"
-                                + " they differ between 0/3E8 and 0/400"));
+                .isEqualTo(new Divergence.Irreconcilable("the local WAL and the leader's WAL are both on timeline 3,"
+                        + " but differ between 0/3E8 and 0/400"));
     }
 
     @Test

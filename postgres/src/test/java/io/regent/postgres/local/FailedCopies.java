@@ -88,7 +88,7 @@ final class FailedCopies {
             assertThat(copy.stateOf(upstream())).as("a refused login").isEqualTo(RemoteState.UP);
             assertThat(copy.refusal(upstream(), FIRST_SEGMENT))
                     .hasValueSatisfying(
-                            reason -> assertThat(reason).startsWith("a says: FATAL: password authentication failed"));
+                            reason -> assertThat(reason).startsWith("a: FATAL: password authentication failed"));
             run("ALTER ROLE replicator PASSWORD '%s'".formatted(LocalServerSettings.CANARY.replace("'", "''")));
 
             assertThat(copy.stateOf(upstream())).isEqualTo(RemoteState.UP);
@@ -122,9 +122,11 @@ final class FailedCopies {
         assertThat(slot().restartLsn()).isPresent();
         try (var standby = LocalPostgres.of(settings)) {
             assertThat(standby.refusal(upstream(), FIRST_SEGMENT))
-                    .hasValueSatisfying(reason -> assertThat(reason)
-                            .contains("requested WAL segment 000000010000000000000001 has already been removed")
-                            .endsWith("; provide the missing WAL with restore_command, or reinitialize the replica with regentctl reinit"));
+                    .hasValueSatisfying(
+                            reason -> assertThat(reason)
+                                    .contains("requested WAL segment 000000010000000000000001 has already been removed")
+                                    .endsWith(
+                                            "; provide the missing WAL with restore_command, or reinitialize the replica with regentctl reinit"));
             WalPosition end = Watching.await(primary, running -> true).position();
             assertThat(standby.refusal(upstream(), end)).isEmpty();
             assertThat(standby.refusal(oneOfSeveral(Optional.empty()), end)).isEmpty();
@@ -187,7 +189,9 @@ final class FailedCopies {
                         .isInstanceOfSatisfying(
                                 Outcome.NotReady.class,
                                 waits -> assertThat(waits.reason())
-                                        .contains("pg_basebackup from a", "a has sent nothing and answered nobody"));
+                                        .contains(
+                                                "pg_basebackup from a",
+                                                "a has sent no data and answered no connection attempt"));
             } finally {
                 Processes.signal("CONT", Processes.of(primary));
             }

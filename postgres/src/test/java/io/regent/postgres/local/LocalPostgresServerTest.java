@@ -77,7 +77,7 @@ class LocalPostgresServerTest {
     void a_primary_that_stops_for_good_leaves_no_commit_out_of_the_archive() throws Exception {
         assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         assertThat(lives(ArchivedServer.class, PostgresVersions.present().lastKey()))
-                .doesNotContain("outlived their postmaster");
+                .doesNotContain("their postmaster has exited");
     }
 
     /** The disk is mounted where nobody but the story sees it. */

@@ -179,8 +179,8 @@ final class RestoredServers {
                 new BootstrapPlan.Custom("broken", List.of("sh", "-c", "echo no tape >&2; exit 4"), false, Map.of());
         try (var d = LocalPostgres.of(settings)) {
             assertThat(d.bootstrap(new BootstrapPlan(nothing, List.of(), Optional.empty())))
-                    .isEqualTo(
-                            new Outcome.Failed("bootstrap.nothing (true): exited with code 0, but created no database cluster in "
+                    .isEqualTo(new Outcome.Failed(
+                            "bootstrap.nothing (true): exited with code 0, but created no database cluster in "
                                     + settings.dataDir()));
             assertThat(d.bootstrap(new BootstrapPlan(broken, List.of(), Optional.empty())))
                     .isEqualTo(new Outcome.Failed("bootstrap.broken (sh): exit code 4: no tape"));

@@ -113,13 +113,13 @@ final class RewoundServers {
 
     private void nobodyButAPrimaryOfTheSameClusterIsRewoundTo() {
         isNotReady(a.canBeRewoundTo(to(settingsOfB)), "leader b is still in recovery");
-        isNotReady(a.canBeRewoundTo(to(settingsOfStranger)), "leader stranger has another system identifier");
+        isNotReady(a.canBeRewoundTo(to(settingsOfStranger)), "leader stranger has a different system identifier");
         isNotReady(
                 a.canBeCopied(to(settingsOfStranger), Optional.of(new SystemIdentifier("7000000000000000007"))),
-                "stranger has another system identifier");
+                "stranger has the system identifier");
         done(stranger.stop(StopMode.FAST, LIMIT, checkpoint -> {}));
         isNotReady(a.canBeRewoundTo(to(settingsOfStranger)), "leader stranger: ");
-        isNotReady(a.canBeCopied(to(settingsOfStranger), Optional.empty()), "stranger cannot be copied: ");
+        isNotReady(a.canBeCopied(to(settingsOfStranger), Optional.empty()), "cannot clone from stranger: ");
         done(a.canBeCopied(to(settingsOfB), a.control().map(data -> data.system())));
     }
 
@@ -230,7 +230,7 @@ final class RewoundServers {
         assertThat(kept).hasSize(1);
         assertThat(Files.readString(kept.getFirst().resolve("range.txt")))
                 .contains("bytes from " + new WalPosition(Timeline.FIRST, fork) + " to ")
-                .containsPattern("[1-9]\\d* commits are in it, the last of 20")
+                .containsPattern("[1-9]\\d* commits, the last at 20")
                 .contains("discarded by pg_rewind from b at 20");
         Program.Result dump = Program.of(List.of(
                         programs.resolve("pg_waldump").toString(),

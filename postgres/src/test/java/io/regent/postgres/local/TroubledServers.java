@@ -310,7 +310,7 @@ final class TroubledServers {
                 .isInstanceOfSatisfying(
                         PostgresState.UnreadableData.class,
                         unreadable -> assertThat(unreadable.reason())
-                                .contains(settings.dataDir() + " is no readable data directory"));
+                                .contains(settings.dataDir() + " is not a readable PostgreSQL data directory"));
 
         Files.setPosixFilePermissions(settings.dataDir(), PosixFilePermissions.fromString("rwx------"));
         done(server.start(new StartAs.Primary()));

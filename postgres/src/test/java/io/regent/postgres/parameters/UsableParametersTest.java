@@ -101,9 +101,9 @@ class UsableParametersTest {
                                 + "2147483647 in units of ms, or one with a unit (us, ms, s, min, h, d); it is ignored",
                         "postgresql.parameters.fsync: perhaps is not allowed, it must be on or off; it is ignored",
                         "postgresql.parameters.wal_compression: gzip is not allowed, it must be one of pglz, lz4, zstd, on, off; "
-                                + "it is left out",
-                        "postgresql.parameters.data_checksums: on is not allowed, it must be left to the server, nobody can set "
-                                + "it; it is ignored");
+                                + "it is ignored",
+                        "postgresql.parameters.data_checksums: on is not allowed, it must be omitted, because the parameter is "
+                                + "read-only; it is ignored");
     }
 
     @Test
@@ -127,8 +127,8 @@ class UsableParametersTest {
         assertThat(usable.values()).isEmpty();
         assertThat(usable.warnings())
                 .containsExactly(
-                        "postgresql.parameters.io_method: PostgreSQL 15 does not know it, it exists in PostgreSQL 18 and later; it "
-                                + "is left out",
+                        "postgresql.parameters.io_method: unknown parameter in PostgreSQL 15, it exists in PostgreSQL 18 and later; it "
+                                + "is ignored",
                         "postgresql.parameters.nosuch: unknown parameter in PostgreSQL 15; it is ignored");
     }
 

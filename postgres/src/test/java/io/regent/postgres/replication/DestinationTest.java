@@ -22,7 +22,8 @@ class DestinationTest {
     @Test
     @Spec("LES-082")
     void a_slot_that_the_server_could_not_start_with_does_not_come() {
-        assertThat(destination("replica", 1).refusal(0)).contains("requires wal_level = logical, but this member has replica");
+        assertThat(destination("replica", 1).refusal(0))
+                .contains("requires wal_level = logical, but this member has replica");
         assertThat(destination("logical", 1).refusal(1))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("max_replication_slots"));
     }

@@ -259,7 +259,7 @@ class DataExchangeTest {
         lay(Layout.PLAIN);
 
         assertThatThrownBy(() -> exchange().swap(ID)).hasMessageContaining("is not empty");
-        assertThatThrownBy(() -> exchange().swap("20270103-131501")).hasMessageContaining("no sealed copy");
+        assertThatThrownBy(() -> exchange().swap("20270103-131501")).hasMessageContaining("no finished restored copy");
 
         assertHolds(data, "old");
     }

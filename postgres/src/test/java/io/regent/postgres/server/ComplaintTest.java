@@ -68,28 +68,38 @@ class ComplaintTest {
                 .isEmpty();
     }
 
+    @Test
+    void a_fatal_message_is_not_displaced_by_the_messages_around_it() {
+        var lines = new ArrayList<String>();
+        for (int i = 0; i < 10; i++) {
+            lines.add("LOG:  recovering prepared transaction " + i);
+        }
+        lines.add("FATAL:  recovery aborted because of insufficient parameter settings");
+        lines.add("DETAIL:  max_connections = 50 is a lower setting than on the primary server");
+        for (int i = 0; i < 10; i++) {
+            lines.add("LOG:  worker " + i + " is done");
+            lines.add("FATAL:  password authentication failed for user app" + i);
+        }
 
-@Test
-void a_fatal_message_is_not_displaced_by_the_messages_around_it() {
-var lines = new ArrayList<String>();
-for (int i = 0; i < 10; i++) { lines.add("LOG:  recovering prepared transaction " + i); }
-lines.add("FATAL:  recovery aborted because of insufficient parameter settings");
-lines.add("DETAIL:  max_connections = 50 is a lower setting than on the primary server");
-for (int i = 0; i < 10; i++) {
-lines.add("LOG:  worker " + i + " is done");
-lines.add("FATAL:  password authentication failed for user app" + i);
-}
+        assertThat(Complaint.in(lines).split("; ", -1))
+                .containsExactly(
+                        "LOG: recovering prepared transaction 8",
+                        "LOG: recovering prepared transaction 9",
+                        "FATAL: recovery aborted because of insufficient parameter settings",
+                        "DETAIL: max_connections = 50 is a lower setting than on the primary server");
+    }
 
-assertThat(Complaint.in(lines).split("; ", -1)).containsExactly("LOG: recovering prepared transaction 8", "LOG: recovering prepared transaction 9",
-"FATAL: recovery aborted because of insufficient parameter settings", "DETAIL: max_connections = 50 is a lower setting than on the primary server");
-}
+    @Test
+    void a_failed_replay_is_reported_without_its_progress() {
+        List<String> lines = List.of(
+                "LOG:  starting backup recovery with redo LSN 0/2000028",
+                "LOG:  starting point-in-time recovery to XID 750",
+                "LOG:  completed backup recovery with redo LSN 0/2000028",
+                "LOG:  restartpoint starting: wal",
+                "FATAL:  recovery ended before configured recovery target was reached",
+                "LOG:  startup process (PID 12) exited with exit code 1");
 
-@Test
-void a_failed_replay_is_reported_without_its_progress() {
-List<String> lines = List.of("LOG:  starting backup recovery with redo LSN 0/2000028", "LOG:  starting point-in-time recovery to XID 750",
-"LOG:  completed backup recovery with redo LSN 0/2000028", "LOG:  restartpoint starting: wal",
-"FATAL:  recovery ended before configured recovery target was reached", "LOG:  startup process (PID 12) exited with exit code 1");
-
-assertThat(Complaint.in(lines)).isEqualTo("FATAL: recovery ended before configured recovery target was reached");
-}
+        assertThat(Complaint.in(lines))
+                .isEqualTo("FATAL: recovery ended before configured recovery target was reached");
+    }
 }

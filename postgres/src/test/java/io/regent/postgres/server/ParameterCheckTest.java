@@ -78,12 +78,12 @@ class ParameterCheckTest {
         assertThat(warnings())
                 .hasSize(6)
                 .anyMatch(text -> text.contains(".max_connections: 1 is not allowed") && text.endsWith("; 100 is used"))
-                .anyMatch(text -> text.contains(".nosuch: PostgreSQL " + SettingsCatalogue.shown(version)
-                        + " does not know it; it is ignored"))
+                .anyMatch(text -> text.contains(".nosuch: unknown parameter in PostgreSQL "
+                        + SettingsCatalogue.shown(version) + "; it is ignored"))
                 .anyMatch(text -> text.contains(".work_mem: -5 is not allowed"))
                 .anyMatch(text -> text.contains(".fsync: perhaps is not allowed"))
-                .anyMatch(text -> text.contains(".lc_messages: PostgreSQL refuses it: invalid value for parameter"))
-                .anyMatch(text -> text.contains(".datestyle: PostgreSQL refuses it: invalid value for parameter"));
+                .anyMatch(text -> text.contains(".lc_messages: rejected by PostgreSQL: invalid value for parameter"))
+                .anyMatch(text -> text.contains(".datestyle: rejected by PostgreSQL: invalid value for parameter"));
         assertThat(check.refused())
                 .hasSize(3)
                 .allMatch(text -> text.endsWith("; it is ignored"))
@@ -116,7 +116,7 @@ class ParameterCheckTest {
         assertThat(warnings())
                 .hasSize(refused ? 1 : 0)
                 .allMatch(text -> text.contains(".standard_conforming_strings: "
-                        + "PostgreSQL refuses it: non-standard string literals are not supported; it is ignored"));
+                        + "rejected by PostgreSQL: non-standard string literals are not supported; it is ignored"));
     }
 
     /** Goal: no good value is taken for the cause of what is wrong in a file of the server's own. */

@@ -56,7 +56,7 @@ class ProgramTest {
 
         assertThat(Program.of(List.of(script.toString())).run().lastWords())
                 .containsIgnoringCase("no such file or directory")
-                .endsWith("(%s has the line ends of Windows, save it with those of Unix)".formatted(script));
+                .endsWith("(%s has Windows line endings; convert it with dos2unix)".formatted(script));
 
         Files.writeString(script, "#!/bin/sh\nexit 4\n");
 

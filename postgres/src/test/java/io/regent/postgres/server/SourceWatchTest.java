@@ -27,7 +27,7 @@ class SourceWatchTest {
                     watch(silent).over(shell("sleep 1000"), line -> true).run();
 
             assertThat(result.succeeded()).isFalse();
-            assertThat(result.lastWords()).contains("pg-2 has sent nothing and answered nobody for ");
+            assertThat(result.lastWords()).contains("pg-2 has sent no data and answered no connection attempt for ");
         }
     }
 

@@ -18,7 +18,8 @@ class FirstRolesTest {
         assertThat(new FirstRoles(new Authentication(plain, plain, Optional.empty())).refusal())
                 .isEmpty();
         assertThat(new FirstRoles(new Authentication(plain, role("secret\n"), Optional.empty())).refusal())
-                .contains("postgresql.authentication.replication.password: contains a line break, and must be a single line");
+                .contains(
+                        "postgresql.authentication.replication.password: contains a line break, and must be a single line");
     }
 
     private static Credentials role(String password) {

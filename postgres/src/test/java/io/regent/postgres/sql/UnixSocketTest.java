@@ -37,7 +37,7 @@ class UnixSocketTest {
                         }
                     })
                     .isInstanceOf(SocketTimeoutException.class)
-                    .hasMessageContaining("was not accepted within 200 ms");
+                    .hasMessageContaining("timed out after 200 ms");
         } finally {
             for (UnixSocket client : clients) {
                 client.close();

@@ -107,7 +107,7 @@ class ConfiguredToolTest {
             true # --datadir      | no_params: true | has no_params
             true # --datadir      | into: LIVE/     | names the live data directory
             ls LIVE # --datadir   | level: 1        | names the live data directory
-            true                  | level: 1        | shows that it reads --datadir
+            true                  | level: 1        | does not appear to use --datadir
             """)
     void a_command_that_might_write_to_the_live_data_is_never_run(String text, String setting, String reason)
             throws IOException {
@@ -126,7 +126,7 @@ class ConfiguredToolTest {
     @CsvSource(delimiter = '|', textBlock = """
             echo no space left >&2; exit 3 | failed with exit code 3: no space left
             echo password=a x://u:b@h; false | code 1: password=(hidden) x://(hidden)@h
-            true                           | has no base backup
+            true                           | contains no base backup
             """)
     void a_fetch_that_fails_says_so(String text, String words) throws IOException {
         BackupTool tool = own("fetch_command: " + script(text));

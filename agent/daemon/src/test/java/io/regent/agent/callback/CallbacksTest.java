@@ -107,7 +107,7 @@ class CallbacksTest {
         try (var lines = new LogLines(CallbackQueue.class, Level.WARN)) {
             seeReplica();
 
-            Await.until(() -> lines.texts().stream().anyMatch(line -> line.contains("has the line ends of Windows")));
+            Await.until(() -> lines.texts().stream().anyMatch(line -> line.contains("has Windows line endings")));
         }
     }
 

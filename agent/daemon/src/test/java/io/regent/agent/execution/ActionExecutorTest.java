@@ -318,7 +318,7 @@ class ActionExecutorTest extends PerformerUnderTest {
     @Test
     void a_parameter_that_the_server_refuses_is_told_until_it_is_mended() {
         node.postgres.is(Samples.primary(1));
-        String reason = "postgresql.parameters.log_timezone: PostgreSQL refuses it; it is ignored";
+        String reason = "postgresql.parameters.log_timezone: PostgreSQL refuses it; it is left out";
 
         node.postgres.refuses(reason);
         given.finish(given.leading());

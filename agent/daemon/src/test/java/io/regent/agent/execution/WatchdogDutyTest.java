@@ -103,7 +103,7 @@ class WatchdogDutyTest extends PerformerUnderTest {
     @Spec({"D-223", "HA-075"})
     void a_server_that_does_not_stop_keeps_it_and_the_lease() {
         View leading = armed();
-        node.postgres.ends("stop", new Outcome.Failed("PostgreSQL processes are still running after the shutdown"));
+        node.postgres.ends("stop", new Outcome.Failed("processes of the stopped server are still alive"));
 
         given.performer.carryOut(new Action.Demote(Demotion.GRACEFUL), leading);
         node.idle();

@@ -128,7 +128,8 @@ class NodeOperationsTest {
                                 .singleElement()
                                 .asString()
                                 .startsWith("postgresql.parameters.nosuch: ")
-                                .endsWith("does not know it; it is ignored"));
+                                .contains("unknown parameter in PostgreSQL")
+                                .endsWith("; it is ignored"));
     }
 
     private static Map<String, Object> parameter(String name, String value) {

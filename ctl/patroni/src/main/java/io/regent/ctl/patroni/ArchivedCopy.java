@@ -66,7 +66,10 @@ record ArchivedCopy(
         try {
             backups = BackupProgram.find(folder, isOn(given, "--use_iam"), surroundings.environment());
         } catch (NotDirectoryException | NoSuchFileException e) {
-            surroundings.log().error("--envdir: '%s' is not a readable directory with one file per environment variable.".formatted(folder));
+            surroundings
+                    .log()
+                    .error("--envdir: '%s' is not a readable directory with one file per environment variable."
+                            .formatted(folder));
             return IN_VAIN;
         } catch (IOException e) {
             surroundings.log().error(e);
@@ -124,7 +127,9 @@ record ArchivedCopy(
                 .info(
                         "%s: since the base backup (%s), %s of WAL were written; the limits are %s and %d %% of the backup, %s"
                                 .formatted(
-                                        isLittle ? "Restoring the base backup" : "Not restoring, cloning from the leader is preferred",
+                                        isLittle
+                                                ? "Restoring the base backup"
+                                                : "Not restoring, cloning from the leader is preferred",
                                         ByteCount.words(backup.bytes()),
                                         ByteCount.words(written.getAsLong()),
                                         ByteCount.words(mostBytes),
@@ -145,8 +150,7 @@ record ArchivedCopy(
             } catch (IOException e) {
                 surroundings
                         .log()
-                        .error("Cannot query the leader's current LSN: %s"
-                                .formatted(String.valueOf(e.getMessage())));
+                        .error("Cannot query the leader's current LSN: %s".formatted(String.valueOf(e.getMessage())));
             }
         }
         if (needsNoLeader) {
@@ -184,7 +188,9 @@ record ArchivedCopy(
     }
 
     private static Syntax syntax() {
-        return Syntax.single(NAME, "Create a replica from the latest WAL-E or WAL-G base backup (for create_replica_methods).")
+        return Syntax.single(
+                        NAME,
+                        "Create a replica from the latest WAL-E or WAL-G base backup (for create_replica_methods).")
                 .text("Name of the cluster", "--scope")
                 .text("Role of the member", "--role")
                 .option("FILENAME", "Data directory to restore into", "--datadir")

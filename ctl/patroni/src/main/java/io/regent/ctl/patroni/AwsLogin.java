@@ -34,9 +34,8 @@ record AwsLogin(String key, String secret, Optional<String> token) {
         return own.isPresent()
                 ? own.get()
                 : metadata.login()
-                        .orElseThrow(
-                                () -> new IOException("no AWS credentials found: the instance has no IAM role, and"
-                                        + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set"));
+                        .orElseThrow(() -> new IOException("no AWS credentials found: the instance has no IAM role, and"
+                                + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set"));
     }
 
     private static Optional<AwsLogin> of(Map<String, String> words) {

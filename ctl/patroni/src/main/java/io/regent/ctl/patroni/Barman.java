@@ -1,10 +1,10 @@
 package io.regent.ctl.patroni;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.HelpText;
 import io.regent.ctl.usage.Misuse;
 import io.regent.ctl.usage.Syntax;
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.tls.Identity;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
@@ -113,8 +113,7 @@ final class Barman {
         return switch (name) {
             case RECOVER -> recover();
             case SWITCH -> configSwitch();
-            default ->
-                throw new Misuse(program, "No such command '%s'. Use recover or config-switch.".formatted(name));
+            default -> throw new Misuse(program, "No such command '%s'. Use recover or config-switch.".formatted(name));
         };
     }
 
@@ -165,8 +164,7 @@ final class Barman {
         }
         throw new Misuse(
                 program,
-                "Invalid value for '--api-url': '%s' is not a URL like http://backup.example:7480."
-                        .formatted(text));
+                "Invalid value for '--api-url': '%s' is not a URL like http://backup.example:7480.".formatted(text));
     }
 
     private static Optional<SSLContext> tls(Given global, Syntax program, URI address, Surroundings surroundings) {
@@ -202,7 +200,9 @@ final class Barman {
             return new PrintStream(stream, true, StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new Misuse(
-                    program, "Invalid value for '--log-file': '%s' cannot be written: %s".formatted(name.get(), ErrorText.of(e)));
+                    program,
+                    "Invalid value for '--log-file': '%s' cannot be written: %s"
+                            .formatted(name.get(), ErrorText.of(e)));
         }
     }
 
@@ -235,7 +235,10 @@ final class Barman {
     }
 
     private static Syntax configSwitch() {
-        return new Syntax(program(), SWITCH, "Switch the configuration model of a Barman server (on_role_change callback)")
+        return new Syntax(
+                        program(),
+                        SWITCH,
+                        "Switch the configuration model of a Barman server (on_role_change callback)")
                 .passingOver()
                 .argument("EVENT", "1", "on_role_change")
                 .argument("ROLE", "1", "primary", "promoted", "standby_leader", "replica", "demoted")

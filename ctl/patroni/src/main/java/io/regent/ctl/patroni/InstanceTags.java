@@ -32,8 +32,7 @@ final class InstanceTags {
 
     /** Runs the command. Whoever calls it back learns from the log that nothing could be done, and from no exit code. */
     static int run(List<String> arguments, Surroundings surroundings) {
-        Syntax syntax = Syntax.single(
-                        NAME, "Tag the EC2 instance with the role of this member (callback).")
+        Syntax syntax = Syntax.single(NAME, "Tag the EC2 instance with the role of this member (callback).")
                 .argument("EVENT", "1", "on_start", "on_stop", "on_role_change")
                 .argument("ROLE", "1")
                 .argument("CLUSTER", "1")

@@ -54,7 +54,8 @@ record LeaderLog(String connection, Map<String, String> environment) {
         String answer = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         String complaint = new String(psql.getErrorStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         if (!answer.matches("-?[0-9]+")) {
-            throw new IOException(complaint.isEmpty() ? "the query returned no result" : complaint.replaceAll("\\s+", " "));
+            throw new IOException(
+                    complaint.isEmpty() ? "the query returned no result" : complaint.replaceAll("\\s+", " "));
         }
         return Long.parseLong(answer);
     }

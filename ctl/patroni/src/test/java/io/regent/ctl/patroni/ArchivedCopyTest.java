@@ -109,7 +109,11 @@ class ArchivedCopyTest {
 
         assertThat(option.isEmpty() ? run() : run(option)).isEqualTo(code);
 
-        assertThat(call.log()).contains(code == 0 ? "Restoring the base backup" : "Not restoring, cloning from the leader is preferred");
+        assertThat(call.log())
+                .contains(
+                        code == 0
+                                ? "Restoring the base backup"
+                                : "Not restoring, cloning from the leader is preferred");
         assertThat(told("wal-e")).hasSize(code == 0 ? 2 : 1);
     }
 
@@ -163,7 +167,7 @@ class ArchivedCopyTest {
 
         assertThat(run()).isEqualTo(1);
 
-        assertThat(call.log()).contains("there is no wal_segment_backup_start");
+        assertThat(call.log()).contains("the output has no wal_segment_backup_start");
         assertThat(told("wal-e")).hasSize(2);
     }
 
@@ -173,7 +177,7 @@ class ArchivedCopyTest {
         assertThat(call.log()).contains("there is no wal-e and no wal-g on the PATH, " + folder.resolve("bin"));
 
         assertThat(run("--envdir=/nowhere")).isEqualTo(2);
-        assertThat(call.log()).contains("--envdir: '/nowhere' is no directory");
+        assertThat(call.log()).contains("--envdir: '/nowhere' is not a readable directory");
 
         assertThatThrownBy(() -> call.run(ArchivedCopy.NAME, List.of("--scope=demo")))
                 .isInstanceOf(Misuse.class)

@@ -144,7 +144,7 @@ class BarmanTest {
         assertThat(call.run(Barman.NAME, words("--api-url " + address + " " + RECOVER)))
                 .as("nobody listens any more")
                 .isEqualTo(254);
-        assertThat(call.log()).contains("no connection");
+        assertThat(call.log()).contains("unreachable");
     }
 
     /** {@code SSL_CERT_FILE} stands for the authorities of the host. */
@@ -208,13 +208,13 @@ class BarmanTest {
             quoteCharacter = '"',
             value = {
                 "recover | Missing option '--api-url'.",
-                "--api-url backup:7480 recover | 'backup:7480' is not an address like",
+                "--api-url backup:7480 recover | 'backup:7480' is not a URL like",
                 "--api-url http://127.0.0.1:1 restore | No such command 'restore'",
                 "--api-url http://127.0.0.1:1 recover --barman-server x --ssh-command y | Missing option '--data-directory'.",
                 "--api-url http://127.0.0.1:1 recover --barman-server x --ssh-command y --datadir /d --loop-wait soon | 'soon' is not",
                 "--api-url http://127.0.0.1:1 recover --barman-server x --ssh-command y --datadir /d --loop-wait -1 | -1 is not 0 or more",
                 "--api-url http://127.0.0.1:1 config-switch --barman-server x --switch-when always on_role_change primary c"
-                        + " | One of --barman-model and --reset",
+                        + " | Specify exactly one of --barman-model and --reset",
                 "--api-url http://127.0.0.1:1 config-switch --barman-server x --reset --switch-when never on_role_change primary c"
                         + " | 'never' is not one of 'promoted', 'demoted', 'always'",
                 "--api-url http://127.0.0.1:1 config-switch --barman-server x --reset --switch-when always on_start primary c"

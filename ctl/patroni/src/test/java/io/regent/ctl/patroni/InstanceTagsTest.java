@@ -127,7 +127,7 @@ class InstanceTagsTest {
 
         assertThat(call.run(InstanceTags.NAME, CALLBACK)).isZero();
 
-        assertThat(call.log()).contains("no metadata service at " + metadata.address());
+        assertThat(call.log()).contains("cannot query the EC2 metadata service at " + metadata.address());
         assertThat(call.pauses()).isEmpty();
     }
 

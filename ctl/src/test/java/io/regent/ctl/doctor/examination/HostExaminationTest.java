@@ -87,11 +87,7 @@ class HostExaminationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "etcd3, the key for etcd",
-        "exhibitor, the key for ZooKeeper",
-        "raft, the key for the store inside the agents"
-    })
+    @CsvSource({"etcd3, the key for etcd", "exhibitor, the key for ZooKeeper", "raft, the key for the embedded DCS"})
     void the_key_for_the_store_is_a_secret(String store, String holds) throws IOException {
         String key = write("tls/client.key", "").toString();
 

@@ -133,7 +133,7 @@ class HttpServersTest {
             Await.untilAsserted(
                     () -> assertThatThrownBy(() -> unknown.ask(HttpCall.get("/"), Budget.of(SHORT), _ -> true))
                             .isInstanceOf(StoreUnavailable.class)
-                            .hasMessageContaining("http://my_store.invalid:8500: the name "));
+                            .hasMessageContaining("http://my_store.invalid:8500: cannot resolve host name "));
         }
     }
 }

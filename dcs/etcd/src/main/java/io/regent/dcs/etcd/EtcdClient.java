@@ -148,7 +148,8 @@ final class EtcdClient implements AutoCloseable {
         } catch (StoreUnavailable e) {
             locator.ifPresent(Locator::nobodyAnswered);
             throw e.cause().contains(NO_SUCH_PAGE)
-                    ? new StoreUnavailable(e.cause() + " (this server does not support the etcd v2 API; use the section etcd3)")
+                    ? new StoreUnavailable(
+                            e.cause() + " (this server does not support the etcd v2 API; use the section etcd3)")
                     : e;
         }
     }

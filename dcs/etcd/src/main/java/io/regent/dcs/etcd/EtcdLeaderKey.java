@@ -32,8 +32,7 @@ final class EtcdLeaderKey {
     LeaseAnswer acquire(MemberName candidate, Duration ttl, Budget budget) throws StoreUnavailable {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             long sent = System.nanoTime();
-            Map<String, Object> ifAbsent =
-                    Map.of("value", candidate, "ttl", Ttl.wholeSeconds(ttl), "prevExist", false);
+            Map<String, Object> ifAbsent = Map.of("value", candidate, "ttl", Ttl.wholeSeconds(ttl), "prevExist", false);
             if (client.put(ClusterKey.LEADER, ifAbsent, budget).isDone()) {
                 return granted(sent, ttl);
             }

@@ -68,7 +68,7 @@ class EtcdServerIT {
                     .asInstanceOf(InstanceOfAssertFactories.type(ReadAnswer.Unreachable.class))
                     .extracting(ReadAnswer.Unreachable::cause)
                     .asString()
-                    .endsWith("(this server does not speak API v2; use the section etcd3)"));
+                    .endsWith("(this server does not support the etcd v2 API; use the section etcd3)"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.regent.dcs.etcd3;
 
-import io.regent.transport.net.ConnectionFailure;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -20,6 +19,7 @@ import io.regent.dcs.adapter.etcd.Endpoints;
 import io.regent.dcs.adapter.etcd.EtcdCredentials;
 import io.regent.dcs.adapter.etcd.EtcdSettings;
 import io.regent.dcs.adapter.etcd.Locator;
+import io.regent.transport.net.ConnectionFailure;
 import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -315,10 +315,13 @@ final class Etcd3Client implements AutoCloseable {
         return root == null ? words : words + ", " + root.getMessage();
     }
 
-
-/** The cause for the operator. For a network failure, gRPC's own description is "io exception" or a dump of its timers. */
-private static String reason(Status status) {
-if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) { return "timed out"; }
-return status.getCause() instanceof IOException failure ? ConnectionFailure.describe(failure) : described(status);
-}
+    /** The cause for the operator. For a network failure, gRPC's own description is "io exception" or a dump of its timers. */
+    private static String reason(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "timed out";
+        }
+        return status.getCause() instanceof IOException failure
+                ? ConnectionFailure.describe(failure)
+                : described(status);
+    }
 }

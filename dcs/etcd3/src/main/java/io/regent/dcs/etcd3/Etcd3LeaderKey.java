@@ -30,7 +30,8 @@ final class Etcd3LeaderKey {
     /** After this many attempts that raced with a change of the key, the lease or the Raft term, the DCS is reported as unavailable. */
     private static final int MAX_ATTEMPTS = 4;
 
-    private static final String CONTENDED = "cannot confirm the leader lease: the leader key changed during every attempt";
+    private static final String CONTENDED =
+            "cannot confirm the leader lease: the leader key changed during every attempt";
 
     private final Etcd3Client client;
     private final AgentLease lease;

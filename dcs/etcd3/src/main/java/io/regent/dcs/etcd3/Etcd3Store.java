@@ -82,7 +82,8 @@ final class Etcd3Store implements DcsStore {
             if (now.isEmpty()) {
                 now = readSince(Etcd3Reading.NONE, budget);
             }
-            last = now.orElseThrow(() -> new StoreUnavailable("the number of keys does not match the count that etcd reports"));
+            last = now.orElseThrow(
+                    () -> new StoreUnavailable("the number of keys does not match the count that etcd reports"));
             return last.cluster();
         });
     }

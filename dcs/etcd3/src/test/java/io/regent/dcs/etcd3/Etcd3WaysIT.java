@@ -161,7 +161,7 @@ class Etcd3WaysIT {
             other.start();
             String protocol = other instanceof HttpsServer ? "https" : "http";
             try (DcsStore store = store("127.0.0.1:" + other.getAddress().getPort(), Map.of("protocol", protocol))) {
-                assertToldAtOnce(store, "no JSON gateway of etcd: 404 to POST /v3/kv/range");
+                assertToldAtOnce(store, "nor etcd's JSON gateway: HTTP 404 for POST /v3/kv/range");
             } finally {
                 other.stop(0);
             }

@@ -166,8 +166,8 @@ final class ApiObjects {
         }
         Map<String, Object> answer = json(reply);
         if (ApiObject.of(answer).revision() == 0) {
-            throw reply.unexpected(
-                    "kubernetes: " + answer.getOrDefault("message", "the response to an update is not a Kubernetes object"));
+            throw reply.unexpected("kubernetes: "
+                    + answer.getOrDefault("message", "the response to an update is not a Kubernetes object"));
         }
         return new WriteAnswer.Done(told(answer).revision());
     }
@@ -179,7 +179,8 @@ final class ApiObjects {
     }
 
     private static Map<String, Object> json(HttpReply reply) throws StoreUnavailable {
-        return Json.parseObject(reply.body()).orElseThrow(() -> new StoreUnavailable("the response of the Kubernetes API is not JSON"));
+        return Json.parseObject(reply.body())
+                .orElseThrow(() -> new StoreUnavailable("the response of the Kubernetes API is not JSON"));
     }
 
     private String of(String name) {

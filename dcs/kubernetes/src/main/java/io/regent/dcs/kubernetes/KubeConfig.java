@@ -1,7 +1,7 @@
 package io.regent.dcs.kubernetes;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.InvalidDcsSettings;
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.tls.Identity;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
@@ -55,7 +55,8 @@ record KubeConfig(Path file, Map<?, ?> document) {
         } catch (IOException | YamlEngineException e) {
             throw new InvalidDcsSettings(
                     KubernetesBackend.SECTION,
-                    "not running in a pod with a service account, and %s cannot be read: %s".formatted(file, ErrorText.of(e)));
+                    "not running in a pod with a service account, and %s cannot be read: %s"
+                            .formatted(file, ErrorText.of(e)));
         }
     }
 
@@ -130,7 +131,8 @@ record KubeConfig(Path file, Map<?, ?> document) {
         } catch (InvalidTls e) {
             throw new InvalidDcsSettings(e.setting(), e.problem());
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new InvalidDcsSettings(CONTEXT, "the certificates in %s cannot be used: %s".formatted(file, ErrorText.of(e)));
+            throw new InvalidDcsSettings(
+                    CONTEXT, "the certificates in %s cannot be used: %s".formatted(file, ErrorText.of(e)));
         }
     }
 

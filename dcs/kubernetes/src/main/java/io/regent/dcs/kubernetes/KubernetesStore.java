@@ -83,8 +83,8 @@ final class KubernetesStore implements DcsStore {
         if (key.equals(ClusterKey.LEGACY_OPTIME)) {
             return new WriteAnswer.Done(0);
         }
-        KeyPlace keyPlace =
-                KeyPlace.of(key).orElseThrow(() -> new IllegalArgumentException(key + " cannot be stored in Kubernetes"));
+        KeyPlace keyPlace = KeyPlace.of(key)
+                .orElseThrow(() -> new IllegalArgumentException(key + " cannot be stored in Kubernetes"));
         String text = keyPlace.part() == ClusterObject.FAILOVER
                 ? EndOfLogField.said(value, observedLease.last().lease())
                 : value;

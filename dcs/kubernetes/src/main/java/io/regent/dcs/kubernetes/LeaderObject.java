@@ -72,7 +72,8 @@ final class LeaderObject {
                 ttl,
                 budget,
                 seen -> seen.isHeldBy(holder)
-                        || held.filter(own -> own.wasDeletedWhileValid(seen.lease())).isPresent());
+                        || held.filter(own -> own.wasDeletedWhileValid(seen.lease()))
+                                .isPresent());
     }
 
     /** Releases the lease if it has this member's name. The object remains, without a leader and without an endpoint address. */
@@ -162,6 +163,7 @@ final class LeaderObject {
     }
 
     private static StoreUnavailable tooManyConflicts() {
-        return new StoreUnavailable("the leader object cannot be updated: every attempt conflicted with a concurrent change");
+        return new StoreUnavailable(
+                "the leader object cannot be updated: every attempt conflicted with a concurrent change");
     }
 }

@@ -45,8 +45,10 @@ final class MemberPods {
     WriteAnswer announce(MemberName member, String record, boolean leads, Budget budget) throws StoreUnavailable {
         var change = new Change(labels.of(member, record, leads), Map.of(RECORD, record), Map.of());
         return pods.patch(member.value(), change, OptionalLong.empty(), budget)
-                .orElseThrow(() -> new StoreUnavailable("there is no pod " + member
-                        + " in the namespace set by kubernetes.namespace; the member name must be the name of its pod"));
+                .orElseThrow(
+                        () -> new StoreUnavailable(
+                                "there is no pod " + member
+                                        + " in the namespace set by kubernetes.namespace; the member name must be the name of its pod"));
     }
 
     /** Deletes a record; the pod stays. */

@@ -35,7 +35,8 @@ final class ServiceAddress {
         }
         EndpointSettings served = settings.get();
         String ip = served.podIp()
-                .orElseThrow(() -> new IllegalStateException(member + " is the leader, but kubernetes.pod_ip is not set"));
+                .orElseThrow(
+                        () -> new IllegalStateException(member + " is the leader, but kubernetes.pod_ip is not set"));
         return Map.of(
                 SUBSETS, List.of(Map.of("addresses", List.of(address(ip, member, budget)), "ports", served.ports())));
     }

@@ -95,10 +95,10 @@ class ApiAccessTest {
                         file);
         assertThatThrownBy(() -> open(kubeconfig("{exec: {command: aws}}", "kind-kind"), Map.of()))
                 .isInstanceOf(InvalidDcsSettings.class)
-                .hasMessageContaining("logs in by a program");
+                .hasMessageContaining("uses a credential plugin");
         assertThatThrownBy(() -> open(folder.resolve("missing"), Map.of()))
                 .isInstanceOf(InvalidDcsSettings.class)
-                .hasMessageContaining("kubernetes: this is no pod");
+                .hasMessageContaining("kubernetes: not running in a pod");
     }
 
     @Test
@@ -110,7 +110,7 @@ class ApiAccessTest {
                 .close();
         assertThatThrownBy(() -> open(secured(client.formatted(data("client.pem"), data("server.key"))), Map.of()))
                 .isInstanceOf(InvalidDcsSettings.class)
-                .hasMessageContaining("client-key-data: the key in %s does not belong", folder.resolve("config"));
+                .hasMessageContaining("client-key-data: the key in %s does not match", folder.resolve("config"));
     }
 
     @Test

@@ -49,11 +49,13 @@ record PresentMembers(PartnerViews partners) {
     HostPort heir() throws RaftFailure {
         List<HostPort> left = voters().stream().filter(this::takesPart).toList();
         if (left.size() * 2 > voters().size()) {
-            throw new RaftFailure("a majority of the voters is reachable, so the embedded DCS needs no recovery. See regentctl raft status");
+            throw new RaftFailure(
+                    "a majority of the voters is reachable, so the embedded DCS needs no recovery. See regentctl raft status");
         }
         return left.stream()
                 .max(Comparator.comparingLong(this::applied))
-                .orElseThrow(() -> new RaftFailure("no reachable voter has the data of the embedded DCS. See docs/embedded-dcs.md"));
+                .orElseThrow(() -> new RaftFailure(
+                        "no reachable voter has the data of the embedded DCS. See docs/embedded-dcs.md"));
     }
 
     /** The members that are left beside one. */

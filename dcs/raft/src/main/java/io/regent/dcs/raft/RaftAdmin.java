@@ -1,7 +1,5 @@
 package io.regent.dcs.raft;
 
-import io.regent.transport.net.ConnectionFailure;
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.dcs.raft.keys.Backup;
@@ -15,6 +13,8 @@ import io.regent.dcs.raft.link.RequestKind;
 import io.regent.dcs.raft.link.Security;
 import io.regent.dcs.raft.member.Membership;
 import io.regent.dcs.raft.member.PartnerViews;
+import io.regent.postgres.error.ErrorText;
+import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -178,7 +178,8 @@ public final class RaftAdmin implements AutoCloseable {
     private PresentMembers present(Function<List<HostPort>, PartnerViews> question) throws RaftFailure {
         PartnerViews first = question.apply(configured);
         if (first.answers().isEmpty()) {
-            throw new RaftFailure("cannot connect to any member of the embedded DCS: " + first.failures() + ". See docs/embedded-dcs.md");
+            throw new RaftFailure("cannot connect to any member of the embedded DCS: " + first.failures()
+                    + ". See docs/embedded-dcs.md");
         }
         List<HostPort> all = Stream.concat(new PresentMembers(first).named(), configured.stream())
                 .distinct()

@@ -1,6 +1,5 @@
 package io.regent.dcs.raft;
 
-import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.RequestRefused;
@@ -12,6 +11,7 @@ import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
 import io.regent.dcs.raft.link.RequestKind;
 import io.regent.dcs.raft.member.PartnerViews;
+import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -37,8 +37,8 @@ class RaftAccessTest {
                 DcsStore store = members.open()) {
             assertThat(write(store)).isInstanceOf(WriteAnswer.Done.class);
 
-            assertRefused(members, Map.of("password", "wrong"), "another password than raft.password");
-            assertRefused(members, Map.of(), "it has a password, and here is no password");
+            assertRefused(members, Map.of("password", "wrong"), "authentication failed: raft.password differs");
+            assertRefused(members, Map.of(), "the peer uses a password, but this host uses no password");
             assertThatThrownBy(() -> admin(members, Map.of("password", "wrong")).remove(members.address(0)))
                     .isInstanceOf(RaftFailure.class);
             assertThat(write(store)).isInstanceOf(WriteAnswer.Done.class);
@@ -52,7 +52,8 @@ class RaftAccessTest {
                 DcsStore store = members.open()) {
             assertThat(write(store)).isInstanceOf(WriteAnswer.Done.class);
 
-            assertRefused(members, Map.of("password", "secret"), "it has certificates, and here is a password");
+            assertRefused(
+                    members, Map.of("password", "secret"), "the peer uses certificates, but this host uses a password");
         }
     }
 
@@ -75,7 +76,7 @@ class RaftAccessTest {
             new Socket(server.getInetAddress(), server.getLocalPort()).close();
             var settings = Map.<String, Object>of("partner_addrs", "127.0.0.1:" + server.getLocalPort());
 
-            assertTold(settings, "a member of Patroni's own raft, which cannot be mixed with Regent's. See docs/embedded-dcs.md");
+            assertTold(settings, "runs Patroni's Raft, which cannot be mixed with Regent's. See docs/embedded-dcs.md");
         }
     }
 

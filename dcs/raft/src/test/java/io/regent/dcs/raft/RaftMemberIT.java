@@ -87,7 +87,7 @@ class RaftMemberIT {
             members.start(0, List.of(0, 1));
             members.start(1, List.of(0, 1));
             members.start(2, List.of(0, 1, 2));
-            String forgotten = members.address(2).text() + " names [";
+            String forgotten = members.address(2).text() + " lists [";
             await(() -> admin.status().members().stream()
                     .allMatch(member -> member.waitsFor().orElse("").contains(forgotten)));
 
@@ -136,7 +136,7 @@ class RaftMemberIT {
                             .filter(member -> member.applied() > 0)
                             .count()
                     == 2);
-            assertThatThrownBy(() -> admin.add(members.address(1))).hasMessageContaining("is a member already");
+            assertThatThrownBy(() -> admin.add(members.address(1))).hasMessageContaining("is already a voter");
 
             admin.add(members.address(2));
             await(() -> isLevel(admin));
@@ -158,7 +158,7 @@ class RaftMemberIT {
             done(store.write(ClusterKey.CONFIG, "{\"ttl\":20}", ANYTHING));
             assertThat(store.acquire(PG_1, ttl)).isEqualTo(new LeaseAnswer.Granted(ttl));
             await(() -> isLevel(admin));
-            assertThatThrownBy(admin::recover).hasMessageContaining("nothing is lost");
+            assertThatThrownBy(admin::recover).hasMessageContaining("needs no recovery");
             List.of(0, 1, 2).forEach(members::stop);
 
             // the members that are left may still believe in a leader
@@ -174,7 +174,7 @@ class RaftMemberIT {
 
             // three of five were a majority of the store that is lost
             List.of(0, 1, 2).forEach(members::start);
-            await(() -> waitingMembers(admin) == 3 && waiting(admin).contains("went on without this member"));
+            await(() -> waitingMembers(admin) == 3 && waiting(admin).contains("was recovered without this member"));
             admin.add(members.address(0));
             assertThat(admin.status().voters()).hasSize(3);
             done(store.write(ClusterKey.CONFIG, "{\"ttl\":30}", ANYTHING));
@@ -197,12 +197,12 @@ class RaftMemberIT {
             done(store.write(ClusterKey.HISTORY, history, ANYTHING));
             assertThat(store.write(ClusterKey.HISTORY, timelines(60_000), ANYTHING))
                     .asString()
-                    .contains("the members keep no value of", "max_timelines_history");
+                    .contains("bytes exceeds the embedded DCS's limit", "max_timelines_history");
             store.acquire(PG_1, Duration.ofMinutes(5));
             admin.backup(file);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .isEqualTo("rw-------");
-            assertThatThrownBy(() -> admin.backup(file)).hasMessageContaining("exists already");
+            assertThatThrownBy(() -> admin.backup(file)).hasMessageContaining("already exists");
             done(store.write(ClusterKey.CONFIG, "{\"ttl\":99}", ANYTHING));
             done(store.write(ClusterKey.HISTORY, "[]", ANYTHING));
 
@@ -213,7 +213,8 @@ class RaftMemberIT {
             assertThat(cluster.history().entries()).hasSize(10_000);
             assertThat(cluster.leader()).contains(PG_1);
             Path other = Files.writeString(folder.resolve("other.json"), "{}");
-            assertThatThrownBy(() -> admin.restore(other)).hasMessageContaining("is no backup");
+            assertThatThrownBy(() -> admin.restore(other))
+                    .hasMessageContaining("is not a file written by regentctl raft backup");
         }
     }
 

@@ -85,7 +85,7 @@ class RaftSettingsTest {
         assertThat(settings.self()).isEqualTo(Optional.of(new HostPort("127.0.0.1", 2222)));
         assertThatThrownBy(() -> RaftMember.start(settings))
                 .isInstanceOf(InvalidDcsSettings.class)
-                .hasMessageContaining("127.0.0.1:2222.journal was written by Patroni's own raft")
-                .hasMessageContaining("docs/dcs.md");
+                .hasMessageContaining("127.0.0.1:2222.journal was written by Patroni's Raft")
+                .hasMessageContaining("docs/embedded-dcs.md");
     }
 }

@@ -1,12 +1,10 @@
 package io.regent.transport.http;
 
-import io.regent.transport.net.ConnectionFailure;
 import io.regent.postgres.error.ErrorText;
+import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
-import java.util.Objects;
 
 /** A request that got no complete response. The message is that of the cause. */
 public final class HttpFailure extends IOException {
@@ -40,6 +38,8 @@ public final class HttpFailure extends IOException {
 
     /** What went wrong, in a few words that can follow the server's address. */
     public String reason() {
-        return !sent && getCause() instanceof SocketException ? "unreachable (%s)".formatted(getMessage()) : ConnectionFailure.describe(this);
+        return !sent && getCause() instanceof SocketException
+                ? "unreachable (%s)".formatted(getMessage())
+                : ConnectionFailure.describe(this);
     }
 }

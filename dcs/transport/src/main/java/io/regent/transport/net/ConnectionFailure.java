@@ -18,7 +18,8 @@ public final class ConnectionFailure {
 
     /** The cause in a few words that can follow the server's address. */
     public static String describe(Throwable failure) {
-        List<Throwable> chain = Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+        List<Throwable> chain =
+                Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
         String root = ErrorText.of(chain.getLast());
         if (has(chain, SocketTimeoutException.class)) {
             return "timed out";

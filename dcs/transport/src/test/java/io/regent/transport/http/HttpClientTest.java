@@ -158,8 +158,8 @@ class HttpClientTest {
         server.close();
         HttpFailure refused = failure(url, WRITE, ENOUGH);
 
-        assertThat(silent.reason()).isEqualTo("no answer in time");
-        assertThat(refused.reason()).isEqualTo("no connection");
+        assertThat(silent.reason()).isEqualTo("timed out");
+        assertThat(refused.reason()).isEqualTo("unreachable (Connection refused)");
         assertThat(new HttpFailure[] {silent, refused})
                 .noneMatch(HttpFailure::mayBeApplied)
                 .noneMatch(TlsContexts::isRefusal);

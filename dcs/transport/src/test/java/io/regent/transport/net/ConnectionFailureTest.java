@@ -16,7 +16,8 @@ class ConnectionFailureTest {
 
     @Test
     void an_unreachable_server_a_timeout_and_an_unknown_host_differ() {
-        assertThat(describe(new IOException(new ConnectException("Connection refused")))).isEqualTo("unreachable (Connection refused)");
+        assertThat(describe(new IOException(new ConnectException("Connection refused"))))
+                .isEqualTo("unreachable (Connection refused)");
         assertThat(describe(new SocketTimeoutException("Read timed out"))).isEqualTo("timed out");
         assertThat(describe(new UnknownHostException("etcd-1"))).isEqualTo("cannot resolve host name etcd-1");
     }
@@ -27,6 +28,7 @@ class ConnectionFailureTest {
                 .isEqualTo("TLS verification failed: the certificate is not signed by a trusted CA");
         assertThat(describe(new SSLHandshakeException("alert", new CertificateException("No name matching pg-1"))))
                 .isEqualTo("TLS verification failed: No name matching pg-1");
-        assertThat(describe(new SSLHandshakeException("protocol_version"))).isEqualTo("TLS handshake failed: protocol_version");
+        assertThat(describe(new SSLHandshakeException("protocol_version")))
+                .isEqualTo("TLS handshake failed: protocol_version");
     }
 }

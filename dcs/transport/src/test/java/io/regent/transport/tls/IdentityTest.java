@@ -62,7 +62,7 @@ class IdentityTest {
         assertThatThrownBy(() -> read("server.pem", "server.scrypt.key", "secret"))
                 .isInstanceOf(InvalidTls.class)
                 .hasMessageContaining(folder.resolve("server.scrypt.key").toString())
-                .hasMessageContaining("openssl pkcs8 -topk8 writes a key that can be read");
+                .hasMessageContaining("convert the key with openssl pkcs8 -topk8");
     }
 
     private Identity read(String certificate, String key, String password) {

@@ -1,6 +1,5 @@
 package io.regent.dcs.zookeeper;
 
-import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.LiveSession;
@@ -8,6 +7,7 @@ import io.regent.dcs.adapter.OneAtATime;
 import io.regent.dcs.adapter.RequestRefused;
 import io.regent.dcs.adapter.ServerRotation;
 import io.regent.dcs.adapter.StoreUnavailable;
+import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -57,7 +57,8 @@ class ExhibitorIT {
                 DcsStore nested = new ZooKeeperBackend().open(Map.of("exhibitor", settings), PATH)) {
             store.deadline(Duration.ofMillis(500));
             assertThat(store.read())
-                    .isEqualTo(new ReadAnswer.Unreachable("Exhibitor has not returned the list of ZooKeeper servers yet"));
+                    .isEqualTo(
+                            new ReadAnswer.Unreachable("Exhibitor has not returned the list of ZooKeeper servers yet"));
             answer = "{\"servers\":[\"127.0.0.1\"],\"port\":1}";
             Await.until(() -> store.read().toString().contains("127.0.0.1:1: "));
 

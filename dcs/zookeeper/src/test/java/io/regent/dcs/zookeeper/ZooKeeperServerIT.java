@@ -173,7 +173,8 @@ class ZooKeeperServerIT {
             assertThat(store.read())
                     .isInstanceOfSatisfying(
                             ReadAnswer.Unreachable.class,
-                            silence -> assertThat(silence.cause()).contains("/service/locked/leader", "closed to us"));
+                            silence -> assertThat(silence.cause())
+                                    .contains("/service/locked/leader", "permission denied"));
         }
     }
 
@@ -276,7 +277,7 @@ class ZooKeeperServerIT {
             assertThat(acquired(secured, other))
                     .isInstanceOfSatisfying(
                             LeaseAnswer.Unanswered.class,
-                            silence -> assertThat(silence.cause()).contains("refuses to touch"));
+                            silence -> assertThat(silence.cause()).contains("rejected the request for"));
             for (var strange : List.of(with(client, Map.of("cacert", foreign)), Map.<String, Object>of())) {
                 try (DcsStore store = store("secured", with(strange, Map.of("hosts", secured.address())))) {
                     store.deadline(Duration.ofSeconds(1));

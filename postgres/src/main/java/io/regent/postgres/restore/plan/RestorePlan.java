@@ -89,7 +89,8 @@ public record RestorePlan(
         });
         return new RestorePlan(
                 RestoreTarget.parse(field(fields, "target"))
-                        .orElseThrow(() -> new IllegalArgumentException("the restore plan has an invalid recovery target")),
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the restore plan has an invalid recovery target")),
                 new Timeline(Integer.parseInt(field(fields, "timeline"))),
                 new Timeline(Integer.parseInt(fields.getOrDefault("recovery_timeline", field(fields, "timeline")))),
                 new Base(

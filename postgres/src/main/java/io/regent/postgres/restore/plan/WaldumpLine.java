@@ -92,7 +92,8 @@ final class WaldumpLine {
     private static LogMark commit(Lsn lsn, long xid, String details) {
         Matcher commit = COMMIT.matcher(details);
         if (!commit.lookingAt()) {
-            throw new IllegalArgumentException("the commit record at %s has no timestamp in '%s'".formatted(lsn, details));
+            throw new IllegalArgumentException(
+                    "the commit record at %s has no timestamp in '%s'".formatted(lsn, details));
         }
         return new LogMark.Commit(
                 lsn,

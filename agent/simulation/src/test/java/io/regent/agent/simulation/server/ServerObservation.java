@@ -44,7 +44,7 @@ public final class ServerObservation {
                 switch (server.phase()) {
                     case DOWN ->
                         server.hasSurvivor()
-                                ? silent(server, data.control(), lastKnown, "the postmaster has exited, but its child processes are still running")
+                                ? silent(server, data.control(), lastKnown, "processes outlive their postmaster")
                                 : new PostgresState.Stopped(data.control());
                     case STARTING -> new PostgresState.Starting(data.control(), server.role());
                     case UP -> running(server, replay, data, lastKnown);

@@ -400,7 +400,7 @@ final class SimulatedPostgres implements Postgres {
     public Outcome cloneFrom(Optional<Upstream> source, ClonePlan plan) {
         return work(() -> {
             if (server.phase() != Phase.DOWN || server.hasSurvivor()) {
-                return new Outcome.Failed("PostgreSQL is still running in the data");
+                return new Outcome.Failed("a server runs on the data");
             }
             if (source.isEmpty()) {
                 return new Outcome.Failed("nobody keeps a backup in this world");
@@ -538,7 +538,7 @@ final class SimulatedPostgres implements Postgres {
     public Outcome putDataAside() {
         return work(() -> {
             if (server.phase() != Phase.DOWN) {
-                return new Outcome.Failed("PostgreSQL is still running in the data");
+                return new Outcome.Failed("a server runs on the data");
             }
             replace(new Directory.Empty(), Optional.empty());
             return DONE;
@@ -559,7 +559,7 @@ final class SimulatedPostgres implements Postgres {
             return new Outcome.Failed("there is no data");
         }
         if (server.phase() != Phase.DOWN || server.hasSurvivor()) {
-            return new Outcome.Failed("PostgreSQL is still running in the data");
+            return new Outcome.Failed("a server runs on the data");
         }
         Outcome permitted = server.atTheGate(permit);
         if (!(permitted instanceof Outcome.Done)) {

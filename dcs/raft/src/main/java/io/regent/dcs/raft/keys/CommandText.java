@@ -67,7 +67,9 @@ public final class CommandText {
             case "expire" -> new KeyCommand.Expire(text("key"), number("renewal"));
             case "inherit" -> new KeyCommand.Inherit(text("image"));
             case "restore" -> new KeyCommand.Restore(texts("values"));
-            default -> throw new IllegalArgumentException("this version of Regent does not support the Raft command " + text("do"));
+            default ->
+                throw new IllegalArgumentException(
+                        "this version of Regent does not support the Raft command " + text("do"));
         };
     }
 

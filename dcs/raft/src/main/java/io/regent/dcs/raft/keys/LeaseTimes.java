@@ -40,8 +40,8 @@ public final class LeaseTimes {
     public List<KeyCommand.Expire> expiredAt(long nowNanos) {
         return timers.entrySet().stream()
                 .filter(timer -> timer.getValue().end().passedAt(nowNanos))
-                .map(timer -> new KeyCommand.Expire(
-                        timer.getKey(), timer.getValue().renewal()))
+                .map(timer ->
+                        new KeyCommand.Expire(timer.getKey(), timer.getValue().renewal()))
                 .toList();
     }
 

@@ -1,7 +1,7 @@
 package io.regent.dcs.raft.link;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
+import io.regent.postgres.error.ErrorText;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

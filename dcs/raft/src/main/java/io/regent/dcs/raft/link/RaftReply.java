@@ -26,13 +26,15 @@ public sealed interface RaftReply {
     }
 
     /** The reply as a message for the operator. */
-default String text() { return switch (this) {
-case Done(byte[] body) -> new String(body, StandardCharsets.UTF_8);
-case Elsewhere _ -> "the member is not the Raft leader";
-case Failed(String cause) -> "the request failed: " + cause;
-}; }
+    default String text() {
+        return switch (this) {
+            case Done(byte[] body) -> new String(body, StandardCharsets.UTF_8);
+            case Elsewhere _ -> "the member is not the Raft leader";
+            case Failed(String cause) -> "the request failed: " + cause;
+        };
+    }
 
-/** Writes the reply to a connection. */
+    /** Writes the reply to a connection. */
     default void write(DataOutputStream out) throws IOException {
         switch (this) {
             case Done(byte[] body) -> send(out, 0, body);

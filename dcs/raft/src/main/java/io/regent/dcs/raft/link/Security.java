@@ -1,8 +1,8 @@
 package io.regent.dcs.raft.link;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.adapter.StoreTls;
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.tls.Authorities;
 import io.regent.transport.tls.Identity;
 import java.io.IOException;
@@ -81,7 +81,8 @@ public final class Security {
         return new ProtocolMismatch(
                 protection == Protection.PASSWORD
                         ? "authentication failed: raft.password differs between this host and the peer"
-                        : "TLS verification failed (check raft.cacert, raft.cert and raft.key on both hosts): " + ErrorText.of(failure));
+                        : "TLS verification failed (check raft.cacert, raft.cert and raft.key on both hosts): "
+                                + ErrorText.of(failure));
     }
 
     /** Both sides derive the same key from the password, show its certificate, and believe no other. */
@@ -95,7 +96,8 @@ public final class Security {
                     null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new InvalidDcsSettings("raft.password", "this Java runtime cannot derive a key from the password: " + ErrorText.of(e));
+            throw new InvalidDcsSettings(
+                    "raft.password", "this Java runtime cannot derive a key from the password: " + ErrorText.of(e));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.regent.dcs.raft.member;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.raft.keys.CommandText;
@@ -11,6 +10,7 @@ import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
 import io.regent.dcs.raft.link.RequestKind;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -94,7 +94,8 @@ final class Consensus implements AutoCloseable {
                 case READ -> isLeading() ? ratisRequests.read(raftRequest) : elsewhere();
                 case WATCH -> watch(WatchRequest.read(new String(body, StandardCharsets.UTF_8)));
                 case MEMBERSHIP -> isLeading() ? membership.change(raftRequest) : elsewhere();
-                case STATE, ADMISSION, SUCCESSION -> new RaftReply.Failed("unexpected request type for the Raft server");
+                case STATE, ADMISSION, SUCCESSION ->
+                    new RaftReply.Failed("unexpected request type for the Raft server");
             };
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new RaftReply.Failed(ErrorText.of(e));
@@ -114,7 +115,8 @@ final class Consensus implements AutoCloseable {
                 case APPEND -> server.appendEntries(AppendEntriesRequestProto.parseFrom(body));
                 case SNAPSHOT -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(body));
                 case ELECTION -> server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body));
-                default -> throw new IllegalArgumentException("unexpected request type between Raft peers: " + requestKind);
+                default ->
+                    throw new IllegalArgumentException("unexpected request type between Raft peers: " + requestKind);
             };
             return answer.toByteArray();
         } finally {

@@ -5,9 +5,9 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,7 +119,8 @@ final class MemberDirectory {
     private static MemberDirectory read(Path path, String text) {
         Map<String, Object> fields = Json.parseObject(text).orElse(Map.of());
         if (!(fields.get(DISK) instanceof String disk)) {
-            throw new InvalidDcsSettings(SETTING, path.resolve(IDENTITY) + " is damaged. To replace this voter, see docs/embedded-dcs.md");
+            throw new InvalidDcsSettings(
+                    SETTING, path.resolve(IDENTITY) + " is damaged. To replace this voter, see docs/embedded-dcs.md");
         }
         return new MemberDirectory(
                 path,

@@ -1,12 +1,12 @@
 package io.regent.dcs.raft.member;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.raft.keys.CommandText;
 import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -188,7 +188,7 @@ public final class MemberLifecycle implements AutoCloseable {
     private void tellOfStrangers() {
         RaftMemberState state = state();
         String told = state.strangers().entrySet().stream()
-                .map(stranger -> "%1$s is configured with %2$s and is not a voter: run regentctl raft add %1$s, or stop it"
+                .map(stranger -> "%1$s lists %2$s and is not a voter: run regentctl raft add %1$s, or stop it"
                         .formatted(stranger.getKey(), stranger.getValue()))
                 .collect(Collectors.joining("; "));
         if (!told.isEmpty() && !told.equals(toldOfStrangers)) {

@@ -1,6 +1,5 @@
 package io.regent.dcs.raft.member;
 
-import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.raft.link.Addresses;
@@ -8,6 +7,7 @@ import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
 import io.regent.dcs.raft.link.RequestKind;
+import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -86,7 +86,8 @@ public final class Membership {
                 awaitReady(member, raftRequest.patience());
             }
         } catch (IOException e) {
-            return RaftReply.done("the member must be running before it can be added: " + ConnectionFailure.describe(e));
+            return RaftReply.done(
+                    "the member must be running before it can be added: " + ConnectionFailure.describe(e));
         }
         return ratisRequests.change(
                 raftRequest, Stream.concat(voters.stream(), Stream.of(member)).toList());

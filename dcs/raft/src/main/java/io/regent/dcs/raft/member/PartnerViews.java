@@ -1,11 +1,11 @@
 package io.regent.dcs.raft.member;
 
-import io.regent.transport.net.ConnectionFailure;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
 import io.regent.dcs.raft.link.RequestKind;
+import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,9 +57,13 @@ public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, Str
     }
 
     /** The members that did not reply, each with the cause. */
-public String failures() { return silent.entrySet().stream().map(member -> member.getKey() + ": " + member.getValue()).collect(Collectors.joining("; ")); }
+    public String failures() {
+        return silent.entrySet().stream()
+                .map(member -> member.getKey() + ": " + member.getValue())
+                .collect(Collectors.joining("; "));
+    }
 
-private void learn(HostPort member, MemberConnections memberConnections, RaftRequest question) {
+    private void learn(HostPort member, MemberConnections memberConnections, RaftRequest question) {
         try {
             answers.put(member.text(), ask(member, memberConnections, question));
         } catch (IOException e) {

@@ -1,9 +1,9 @@
 package io.regent.dcs.raft.member;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

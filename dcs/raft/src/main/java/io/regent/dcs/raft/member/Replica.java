@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.regent.postgres.error.ErrorText;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.raft.keys.Changes;
@@ -16,6 +15,7 @@ import io.regent.dcs.raft.keys.KeyTable;
 import io.regent.dcs.raft.keys.KeysSnapshot;
 import io.regent.dcs.raft.keys.LeaseTimes;
 import io.regent.dcs.raft.keys.WatchRequest;
+import io.regent.postgres.error.ErrorText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -58,8 +58,8 @@ final class StoreFounding {
                             "")));
         }
         if (!partnerViews.silent().isEmpty()) {
-            return new Step.Wait(
-                    "the embedded DCS needs all peers for its first start; waiting for " + partnerViews.failures() + ". See docs/embedded-dcs.md");
+            return new Step.Wait("the embedded DCS needs all peers for its first start; waiting for "
+                    + partnerViews.failures() + ". See docs/embedded-dcs.md");
         }
         var founders = new TreeMap<>(Map.of(self, mine.disk()));
         partnerViews.answers().forEach((address, state) -> founders.put(address, state.disk()));

@@ -37,7 +37,7 @@ class MembershipCheckTest {
         StoreIdentity successor = STORE.successor("b:1", "disk-b");
 
         assertThat(obstacle(answer(successor, Optional.of(B), B)).orElseThrow())
-                .contains("went on without this member", "regentctl raft add a:1");
+                .contains("was recovered without this member", "regentctl raft add a:1");
         assertThat(obstacle(answer(successor.successor("b:1", "disk-d"), Optional.empty(), B)))
                 .isPresent();
     }

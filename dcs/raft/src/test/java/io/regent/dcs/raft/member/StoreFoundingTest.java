@@ -34,7 +34,7 @@ class StoreFoundingTest {
         var partnerViews = new PartnerViews(Map.of("b:1", fresh("disk-b", ALL)), Map.of("c:1", "no route to host"));
 
         assertThat(waits(StoreFounding.next("a:1", fresh("disk-a", ALL), partnerViews)))
-                .contains("c:1=no route to host");
+                .contains("c:1: no route to host");
     }
 
     @Test
@@ -44,7 +44,7 @@ class StoreFoundingTest {
 
         assertThat(waits(StoreFounding.next(
                         "a:1", fresh("disk-a", ALL), answers(Map.of("b:1", other, "c:1", fresh("disk-c", ALL))))))
-                .endsWith("a:1 names [a:1, b:1, c:1], b:1 names [b:1, c:1], c:1 names [a:1, b:1, c:1]");
+                .endsWith("a:1 lists [a:1, b:1, c:1], b:1 lists [b:1, c:1], c:1 lists [a:1, b:1, c:1]");
     }
 
     @Test
@@ -54,7 +54,7 @@ class StoreFoundingTest {
         var strangers = new TreeMap<>(Map.of("c:1", ALL));
         RaftMemberState forgetful =
                 new RaftMemberState("disk-a", two, Optional.empty(), Optional.empty(), Optional.empty(), strangers);
-        String reason = "a:1 names [a:1, b:1], b:1 names [a:1, b:1], c:1 names [a:1, b:1, c:1]";
+        String reason = "a:1 lists [a:1, b:1], b:1 lists [a:1, b:1], c:1 lists [a:1, b:1, c:1]";
 
         assertThat(waits(StoreFounding.next("a:1", forgetful, answers(Map.of("b:1", fresh("disk-b", two))))))
                 .endsWith(reason);

@@ -17,14 +17,14 @@ make_cache() {
         chmod 644 "$made" && mv -f "$made" "$home/lib/$1.aot"
     else
         rm -f "$made"
-        refuse "no cache for $1, which works without one, only slower: $said"
+        refuse "cannot create the class cache for $1, which will start more slowly: $said"
     fi
 }
 
 # regent --make-cache: Java uses a cache only with the very files that it was made from, and with the Java that made it.
 make_caches() {
     [ $# = 0 ] || refuse "--make-cache takes no argument, but got '$1'"
-    [ -w "$home/lib" ] || refuse "--make-cache: $(id -un) may not write to $home/lib, where the caches belong; run it as $(stat -c %U "$home/lib")"
+    [ -w "$home/lib" ] || refuse "--make-cache: $(id -un) cannot write the class caches to $home/lib; run this command as $(stat -c %U "$home/lib")"
     find_java regent
     make_cache regentctl regent-ctl
     make_cache regent regent-agent-daemon
@@ -35,20 +35,20 @@ make_caches() {
 replace() {
     [ $# -le 1 ] || refuse "--replace takes the name of one service, but got '$*'"
     service=${1:-regent.service}
-    [ -d /run/systemd/system ] || refuse "--replace: no systemd runs here, and who else would start the next agent? A container gets it with its next image"
-    [ "$(id -u)" = 0 ] || refuse "--replace: only root may do this"
+    [ -d /run/systemd/system ] || refuse "--replace: systemd is not running, and is needed to start the new agent. In a container, update the image instead"
+    [ "$(id -u)" = 0 ] || refuse "--replace: run this command as root"
     old=$(shown MainPID)
-    [ "$(shown ActiveState)" = active ] && [ "${old:-0}" != 0 ] || refuse "--replace: $service does not run; 'systemctl start $service' starts it"
-    [ "$(shown KillMode)" = process ] || refuse "--replace: $service has KillMode=$(shown KillMode); it must be process, or PostgreSQL ends with its agent"
+    [ "$(shown ActiveState)" = active ] && [ "${old:-0}" != 0 ] || refuse "--replace: $service is not running. Start it with: systemctl start $service"
+    [ "$(shown KillMode)" = process ] || refuse "--replace: $service has KillMode=$(shown KillMode); it must be process, or systemd kills PostgreSQL together with the agent"
     case $(shown Restart) in
         on-failure | on-abnormal | on-abort | always) ;;
-        *) refuse "--replace: $service has Restart=$(shown Restart); it must be on-failure, or no other agent is started" ;;
+        *) refuse "--replace: $service has Restart=$(shown Restart); it must be on-failure, or systemd does not start the new agent" ;;
     esac
     case $(shown RestartUSec) in
         [0-9]s* | *ms | *us | 0) ;;
-        *) refuse "--replace: $service has RestartSec=$(shown RestartUSec); it must be below 10 s, or the leader lock may end before the next agent is there" ;;
+        *) refuse "--replace: $service has RestartSec=$(shown RestartUSec); it must be below 10 s, or the leader lease may expire before the new agent starts" ;;
     esac
-    accepts_configuration "$old" || refuse "--replace: the agent was left as it is, because this version refuses its configuration (see regent --validate-config)"
+    accepts_configuration "$old" || refuse "--replace: the agent was not replaced, because this version rejects its configuration (see regent --validate-config)"
 
     # A short lease would end before the next agent is there. This has the agent take an ordinary one at once, and two seconds later it has
     # that, or has lost the short one anyway.
@@ -57,11 +57,11 @@ replace() {
     systemctl kill --kill-who=main --signal=SIGKILL "$service"
     waited=0
     while new=$(shown MainPID) && [ "$new" = "$old" ] || [ "${new:-0}" = 0 ] || [ "$(shown ActiveState)" != active ]; do
-        [ "$waited" -lt 300 ] || refuse "--replace: no other agent is up yet, and PostgreSQL ends with the leader lock; see: journalctl -u $service"
+        [ "$waited" -lt 300 ] || refuse "--replace: the new agent has not started within 30 s; a primary is stopped when its leader lease expires. See: journalctl -u $service"
         waited=$((waited + 1))
         sleep 0.1
     done
-    echo "The agent was replaced (process $old by $new). 'regentctl list' shows when it has taken PostgreSQL over."
+    echo "The agent was replaced (old pid $old, new pid $new). Check the member with: regentctl list"
     # a package keeps the files of the old version for as long as it runs
     [ ! -x "$home/../activate" ] || "$home/../activate" --tidy
 }

@@ -90,11 +90,11 @@ class HandOverTest {
     @Test
     void what_became_of_the_poolers_stands_below_the_outcome() {
         String done = "Successfully switched over to \"pg-2\"";
-        members.refusing("pg-1", "POST /switchover", 200, done, "PgBouncer at 10.0.0.1:6432 lets its clients wait");
+        members.refusing("pg-1", "POST /switchover", 200, done, "PgBouncer at 10.0.0.1:6432 is paused");
 
         Outcome outcome = members.cluster().run("switchover", "demo", "--force");
 
-        assertThat(outcome.output()).contains(done + "\n  PgBouncer at 10.0.0.1:6432 lets its clients wait\n");
+        assertThat(outcome.output()).contains(done + "\n  PgBouncer at 10.0.0.1:6432 is paused\n");
     }
 
     @Spec({"CTL-062", "CTL-063", "CTL-064", "CTL-020", "LES-125"})

@@ -3,32 +3,32 @@ package io.regent.watchdog;
 import java.time.Duration;
 
 /**
- * The device that resets the machine unless it is fed.
+ * A device that resets the host unless it receives keepalives.
  *
- * <p>It must be fed only when the lease was confirmed; it has no timer of its own. Never throws for what a device does;
- * any thread may call. Calls do not wait for anything but the driver.
+ * <p>Callers send a keepalive only for a confirmed lease; there is no background timer. Device errors are returned as states, never
+ * thrown. Thread-safe; calls block only on the driver.
  */
 public interface Watchdog {
 
-    /** What can be expected of it. Opens nothing, because opening a device starts it. */
+    /** The current state. Does not open the device, because that would activate it. */
     WatchdogState state(WatchdogPlan plan);
 
     /**
-     * Starts the device unless it runs, and feeds it.
+     * Activates the device if necessary, and sends a keepalive.
      *
-     * @param leaseLeft from now to the end of the lease
-     * @return {@link WatchdogState.Armed}, or why not; the device is closed again then
+     * @param leaseLeft the time until the lease expires
+     * @return {@link WatchdogState.Armed}, or the reason for the failure, in which case the device is closed
      */
     WatchdogState arm(WatchdogPlan plan, Duration leaseLeft);
 
     /**
-     * Feeds the device if it runs, with the plan as it is now: a new timeout is set without opening it again, another device is
-     * opened instead, and none is kept that is not wanted any more.
+     * Sends a keepalive if the device is active, and applies changes in the plan: sets a new timeout without reopening, switches to
+     * another device, or disables the watchdog.
      *
-     * @param leaseLeft from now to the end of the lease
+     * @param leaseLeft the time until the lease expires
      */
     WatchdogState keepAlive(WatchdogPlan plan, Duration leaseLeft);
 
-    /** Stops the device in an orderly way; does nothing when it does not run. */
+    /** Disables the device with the magic close; does nothing if it is not active. */
     void disarm();
 }

@@ -3,7 +3,7 @@ package io.regent.watchdog;
 import java.nio.file.Path;
 
 /**
- * What the operator wants of the watchdog, with the timing that follows from the settings of the cluster.
+ * The watchdog settings, with the timing derived from the dynamic configuration.
  *
  * @param device the device file
  */
@@ -11,15 +11,15 @@ public record WatchdogPlan(Mode mode, Path device, Driver driver, WatchdogTiming
 
     /** Whether a leader needs a watchdog. */
     public enum Mode {
-        /** There is none. */
+        /** No watchdog is used. */
         OFF,
-        /** It is used if it can be. */
+        /** The watchdog is used if it is available. */
         AUTOMATIC,
-        /** Nobody leads without it. */
+        /** A member without a working watchdog cannot be the leader. */
         REQUIRED
     }
 
-    /** The state of a watchdog that cannot be used: it depends on whether somebody needs it. */
+    /** The state to report for an unavailable watchdog, which depends on the mode. */
     public WatchdogState without(String reason) {
         return switch (mode) {
             case OFF -> new WatchdogState.Off();
@@ -28,11 +28,11 @@ public record WatchdogPlan(Mode mode, Path device, Driver driver, WatchdogTiming
         };
     }
 
-    /** How the device is spoken to. */
+    /** How the device is controlled. */
     public enum Driver {
         /** By the ioctls of the Linux watchdog interface. */
         DEFAULT,
-        /** By bytes only, for tests that read them from a fifo. */
+        /** By plain writes, for tests that read them from a fifo. */
         TESTING
     }
 }

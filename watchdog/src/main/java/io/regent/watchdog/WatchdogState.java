@@ -2,28 +2,28 @@ package io.regent.watchdog;
 
 import java.time.Duration;
 
-/** What can be expected of the watchdog right now. */
+/** The current state of the watchdog. */
 public sealed interface WatchdogState {
 
-    /** The operator does not want one. */
+    /** {@code watchdog.mode} is {@code off}. */
     record Off() implements WatchdogState {}
 
     /**
-     * One would be used and cannot be: there is no device, it refused, or its timing does not fit the lease. Its
-     * absence forbids nothing.
+     * Mode {@code automatic}, and the device is missing, has failed or has a timeout that does not fit the lease. The member can still be
+     * the leader.
      */
     record Unusable(String reason) implements WatchdogState {}
 
-    /** The same, and without one nobody may lead. */
+    /** Mode {@code required}, and the device cannot be used. The member must not be the leader. */
     record Failed(String reason) implements WatchdogState {}
 
-    /** The device is there and is not running. */
+    /** The device is available but not active. */
     record Ready() implements WatchdogState {}
 
     /**
-     * The device runs, and resets the machine that long after it was last fed.
+     * The device is active, and resets the host {@code timeout} after the last keepalive.
      *
-     * @param timeout as the device keeps it, in whole seconds
+     * @param timeout as reported by the device, in whole seconds
      */
     record Armed(Duration timeout) implements WatchdogState {}
 }

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How the watchdog fits into the lease. Devices count whole seconds.
+ * Derives the watchdog timeout from the leader lease. Devices count whole seconds.
  *
- * @param timeout of the device
- * @param margin how long before the end of the lease the machine is to be reset
- * @param loopWait the time between two turns of the loop, and so between two feedings
+ * @param timeout the device's timeout
+ * @param margin how long before the lease expires the host must be reset
+ * @param loopWait the interval between HA cycles, and thus between keepalives
  */
 public record WatchdogTiming(Duration timeout, Duration margin, Duration loopWait) {
 
@@ -29,23 +29,23 @@ public record WatchdogTiming(Duration timeout, Duration margin, Duration loopWai
         return new WatchdogTiming(timeout, ttl.minus(timeout), loopWait);
     }
 
-    /** By how much a turn may be late before the machine is reset; negative when the turns are too far apart. */
+    /** How late an HA cycle may be before the host is reset; negative if {@code loop_wait} exceeds the timeout. */
     public Duration slack() {
         return timeout.minus(loopWait);
     }
 
-    /** Whether a healthy loop feeds the device in time. */
+    /** Whether a healthy HA loop sends keepalives often enough. */
     public boolean isUsable() {
         return !slack().isNegative() && timeout.compareTo(SECOND) >= 0;
     }
 
     /**
-     * The timeout with which a feeding at this moment resets the machine before the lease ends. An answer of the store that was
-     * slow has used up a part of the lease, and the timeout is shorter by as much. A fraction of a second is left to the margin,
-     * but never so that the lease ends first.
+     * The timeout for a keepalive sent now, such that the host is reset before the lease expires. A slow DCS response uses up part of the
+     * lease and shortens the timeout accordingly. Rounding up may use a fraction of a second of the margin, but never goes beyond the
+     * lease.
      *
-     * @param leaseLeft from now to the end of the lease
-     * @return whole seconds, at most {@link #timeout()}; empty when there is not a second left
+     * @param leaseLeft the time until the lease expires
+     * @return whole seconds, at most {@link #timeout()}; empty if less than a second remains
      */
     public Optional<Duration> timeoutFor(Duration leaseLeft) {
         long exact = leaseLeft.minus(margin).toSeconds();

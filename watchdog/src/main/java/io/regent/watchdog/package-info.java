@@ -1,4 +1,4 @@
-/** The hardware watchdog, the last line of fencing: resets the machine when nobody confirms the lease in time. */
+/** The hardware watchdog, the last layer of fencing: resets the host if the leader lease is not renewed in time. */
 @NullMarked
 package io.regent.watchdog;
 

@@ -142,7 +142,7 @@ public class Agent implements AutoCloseable {
 
     /** Tells the agent to stop. Any thread may call it at any time. */
     public void stop() {
-        LOG.info("Told to stop");
+        LOG.info("Shutdown requested");
         store.leaving();
         components.requests().stop();
         turnTimer.wake();
@@ -150,7 +150,7 @@ public class Agent implements AutoCloseable {
 
     /** Tells the agent that it is about to be replaced by another. Any thread may call it at any time. */
     public void makeWay() {
-        settings.leaseChoice().successorComes();
+        settings.leaseChoice().prepareForReplacement();
         turnTimer.wake();
     }
 

@@ -70,7 +70,7 @@ record AgentArguments(
         try {
             return words.stream().findFirst().map(Path::of);
         } catch (InvalidPathException e) {
-            throw new Wrong("'%s' cannot be the name of a file: %s".formatted(e.getInput(), e.getReason()));
+            throw new Wrong("'%s' is not a valid file name: %s".formatted(e.getInput(), e.getReason()));
         }
     }
 
@@ -150,7 +150,8 @@ record AgentArguments(
                 }
             }
             if (words.size() > 1) {
-                throw new Wrong("unknown argument %s, there can be one file or directory only".formatted(words.get(1)));
+                throw new Wrong("unknown argument %s: specify only one configuration file or directory"
+                        .formatted(words.get(1)));
             }
             return words;
         }

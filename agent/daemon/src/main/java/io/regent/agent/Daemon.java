@@ -241,7 +241,8 @@ final class Daemon {
     /** An agent that has none goes on without it, and says so. */
     private Supervision supervisor(Postgres postgres) {
         if (!file.regent().supervisor()) {
-            LOG.warn("regent.supervisor is off: PostgreSQL goes on as a primary if this agent dies");
+            LOG.warn(
+                    "regent.supervisor is off: if this agent dies, the supervisor does not stop the primary, which risks split brain");
             return Supervision.NONE;
         }
         try {

@@ -47,39 +47,37 @@ public final class Main {
                regent --make-cache
                regent --version | --help
 
-        Runs beside a PostgreSQL server and keeps it highly available.
+        The Regent agent manages one PostgreSQL server of a high-availability cluster.
 
-        CONFIGURATION               a YAML file, or a directory of *.yml and *.yaml files; without it
-                                    the environment variables PATRONI_* hold the configuration
-        --generate-config           write a configuration for the PostgreSQL server that runs here to a
-                                    new FILE, or to the output
-          --dsn DSN                 how to connect to that server, like "host=10.0.0.11 user=postgres"
-        --generate-sample-config    write a configuration to begin with, and mark what only you can know
-        --validate-config           say all that is wrong with the configuration, and exit with 1 if
-                                    it cannot be used; nothing is started or changed
-          -i, --ignore-listen-port  ports may be in use, because the agent is running
-          -p, --print               print a valid configuration as it is used, without its secrets
-        --restore                   disaster recovery: fill the empty data directory from the backup
-                                    repository, when all members and the DCS are lost
-        --clone                     the same for a clone under another scope, which never writes to
-                                    that repository
+        CONFIGURATION               a YAML file, or a directory of *.yml and *.yaml files; if omitted,
+                                    the PATRONI_* environment variables are used
+        --generate-config           generate a configuration from the running local PostgreSQL server,
+                                    and write it to a new FILE or to standard output
+          --dsn DSN                 connection string, such as "host=10.0.0.11 user=postgres"
+        --generate-sample-config    generate a sample configuration; fill in the values marked #FIXME
+        --validate-config           report all configuration errors, and exit with 1 if there are any;
+                                    nothing is started or changed
+          -i, --ignore-listen-port  do not report ports in use (for when the agent is running)
+          -p, --print               print the effective configuration, without secrets, if it is valid
+        --restore                   disaster recovery: restore a base backup and WAL into the empty data
+                                    directory, when all members and the DCS are lost
+        --clone                     like --restore, but create a new cluster with another scope, which
+                                    never writes to the backup repository
           --to TARGET               the recovery target, as for regentctl restore; default: latest
-          --timeline N              follow the history of this timeline; default: the newest
+          --timeline N              the recovery target timeline; default: the newest
           --check                   fetch the base backup and check the WAL, but restore nothing
-        raft-witness                only vote in the store that the agents carry inside them, for a
-                                    host without PostgreSQL; of the configuration, the sections raft
-                                    and log count
-        --replace                   after an update: have the agent of SERVICE (regent.service) followed
-                                    by one of this version; PostgreSQL is not restarted, and nothing
-                                    is handed over
-        --make-cache                make the caches from which Java starts faster; packages do it when
-                                    they are installed
+        raft-witness                run only a voter of the embedded DCS (Raft), on a host without
+                                    PostgreSQL; uses the configuration sections raft and log
+        --replace                   after an update: replace the agent of SERVICE (regent.service) with
+                                    this version, without a PostgreSQL restart or a switchover
+        --make-cache                create the Java class caches that speed up startup; the packages do
+                                    this on installation
         -v, --version               print the version and exit
-        -h, --help                  print this text and exit
+        -h, --help                  print this help and exit
 
-        SIGHUP reads the configuration again. SIGTERM stops PostgreSQL, hands the leader
-        lock over and ends the agent. SIGKILL leaves PostgreSQL running
-        until shortly before the leader lock ends; an agent that is back by then takes it over.\
+        SIGHUP reloads the configuration. SIGTERM stops PostgreSQL, releases the leader lease and
+        exits. After SIGKILL a primary keeps running until shortly before its leader lease expires;
+        an agent that is restarted by then resumes managing it.\
         """;
 
     private Main() {}
@@ -142,8 +140,8 @@ public final class Main {
         }
         Optional<String> command = commandOfAnother(agentArguments.file());
         if (command.isPresent()) {
-            err.println("regent: %1$s: there is no such file. To look at a cluster, or to change it, use regentctl %1$s"
-                    .formatted(command.get()));
+            err.println(
+                    "regent: %1$s: no such configuration file. Did you mean regentctl %1$s?".formatted(command.get()));
             return FAILED;
         }
         HeadStart<Hangup> hangup = HeadStart.of("signals", Hangup::heard);
@@ -169,7 +167,7 @@ public final class Main {
             err.println("regent: " + e.getMessage());
             return FAILED;
         } catch (RuntimeException e) {
-            err.println("regent: this is a fault of regent, please report it: " + e);
+            err.println("regent: internal error, please report it as a bug: " + e);
             return FAILED;
         }
     }
@@ -220,7 +218,7 @@ public final class Main {
             return FAILED;
         } catch (RuntimeException e) {
             LoggerFactory.getLogger(Main.class)
-                    .error(Logging.CRITICAL, "The process ends because of a fault of its own", e);
+                    .error(Logging.CRITICAL, "Exiting after an internal error. Please report it as a bug", e);
             return FAILED;
         } finally {
             Logging.close();

@@ -34,14 +34,15 @@ final class Witness {
         Signals.on("INT", told::countDown);
         try (ServiceReport report = SystemdReport.begin(environment, new BootTimeClock());
                 StoreMember _ = Backends.member(settings.store())) {
-            hangup.on(() -> report.during(() -> LOG.info("A witness reads its configuration when it starts only")));
+            hangup.on(() -> report.during(
+                    () -> LOG.info("A witness cannot reload its configuration. Restart the witness to apply changes")));
             String address = String.valueOf(settings.store().settings().get("self_addr"));
-            LOG.info("Voting as {}", address);
-            report.describe(() -> new ServiceReport.Condition("votes as " + address, true));
+            LOG.info("Witness of the embedded DCS started on {}", address);
+            report.describe(() -> new ServiceReport.Condition("witness on " + address, true));
             report.isUp();
             told.await();
             report.stops();
-            LOG.info("Told to stop");
+            LOG.info("Shutdown requested");
         } catch (InterruptedException e) {
             throw new IllegalStateException("nobody interrupts a witness", e);
         }

@@ -79,9 +79,7 @@ class MainTest {
         err.reset();
         assertThat(run("switchover")).isEqualTo(1);
         assertThat(errors())
-                .isEqualTo(
-                        "regent: switchover: there is no such file. To look at a cluster, or to change it, use regentctl"
-                                + " switchover\n");
+                .isEqualTo("regent: switchover: no such configuration file. Did you mean regentctl switchover?\n");
     }
 
     @ParameterizedTest
@@ -275,7 +273,7 @@ class MainTest {
             assertThat(run("--validate-config", "-i", written(yaml().replaceFirst("etcd3: .*", section))))
                     .isEqualTo(1);
             assertThat(errors())
-                    .contains(":3: error: consul: does not let this member read /service/demo/: consul: ACL not found");
+                    .contains(":3: error: consul: cannot read /service/demo/ from the DCS: consul: ACL not found");
         } finally {
             store.stop(0);
         }

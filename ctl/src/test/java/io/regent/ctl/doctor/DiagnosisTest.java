@@ -162,8 +162,8 @@ class DiagnosisTest {
         return List.of(
                 new Ill(
                         Check.RESTORE_IMPOSSIBLE,
-                        catalogue(Map.of("asked_at", time, "lack", "there is no backup")),
-                        "there is no backup",
+                        catalogue(Map.of("asked_at", time, "lack", "there is no base backup")),
+                        "there is no base backup",
                         "list demo -e"),
                 new Ill(
                         Check.RESTORE_UNSUPPORTED,

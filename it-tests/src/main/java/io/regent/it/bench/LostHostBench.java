@@ -25,7 +25,7 @@ final class LostHostBench {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(10);
     private static final Duration ETCD_LOOKS_EVERY = Duration.ofMillis(500);
-    private static final String TOLD = "The lease lasts ";
+    private static final String TOLD = "Leader lease ttl is ";
 
     private LostHostBench() {}
 

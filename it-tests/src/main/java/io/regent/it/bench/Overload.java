@@ -83,7 +83,7 @@ public final class Overload implements Callable<Integer> {
             WaitFor.until(
                     "the lease to last " + ttl + " s",
                     Duration.ofMinutes(1),
-                    () -> ttl >= 20 || leader.logText().contains("The lease lasts " + ttl + " s"));
+                    () -> ttl >= 20 || leader.logText().contains("Leader lease ttl is " + ttl + " s"));
             Path sum = workspace.write("sum.sql", "SELECT sum(sqrt(n)) FROM generate_series(1, 50000) n;\n");
             try (var _ = pgbench(workspace, leader, "writing", "-c", "4", "-R", "50");
                     var _ = pgbench(workspace, leader, "computing", "-c", "" + computing, "-f", sum.toString())) {

@@ -219,7 +219,7 @@ public final class RolledCluster {
         assertThat(members.awaitLeader()).isSameAs(leader);
         assertThat(members.ctl("list", members.scope()).orFail())
                 .as("lines that are gone from the configuration of a promoted server are no faults")
-                .doesNotContain("does not load");
+                .doesNotContain("rejects its configuration files");
     }
 
     private Child begin(Path log, String action, String... options) {

@@ -107,8 +107,8 @@ class BackupIT {
         }
         awaitMetric(second, "regent_backup_earliest_time_seconds", true);
         tells(cluster, "looked after by " + second, RESTORABLE, "Archive: takes segments");
-        assertThat(second.logText()).contains("The backup is complete");
-        assertThat(first.logText()).doesNotContain("Taking a backup");
+        assertThat(second.logText()).contains("Base backup completed");
+        assertThat(first.logText()).doesNotContain("Starting a base backup");
     }
 
     /** Returns where the new backup was fetched to. */
@@ -123,14 +123,14 @@ class BackupIT {
         WaitFor.until("the leader to say that it has archived " + kept, PATIENCE, () -> hasArchived(cluster, kept));
         reload(withRole);
         awaitMetric(withRole, IMPOSSIBLE, true);
-        tells(cluster, "not to the present, the archive lacks .*" + lost);
+        tells(cluster, "not to the present, the WAL archive lacks .*" + lost);
         int before = withRole.logText().length();
 
         cluster.configure("{\"pause\": null}");
 
         awaitMetric(withRole, IMPOSSIBLE, false);
         tells(cluster, RESTORABLE + ".*before that the archive lacks .*" + lost);
-        assertThat(withRole.logText().substring(before)).contains("The backup is complete");
+        assertThat(withRole.logText().substring(before)).contains("Base backup completed");
         var member = ToolOfMember.of(clusters.workspace(), withRole);
         List<Backup> backups = member.backups();
         assertThat(backups)

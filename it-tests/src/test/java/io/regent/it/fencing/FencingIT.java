@@ -34,7 +34,8 @@ class FencingIT {
     /** The time of docs/rest-api.md, and what a busy machine adds. */
     private static final Duration TO_BE_NOTICED = Duration.ofSeconds(45);
 
-    private static final Pattern SUPERVISOR_ACTED = Pattern.compile("The supervisor has acted\\. (\\S+ \\S+ \\S+): ");
+    private static final Pattern SUPERVISOR_ACTED =
+            Pattern.compile("PostgreSQL was fenced by the supervisor\\. (\\S+ \\S+ \\S+): ");
     private static final Pattern TOOK_THE_LEASE =
             Pattern.compile("(?m)^(\\S+ \\S+),\\d+ INFO: promoted self to leader by acquiring session lock");
     /** The agents of the tests write their logs in UTC. */

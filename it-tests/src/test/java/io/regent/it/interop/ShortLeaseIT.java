@@ -46,7 +46,8 @@ class ShortLeaseIT {
         WaitFor.until(
                 "the leader to say why not",
                 PATIENCE,
-                () -> first.logText().contains("until every member keeps a short one; not so far: [" + second.name()));
+                () -> first.logText()
+                        .contains("until all members support a short lease; waiting for: [" + second.name()));
         awaitLease(cluster, 20);
 
         second.changeAgent(REGENT);

@@ -38,7 +38,7 @@ class PoolersIT {
         assertThat(series.transactions()).isPositive();
         assertThat(cluster.members().nodes())
                 .as("each hand-over resumes the poolers, and none is left to the timeout")
-                .noneMatch(member -> member.logText().contains("No primary has resumed the poolers in time"));
+                .noneMatch(member -> member.logText().contains("No primary has resumed PgBouncer in time"));
         a_pooler_that_is_killed_is_named_and_keeps_nobody_waiting(cluster);
         no_transaction_fails_with_several_processes_behind_one_port(cluster);
         a_change_of_the_databases_is_applied_by_a_reload(cluster);

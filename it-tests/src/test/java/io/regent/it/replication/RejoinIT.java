@@ -71,7 +71,7 @@ class RejoinIT {
         WaitFor.until(
                 "the rewind to wait for its source",
                 PATIENCE,
-                () -> former.logText().contains("pg_rewind has to wait: leader "));
+                () -> former.logText().contains("pg_rewind is postponed: leader "));
         assertThat(former.logText()).doesNotContain("pg_rewind failed");
 
         var leader = processCluster.awaitLeader();

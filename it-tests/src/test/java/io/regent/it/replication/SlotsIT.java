@@ -88,7 +88,7 @@ class SlotsIT {
         all.addAll(consumed(other));
         assertThat(all)
                 .containsExactlyElementsOf(IntStream.rangeClosed(1, 30).boxed().toList());
-        assertThat(other.logText()).contains("slots.broken.database").doesNotContain("may lack changes");
+        assertThat(other.logText()).contains("slots.broken.database").doesNotContain("may miss changes");
     }
 
     @Test

@@ -135,7 +135,7 @@ class AgentLifecycleIT {
 
         processCluster.awaitSettled();
         assertThat(replica.agentAlive()).isTrue();
-        assertThat(replica.logText(before)).contains("Reading the configuration again");
+        assertThat(replica.logText(before)).contains("Reloading the configuration");
     }
 
     @Test

@@ -96,7 +96,7 @@ class ConversionIT {
 
         String refusal = regent("--generate-config", "--dsn", dsn.formatted(node.restPort(), Sql.USER, Sql.PASSWORD))
                 .output();
-        assertThat(refusal).contains("PostgreSQL cannot be asked").doesNotContain("\tat ");
+        assertThat(refusal).contains("cannot query PostgreSQL").doesNotContain("\tat ");
         regent(
                         "--generate-config",
                         "--dsn",

@@ -61,8 +61,8 @@ class SystemdIT {
         host.write("/etc/regent/witness.yml", STORE.formatted(2223, "127.0.0.1:2222", "/var/lib/regent/witness"));
 
         host.run("systemctl", "enable", "--now", "regent-witness", "regent").orFail();
-        awaitStatus("regent", "leader, timeline 1, no standby streams");
-        assertThat(host.property("regent-witness", "StatusText")).isEqualTo("votes as 127.0.0.1:2223");
+        awaitStatus("regent", "leader, timeline 1, no standby streaming");
+        assertThat(host.property("regent-witness", "StatusText")).isEqualTo("witness on 127.0.0.1:2223");
         String agent = host.property("regent", "MainPID");
         String server = postmaster();
 
@@ -73,7 +73,7 @@ class SystemdIT {
                 "PostgreSQL to recover from the loss of a process",
                 PATIENCE,
                 () -> !pid("postgres: .*walwriter").equals(writer));
-        awaitStatus("regent", "leader, timeline 1, no standby streams");
+        awaitStatus("regent", "leader, timeline 1, no standby streaming");
         var overdue = timestamp("ActiveEnter").plus(WATCHDOG);
         WaitFor.until(
                 "a keep-alive after the watchdog's first timeout",
@@ -86,7 +86,7 @@ class SystemdIT {
                 "the agent to be replaced",
                 PATIENCE,
                 () -> host.property("regent", "NRestarts").equals("1"));
-        awaitStatus("regent", "leader, timeline 1, no standby streams");
+        awaitStatus("regent", "leader, timeline 1, no standby streaming");
         assertThat(postmaster()).isEqualTo(server);
 
         host.cutPower();

@@ -377,21 +377,21 @@ class SwitchoverTest {
 
     @Test
     void a_switchover_tells_what_became_of_the_poolers() {
-        agent.poolersReport = Optional.of("PgBouncer at pg-1:6432 lets its clients wait");
+        agent.poolersReport = Optional.of("PgBouncer at pg-1:6432 is paused");
         agent.laterReadings.add(ledBy(OTHER, Map.of()));
 
         assertThat(switchover.switchover(Map.of("leader", "pg-1")))
                 .isEqualTo(new Sentence(200, "Successfully switched over to \"pg-2\"")
-                        .because("PgBouncer at pg-1:6432 lets its clients wait"));
+                        .because("PgBouncer at pg-1:6432 is paused"));
     }
 
     @Test
     void a_pooler_that_has_to_answer_and_does_not_forbids_a_switchover_and_no_failover() {
-        agent.poolersObjection = Optional.of("PgBouncer at pg-1:6432 does not answer (refused)");
+        agent.poolersObjection = Optional.of("PgBouncer at pg-1:6432 is unavailable (refused)");
 
         assertThat(switchover.switchover(Map.of("leader", "pg-1")))
                 .isEqualTo(new Sentence(412, "switchover is not possible: a pooler does not answer")
-                        .because("PgBouncer at pg-1:6432 does not answer (refused)"));
+                        .because("PgBouncer at pg-1:6432 is unavailable (refused)"));
         assertThat(agent.calls).isEmpty();
         agent.laterReadings.add(ledBy(OTHER, Map.of()));
         assertThat(switchover.failover(Map.of("candidate", "pg-2")).code()).isEqualTo(200);

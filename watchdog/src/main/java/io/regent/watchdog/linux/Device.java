@@ -2,28 +2,28 @@ package io.regent.watchdog.linux;
 
 import io.regent.watchdog.linux.SystemCalls.CallFailed;
 
-/** A device that is open, and therefore runs. */
+/** An open watchdog device. Opening a device activates it. */
 interface Device {
 
-    /** What it calls itself. */
+    /** The name that the driver reports. */
     String identity();
 
-    /** Whether its timeout can be chosen, as far as it was tried. */
+    /** Whether the timeout is adjustable. Assumed until the device rejects an attempt. */
     boolean canSetTimeout();
 
-    /** Whether it stops when it is closed in an orderly way; else it goes on and resets the machine. */
+    /** Whether the magic close disables the device. With {@code nowayout} it keeps running and resets the host. */
     boolean canBeStopped();
 
     /**
-     * Asks for a timeout, if the device can do that.
+     * Requests a timeout, if the device supports that.
      *
-     * @return the timeout that it has now, which may be another one, in seconds
+     * @return the effective timeout in seconds, which may differ from the requested one
      */
     int setTimeout(int seconds) throws CallFailed;
 
-    /** Begins the timeout anew. */
+    /** Sends a keepalive, which restarts the countdown. */
     void feed() throws CallFailed;
 
-    /** Closes it in an orderly way. */
+    /** Disables the device with the magic close. */
     void stop() throws CallFailed;
 }

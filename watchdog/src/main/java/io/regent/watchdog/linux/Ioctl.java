@@ -2,10 +2,7 @@ package io.regent.watchdog.linux;
 
 import java.util.Locale;
 
-/**
- * The numbers of the watchdog ioctls, put together as {@code asm/ioctl.h} does. Most machines agree; POWER has its own
- * layout.
- */
+/** The watchdog ioctl numbers, encoded as in {@code asm/ioctl.h}. POWER uses a different layout from most architectures. */
 enum Ioctl {
     GET_SUPPORT(Direction.READ, 0, Ioctl.INFO_SIZE),
     KEEP_ALIVE(Direction.READ, 5, Integer.BYTES),

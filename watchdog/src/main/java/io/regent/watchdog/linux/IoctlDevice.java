@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A device with the ioctls of the Linux watchdog interface. What it says of itself is no more than a hint: {@code ipmi_watchdog}
- * reports no ability at all, takes a timeout nevertheless, and stops for nothing but the magic letter.
+ * A device driven by the Linux watchdog ioctls. Its capability flags are only hints: {@code ipmi_watchdog} reports none, yet accepts a
+ * timeout and requires the magic close.
  */
 final class IoctlDevice implements Device {
 
@@ -57,7 +57,7 @@ final class IoctlDevice implements Device {
             calls.ioctl(descriptor, Ioctl.GET_SUPPORT.request(architecture), info);
         } catch (CallFailed e) {
             calls.close(descriptor);
-            throw new CallFailed("it does not answer as a watchdog does, " + e.getMessage());
+            throw new CallFailed("not a watchdog device: " + e.getMessage());
         }
         return new IoctlDevice(calls, path, descriptor, architecture, info);
     }
@@ -72,13 +72,16 @@ final class IoctlDevice implements Device {
         return takesTimeout;
     }
 
-    /** {@code nowayout} of the driver: a device of the kernel's watchdog core has it in /sys, the one for IPMI is none of them. */
+    /**
+     * Reads {@code nowayout} from /sys/class/watchdog or, for IPMI, which does not use the kernel's watchdog core, from the module's
+     * parameters.
+     */
     @Override
     public boolean canBeStopped() {
         String name = path.getFileName().toString();
         Path attributes = DEVICES.resolve(name.equals("watchdog") ? "watchdog0" : name);
-        boolean isIt = calls.read(attributes.resolve("identity")).equals(Optional.of(identity));
-        Optional<String> nowayout = isIt
+        boolean sameDevice = calls.read(attributes.resolve("identity")).equals(Optional.of(identity));
+        Optional<String> nowayout = sameDevice
                 ? calls.read(attributes.resolve("nowayout"))
                 : Optional.of(IPMI_NOWAYOUT).filter(_ -> identity.equals(IPMI)).flatMap(calls::read);
         return nowayout.filter(value -> value.equals("1") || value.equals("Y")).isEmpty();
@@ -99,7 +102,7 @@ final class IoctlDevice implements Device {
         return ask(Ioctl.GET_TIMEOUT, 0);
     }
 
-    /** A device that does not take bytes may take the ioctl. */
+    /** Falls back to {@code WDIOC_KEEPALIVE} if the write fails. */
     @Override
     public void feed() throws CallFailed {
         try {
@@ -112,7 +115,7 @@ final class IoctlDevice implements Device {
         }
     }
 
-    /** The letter harms no device, and without it some go on. */
+    /** Always writes the magic character: it is harmless, and some devices need it without advertising that. */
     @Override
     public void stop() throws CallFailed {
         try {

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The system calls, by the C library. */
+/** The system calls, implemented with the C library. */
 final class LibC implements SystemCalls {
 
     private static final int O_WRONLY = 1;
@@ -17,7 +17,7 @@ final class LibC implements SystemCalls {
     private static final int O_CLOEXEC = 0x80000;
     private static final int W_OK = 2;
 
-    /** The functions by their names; open(2) is called without a mode, because it creates nothing. */
+    /** The JNA bindings. open(2) needs no mode argument, because it creates no file. */
     private interface Functions extends Library {
         int open(String path, int flags) throws LastErrorException;
 

@@ -26,13 +26,13 @@ public final class LinuxWatchdog implements Watchdog {
         this.architecture = architecture;
     }
 
-    /** The one of this machine. Opens nothing yet. */
+    /** The watchdog of this host. Does not open the device. */
     public static LinuxWatchdog ofThisMachine() {
         return new LinuxWatchdog(new LibC(), System.getProperty("os.arch", ""));
     }
 
     /**
-     * Whether such a system can have a watchdog device at all.
+     * Whether the operating system supports watchdog devices.
      *
      * @param system the Java property {@code os.name}
      */
@@ -55,11 +55,11 @@ public final class LinuxWatchdog implements Watchdog {
         WatchdogState state = state(plan);
         return switch (state) {
             case WatchdogState.Off _, WatchdogState.Unusable _, WatchdogState.Failed _ -> state;
-            case WatchdogState.Ready _, WatchdogState.Armed _ -> fed(plan, leaseLeft);
+            case WatchdogState.Ready _, WatchdogState.Armed _ -> openAndFeed(plan, leaseLeft);
         };
     }
 
-    /** A device that does not take the byte any more gets one more chance, opened anew. */
+    /** If the keepalive fails, reopens the device and retries once. */
     @Override
     public synchronized WatchdogState keepAlive(WatchdogPlan plan, Duration leaseLeft) {
         if (running.isEmpty()) {
@@ -87,24 +87,25 @@ public final class LinuxWatchdog implements Watchdog {
         }
     }
 
-    /** What forbids to use the device, as far as that can be seen without opening it. */
+    /** Why the device cannot be used, as far as is known without opening it. */
     private Optional<String> obstacle(WatchdogPlan plan) {
         if (!plan.timing().isUsable()) {
-            return Optional.of("its timeout would be %d s (ttl without safety_margin), and the loop turns every %d s"
-                    .formatted(
-                            plan.timing().timeout().toSeconds(),
-                            plan.timing().loopWait().toSeconds()));
+            return Optional.of(
+                    "the watchdog timeout would be %d s (ttl minus safety_margin), which is too short for loop_wait (%d s)"
+                            .formatted(
+                                    plan.timing().timeout().toSeconds(),
+                                    plan.timing().loopWait().toSeconds()));
         }
         return running.isPresent() || calls.mayWrite(plan.device())
                 ? Optional.empty()
-                : Optional.of(plan.device() + " is missing or must not be written to");
+                : Optional.of(plan.device() + " does not exist or is not writable by the agent's user");
     }
 
-    private WatchdogState fed(WatchdogPlan plan, Duration leaseLeft) {
+    private WatchdogState openAndFeed(WatchdogPlan plan, Duration leaseLeft) {
         Optional<Duration> timeout = plan.timing().timeoutFor(leaseLeft);
         if (timeout.isEmpty()) {
             return running.<WatchdogState>map(RunningDevice::state)
-                    .orElseGet(() -> plan.without("the lease is about to end"));
+                    .orElseGet(() -> plan.without("the leader lease is about to expire"));
         }
         try {
             RunningDevice device = running.isPresent() ? running.orElseThrow() : open(plan);
@@ -127,11 +128,11 @@ public final class LinuxWatchdog implements Watchdog {
             case DEFAULT -> IoctlDevice.open(calls, path, architecture);
             case TESTING -> TestingDevice.open(calls, path);
         };
-        LOG.info("The watchdog {} runs ({})", path, device.identity());
+        LOG.info("Activated watchdog {} ({})", path, device.identity());
         if (!device.canBeStopped()) {
             LOG.warn(
-                    "The watchdog {} cannot be stopped (nowayout): this machine is reset when the cluster is paused, when it hands over,"
-                            + " and when the agent ends",
+                    "Watchdog {} cannot be disabled (nowayout): it resets this host when the cluster is paused, after a demotion,"
+                            + " and when the agent exits",
                     path);
         }
         var opened = new RunningDevice(device, plan);

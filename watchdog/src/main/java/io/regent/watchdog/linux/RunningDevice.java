@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The device that runs, and the timeout that it has. */
+/** An active watchdog device and its current timeout. */
 final class RunningDevice {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningDevice.class);
@@ -18,7 +18,7 @@ final class RunningDevice {
     private final Device device;
     private final WatchdogPlan opened;
     private Optional<WatchdogPlan> adopted = Optional.empty();
-    private Duration asked = Duration.ZERO;
+    private Duration requested = Duration.ZERO;
     private Duration timeout = Duration.ZERO;
 
     RunningDevice(Device device, WatchdogPlan opened) {
@@ -35,9 +35,9 @@ final class RunningDevice {
     }
 
     /**
-     * Sets the timeout of a plan that is new.
+     * Sets the timeout if the plan has changed.
      *
-     * @return why the device cannot be used for it
+     * @return the reason, if the device cannot satisfy the plan
      */
     Optional<String> adopt(WatchdogPlan plan) throws CallFailed {
         if (adopted.equals(Optional.of(plan))) {
@@ -45,43 +45,46 @@ final class RunningDevice {
         }
         WatchdogTiming timing = plan.timing();
         set(timing.timeout());
-        LOG.info("The watchdog {} resets this machine when it is not fed for {} s", plan.device(), timeout.toSeconds());
+        LOG.info("Watchdog {} resets this host after {} s without a keepalive", plan.device(), timeout.toSeconds());
         if (timeout.compareTo(timing.loopWait()) < 0) {
-            return Optional.of("its timeout is %d s, and the loop turns every %d s"
+            return Optional.of("the watchdog timeout (%d s) is shorter than loop_wait (%d s)"
                     .formatted(timeout.toSeconds(), timing.loopWait().toSeconds()));
         }
         if (timeout.compareTo(timing.timeout()) > 0) {
-            String longer = "its timeout is %d s and cannot be the %d s that fit into the lease"
-                    .formatted(timeout.toSeconds(), timing.timeout().toSeconds());
+            String longer =
+                    "the watchdog timeout is %d s and cannot be lowered to the %d s that the leader lease requires"
+                            .formatted(timeout.toSeconds(), timing.timeout().toSeconds());
             if (plan.mode() == Mode.REQUIRED) {
                 return Optional.of(longer);
             }
-            LOG.warn("The watchdog {} may be too late: {}", plan.device(), longer);
+            LOG.warn("Watchdog {} may reset this host too late to prevent split brain: {}", plan.device(), longer);
         }
         adopted = Optional.of(plan);
         return Optional.empty();
     }
 
     /**
-     * Feeds it so that it resets the machine after the timeout at the latest. A device whose timeout is fixed is fed if it acts before the
-     * lease ends, and be it within the margin; else it is left hungry, and its last feeding counts. One that is used although its timeout is too
-     * long is judged as if it had the right one.
+     * Sends a keepalive such that the host is reset after {@code within} at the latest.
      *
-     * @param within the timeout that fits
-     * @param leaseLeft from now to the end of the lease
+     * <p>A device with a fixed timeout gets the keepalive only if it would still fire before the lease expires, even if inside the safety
+     * margin. Otherwise its previous countdown continues. If the fixed timeout is longer than planned (allowed in mode {@code automatic}),
+     * this check uses the planned timeout.
+     *
+     * @param within the timeout that fits into the remaining lease
+     * @param leaseLeft the time until the lease expires
      */
     void feed(Duration within, Duration leaseLeft) throws CallFailed {
-        if (!device.canSetTimeout() && leaseLeft.compareTo(needed()) < 0) {
+        if (!device.canSetTimeout() && leaseLeft.compareTo(requiredLease()) < 0) {
             return;
         }
-        if (!within.equals(asked)) {
+        if (!within.equals(requested)) {
             set(within);
         }
         device.feed();
     }
 
-    /** How much of the lease must be left for a device with a fixed timeout. */
-    private Duration needed() {
+    /** The remaining lease time that a keepalive requires on a device with a fixed timeout. */
+    private Duration requiredLease() {
         return adopted.map(plan -> plan.timing().timeout())
                 .filter(fitting -> fitting.compareTo(timeout) < 0)
                 .orElse(timeout);
@@ -92,16 +95,16 @@ final class RunningDevice {
         try {
             device.stop();
             if (stops) {
-                LOG.info("The watchdog {} is stopped", opened.device());
+                LOG.info("Disabled watchdog {}", opened.device());
             } else {
                 LOG.warn(
-                        "The watchdog {} cannot be stopped (nowayout): it resets this machine in {} s unless something feeds it",
+                        "Watchdog {} cannot be disabled (nowayout): it resets this host in {} s unless it receives a keepalive",
                         opened.device(),
                         timeout.toSeconds());
             }
         } catch (CallFailed e) {
             LOG.warn(
-                    "The watchdog {} could not be stopped and may reset this machine in {} s: {}",
+                    "Cannot disable watchdog {}; it may reset this host in {} s: {}",
                     opened.device(),
                     timeout.toSeconds(),
                     e.getMessage());
@@ -110,6 +113,6 @@ final class RunningDevice {
 
     private void set(Duration wanted) throws CallFailed {
         timeout = Duration.ofSeconds(device.setTimeout((int) wanted.toSeconds()));
-        asked = wanted;
+        requested = wanted;
     }
 }

@@ -3,13 +3,13 @@ package io.regent.watchdog.linux;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What a watchdog device needs of the kernel. */
+/** The system calls needed to operate a watchdog device. */
 interface SystemCalls {
 
     /**
-     * Opens for writing only, without waiting (a fifo may have no reader), and not for child processes.
+     * Opens write-only, non-blocking (a fifo may have no reader) and close-on-exec.
      *
-     * @return the descriptor
+     * @return the file descriptor
      */
     int open(Path device) throws CallFailed;
 
@@ -23,16 +23,16 @@ interface SystemCalls {
      */
     void ioctl(int descriptor, long request, byte[] argument) throws CallFailed;
 
-    /** Closes the descriptor, whatever comes of it. */
+    /** Closes the descriptor, ignoring errors. */
     void close(int descriptor);
 
     /** Whether the file is there and this process may write to it. */
     boolean mayWrite(Path device);
 
-    /** What a small file of the kernel says, without the line feed; empty when it is not there or says nothing to this process. */
+    /** Reads a sysfs attribute without its trailing newline; empty if it is missing or unreadable. */
     Optional<String> read(Path file);
 
-    /** A call that the kernel refused; the message is the kernel's. */
+    /** A failed system call, with the kernel's error message. */
     final class CallFailed extends Exception {
 
         private static final long serialVersionUID = 1L;

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * A stand-in without ioctls, usually a fifo that a test reads: a timeout is written as {@code V<seconds>} and a line feed, a
- * feeding as {@code 1}, the orderly close as {@code V}.
+ * A test device without ioctls, usually a fifo. A timeout is written as {@code V<seconds>} and a newline, a keepalive as {@code 1}, and
+ * the magic close as {@code V}.
  */
 final class TestingDevice implements Device {
 

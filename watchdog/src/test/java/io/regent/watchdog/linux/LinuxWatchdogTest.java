@@ -187,8 +187,9 @@ class LinuxWatchdogTest {
         kernel.shortest = 40;
 
         assertThat(watchdog.arm(plan(Mode.REQUIRED), FRESH))
-                .isEqualTo(new Failed(
-                        "/dev/watchdog: its timeout is 40 s and cannot be the 25 s that fit into the lease"));
+                .isEqualTo(
+                        new Failed(
+                                "/dev/watchdog: the watchdog timeout is 40 s and cannot be lowered to the 25 s that the leader lease requires"));
         assertThat(kernel.look()).containsExactly("open /dev/watchdog", "set 25", "write V", "close");
     }
 
@@ -207,7 +208,8 @@ class LinuxWatchdogTest {
         kernel.longest = 9;
 
         assertThat(watchdog.arm(plan(mode), FRESH))
-                .isEqualTo(plan(mode).without("/dev/watchdog: its timeout is 9 s, and the loop turns every 10 s"));
+                .isEqualTo(plan(mode)
+                        .without("/dev/watchdog: the watchdog timeout (9 s) is shorter than loop_wait (10 s)"));
         assertThat(kernel.look()).endsWith("write V", "close");
     }
 
@@ -217,8 +219,9 @@ class LinuxWatchdogTest {
 
         assertThat(watchdog.state(tight)).isInstanceOf(Failed.class);
         assertThat(watchdog.arm(tight, FRESH))
-                .isEqualTo(new Failed(
-                        "its timeout would be 9 s (ttl without safety_margin), and the loop turns every 10 s"));
+                .isEqualTo(
+                        new Failed(
+                                "the watchdog timeout would be 9 s (ttl minus safety_margin), which is too short for loop_wait (10 s)"));
         assertThat(kernel.look()).isEmpty();
     }
 
@@ -238,7 +241,7 @@ class LinuxWatchdogTest {
 
         WatchdogState state = watchdog.state(plan(Mode.REQUIRED));
 
-        assertThat(state).isEqualTo(new Failed("/dev/watchdog is missing or must not be written to"));
+        assertThat(state).isEqualTo(new Failed("/dev/watchdog does not exist or is not writable by the agent's user"));
         assertThat(watchdog.arm(plan(Mode.REQUIRED), FRESH)).isEqualTo(state);
     }
 
@@ -247,8 +250,7 @@ class LinuxWatchdogTest {
         kernel.broken.add("support");
 
         assertThat(watchdog.arm(plan(Mode.AUTOMATIC), FRESH))
-                .isEqualTo(new Unusable(
-                        "/dev/watchdog: it does not answer as a watchdog does, " + "support: [5] Input/output error"));
+                .isEqualTo(new Unusable("/dev/watchdog: not a watchdog device: " + "support: [5] Input/output error"));
         assertThat(kernel.look()).containsExactly("open /dev/watchdog", "close");
     }
 

@@ -38,7 +38,7 @@ public final class AddressCheck {
                 ? Optional.empty()
                 : Optional.of(fault(
                         "vip",
-                        "needs CAP_NET_ADMIN, which this process does not have. The unit gives it to the agent:"
+                        "the virtual IP needs CAP_NET_ADMIN, which this process does not have. Set in the systemd unit:"
                                 + " AmbientCapabilities=CAP_NET_ADMIN"));
     }
 
@@ -60,7 +60,7 @@ public final class AddressCheck {
                 if (host.look(address) == Presence.FOR_GOOD) {
                     faults.add(fault(
                             section + ".address",
-                            "%s belongs to this host for good, and could not move. It must be in no other configuration of the network"
+                            "%s is a permanent address of this host and cannot be a virtual IP. Remove it from the host's network configuration"
                                     .formatted(address)));
                 }
             }

@@ -188,7 +188,9 @@ public final class LinuxAddresses implements HostAddresses {
                 forgetNeighbour(index, address);
                 announce(address);
             } else {
-                LOG.warn("The neighbours are not told that {} is here, they find out within some seconds", address);
+                LOG.warn(
+                        "Cannot announce virtual IP {} (gratuitous ARP or neighbor advertisement); clients may need several seconds to reach this host",
+                        address);
             }
         } finally {
             if (led) {
@@ -213,7 +215,10 @@ public final class LinuxAddresses implements HostAddresses {
         try (var socket = new DatagramSocket(new InetSocketAddress(address.address(), 0))) {
             socket.send(new DatagramPacket(new byte[0], 0, InetAddress.getByAddress(NOBODY), DISCARD_PORT));
         } catch (IOException e) {
-            LOG.warn("The neighbours are not told that {} is here: {}", address, e.getMessage());
+            LOG.warn(
+                    "Cannot announce virtual IP {} (gratuitous ARP or neighbor advertisement): {}",
+                    address,
+                    e.getMessage());
         }
     }
 
@@ -227,7 +232,7 @@ public final class LinuxAddresses implements HostAddresses {
                     .with(RTA_OIF, index));
             return true;
         } catch (IOException e) {
-            LOG.debug("A route over {}", gateway, e);
+            LOG.debug("Cannot change the route via {}", gateway, e);
             return false;
         }
     }
@@ -242,7 +247,9 @@ public final class LinuxAddresses implements HostAddresses {
         Optional<String> detection =
                 isDetectionForcedOnAll() ? Optional.empty() : set(settings.resolve("accept_dad"), "0");
         if (detection.isEmpty() || set(settings.resolve("ndisc_notify"), "1").isEmpty()) {
-            LOG.warn("The neighbours are not told that {} is here, they find out within some seconds", address);
+            LOG.warn(
+                    "Cannot announce virtual IP {} (gratuitous ARP or neighbor advertisement); clients may need several seconds to reach this host",
+                    address);
         }
         int looks = detection.isEmpty() ? WITHOUT_DUPLICATE_DETECTION : 0;
         try {
@@ -268,7 +275,7 @@ public final class LinuxAddresses implements HostAddresses {
             }
             return Optional.of(before);
         } catch (IOException e) {
-            LOG.debug("{} stays as it is", setting, e);
+            LOG.debug("Cannot change the kernel setting {}", setting, e);
             return Optional.empty();
         }
     }

@@ -50,7 +50,7 @@ final class RouteSocket implements AutoCloseable {
         Refused(int error) {
             super(
                     error == EPERM
-                            ? "this process has no CAP_NET_ADMIN; the unit of the service needs AmbientCapabilities=CAP_NET_ADMIN"
+                            ? "this process lacks CAP_NET_ADMIN. Set AmbientCapabilities=CAP_NET_ADMIN in the systemd unit"
                             : LIBC.strerror(error));
             this.error = error;
         }
@@ -60,7 +60,7 @@ final class RouteSocket implements AutoCloseable {
         try {
             socket = LIBC.socket(AF_NETLINK, RAW_CLOSED_ON_EXEC, NETLINK_ROUTE);
         } catch (LastErrorException e) {
-            throw new IOException("a netlink socket cannot be had: " + e.getMessage(), e);
+            throw new IOException("cannot open a netlink socket: " + e.getMessage(), e);
         }
     }
 

@@ -290,7 +290,7 @@ public final class SharedAddress implements AutoCloseable {
     private void add(String networkInterface, HostAddress address, Claim now) throws IOException {
         ends.remove(address);
         if (now.serves() && put(networkInterface, address, now)) {
-            LOG.info("Clients find this server at {} on {}", address, networkInterface);
+            LOG.info("Added virtual IP {} to {}", address, networkInterface);
         }
     }
 
@@ -298,7 +298,7 @@ public final class SharedAddress implements AutoCloseable {
         if (!hasBetterEnd(address, now) && !put(networkInterface, address, now)) {
             host.remove(networkInterface, address);
             ends.remove(address);
-            LOG.info("{} is no longer on {}", address, networkInterface);
+            LOG.info("Removed virtual IP {} from {}", address, networkInterface);
         }
     }
 

@@ -35,7 +35,7 @@ final class ArchiveWatch {
         end.ifPresent(this::learn);
         if (look.isEmpty() || end.isPresent()) {
             look = Optional.of(
-                    errands.begin("look at the archiving", () -> log.archiving(primary.get(), situation.time())));
+                    errands.begin("WAL archiving check", () -> log.archiving(primary.get(), situation.time())));
         }
         return known;
     }
@@ -45,15 +45,15 @@ final class ArchiveWatch {
             case End.Done<Archiving>(Archiving found) -> {
                 boolean wasStuck = known.flatMap(Archiving::stuckSince).isPresent();
                 if (found.stuckSince().isPresent() && !wasStuck) {
-                    LOG.warn("The archive takes no segments: {}", found.words().orElse(""));
+                    LOG.warn("WAL archiving fails: {}", found.words().orElse(""));
                 } else if (found.stuckSince().isEmpty() && wasStuck) {
-                    LOG.info("The archive takes segments again");
+                    LOG.info("WAL archiving has resumed");
                 }
                 known = Optional.of(found);
             }
             case End.Failed<Archiving>(String words) -> {
                 if (!words.equals(lastTrouble)) {
-                    LOG.warn("Whether the archive takes segments is not known, and backups wait for that: {}", words);
+                    LOG.warn("Cannot check WAL archiving, so base backups are postponed: {}", words);
                 }
                 lastTrouble = words;
                 known = Optional.empty();

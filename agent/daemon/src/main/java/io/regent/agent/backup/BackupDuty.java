@@ -79,7 +79,10 @@ final class BackupDuty {
                 .filter(situation.me()::equals)
                 .isPresent();
         if (isEntitled != claim.isWanted()) {
-            LOG.info(isEntitled ? "This member looks after the backups" : "This member leaves the backups to another");
+            LOG.info(
+                    isEntitled
+                            ? "This member is now responsible for base backups"
+                            : "This member is no longer responsible for base backups");
         }
         claim.see(situation.backups(), isEntitled, situation.knownUntil(), ttl, situation.now());
     }

@@ -42,7 +42,7 @@ final class BackupRuns {
     }
 
     void begin(BackupTool tool, BackupKind kind, ServerFacts server, Instant now) {
-        LOG.info("Taking a backup ({}) with {}", kind.word(), tool.name());
+        LOG.info("Starting a base backup ({}) with {}", kind.word(), tool.name());
         ProgressMeter.Run run = meter.begin(WorkProgress.Work.BACKUP, Optional.empty());
         var order = new BackupOrder(kind, server.role() == Role.STANDBY, now);
         Errand.Work<WalPosition> work = () -> {
@@ -74,15 +74,15 @@ final class BackupRuns {
         running = Optional.empty();
         switch (end) {
             case End.Done<WalPosition>(WalPosition begun) -> {
-                LOG.info("The backup is complete");
+                LOG.info("Base backup completed");
                 taken = Optional.of(new Taken(now, begun));
             }
             case End.Failed<WalPosition>(String words) -> {
-                LOG.error("The backup has failed: {}", words);
+                LOG.error("Base backup failed: {}", words);
                 failure = Optional.of(new Failure(now, ToolWords.of(words)));
             }
             case End.Cancelled<WalPosition> _ ->
-                LOG.warn("The backup was broken off: this member has the role no more");
+                LOG.warn("Base backup cancelled: this member is no longer responsible for base backups");
         }
     }
 

@@ -112,7 +112,7 @@ public final class Backups implements AutoCloseable {
                     standDown();
                 }
             } catch (RuntimeException e) {
-                LOG.error("This member gives the backups up, and begins anew", e);
+                LOG.error("Internal error in the backup scheduler; restarting the scheduler", e);
                 standDown();
             }
         }

@@ -50,7 +50,7 @@ final class CatalogueWatch {
         if (question.isEmpty() && timeline.isPresent() && before.isPresent() && isTime) {
             askedOf = timeline;
             question = Optional.of(errands.begin(
-                    "look at the backups",
+                    "backup repository check",
                     () -> Stock.ask(tool, log.expected(timeline.get(), before.get()), situation.time())));
         }
     }

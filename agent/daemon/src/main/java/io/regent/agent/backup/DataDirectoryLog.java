@@ -8,6 +8,7 @@ import io.regent.postgres.backup.Coverage.ExpectedLog;
 import io.regent.postgres.backup.WaitingSegment;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.Links;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.ArchiveComplaint;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.wal.Lsn;
@@ -51,8 +52,9 @@ final class DataDirectoryLog implements LocalLog {
         return new ExpectedLog(
                 new DataDirectory(settings.get().dataDir())
                         .history(timeline)
-                        .orElseThrow(() -> new BackupFailure(
-                                "the history of timeline %s is not in the data directory".formatted(timeline))),
+                        .orElseThrow(() ->
+                                new BackupFailure("the history file of timeline %s is missing from the data directory"
+                                        .formatted(timeline))),
                 before,
                 segmentBytes(),
                 tablespaces());
@@ -62,14 +64,14 @@ final class DataDirectoryLog implements LocalLog {
         try {
             return Links.in(settings.get().dataDir()).tablespaces().keySet();
         } catch (IOException e) {
-            throw new BackupFailure("pg_tblspc cannot be read: " + e, e);
+            throw new BackupFailure("pg_tblspc cannot be read: " + ErrorText.of(e), e);
         }
     }
 
     private int segmentBytes() throws BackupFailure, InterruptedException {
         return new Tools(settings.get())
                 .controlFields()
-                .orElseThrow(() -> new BackupFailure("pg_controldata does not tell the size of a segment"))
+                .orElseThrow(() -> new BackupFailure("pg_controldata does not report the WAL segment size"))
                 .segmentBytes();
     }
 
@@ -89,8 +91,8 @@ final class DataDirectoryLog implements LocalLog {
         complaint = stuck.filter(_ -> primary.archiveFails())
                 .flatMap(_ -> ArchiveComplaint.of(settings.get()).or(() -> complaint));
         String otherwise = primary.archiveFails()
-                ? "the server's log tells why"
-                : "archive_command has not failed, it hangs, is too slow or is not set";
+                ? "see the server log for the cause"
+                : "archive_command reports no failure: it hangs, is too slow or is not set";
         return new Archiving(
                 before,
                 stuck.map(WaitingSegment::since),
@@ -103,7 +105,7 @@ final class DataDirectoryLog implements LocalLog {
         try {
             return WaitingSegment.in(settings.get().dataDir(), server.segmentBytes());
         } catch (IOException | UncheckedIOException e) {
-            throw new BackupFailure("archive_status cannot be read: " + e, e);
+            throw new BackupFailure("archive_status cannot be read: " + ErrorText.of(e), e);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.regent.agent.backup;
 
 import io.regent.agent.clock.MachineClock;
 import io.regent.postgres.backup.BackupFailure;
+import io.regent.postgres.error.ErrorText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
@@ -54,8 +55,8 @@ final class Errand<T> {
         } catch (InterruptedException e) {
             return new End.Cancelled<>();
         } catch (RuntimeException e) {
-            LOG.error("The {} broke off", name, e);
-            return new End.Failed<>(e.toString());
+            LOG.error("Internal error in the {}", name, e);
+            return new End.Failed<>(ErrorText.of(e));
         }
     }
 

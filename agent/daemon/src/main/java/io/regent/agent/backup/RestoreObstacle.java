@@ -19,7 +19,7 @@ public final class RestoreObstacle {
                     "This cluster is a clone, and has no backups of its own. Make a new clone with regent --clone");
         }
         if (settings.file().citus().isPresent()) {
-            return Optional.of("It is of a Citus cluster, whose groups would not fit together any more");
+            return Optional.of("A Citus group cannot be restored: it would be inconsistent with the other groups");
         }
         var data = new DataExchange(ServerConfiguration.of(settings));
         Optional<BackupTool> tool = ConfiguredTool.of(settings);

@@ -135,11 +135,11 @@ record Stock(
 
     private String lack() {
         if (coverage.gap().isPresent()) {
-            return "the archive lacks %s, and no backup is newer"
+            return "the WAL archive lacks %s, and there is no newer base backup"
                     .formatted(coverage.gap().get().words());
         }
         return backups.filter(all -> !all.isEmpty()).isPresent()
-                ? "no backup is on the history of timeline " + timeline()
-                : "there is no backup";
+                ? "no base backup is in the history of timeline " + timeline()
+                : "there is no base backup";
     }
 }

@@ -57,12 +57,12 @@ final class CallbackQueue {
             List<String> command = next;
             next = null;
             Thread.interrupted();
-            LOG.info("Runs the callback {}", String.join(" ", command));
+            LOG.info("Running callback {}", String.join(" ", command));
             try {
                 return new Script(command, programs.start(command));
             } catch (IOException e) {
                 LOG.error(
-                        "The callback {} cannot be run: {}{}",
+                        "Cannot run callback {}: {}{}",
                         String.join(" ", command),
                         e.getMessage(),
                         LineEnds.complaint(command));
@@ -79,17 +79,15 @@ final class CallbackQueue {
             int code = script.await();
             if (code != 0) {
                 LOG.warn(
-                        "The callback {} ended with exit code {}{}",
+                        "Callback {} failed with exit code {}{}",
                         String.join(" ", command),
                         code,
                         LineEnds.complaint(command));
             }
         } catch (InterruptedException e) {
-            LOG.warn("The callback {} is killed because a newer event has to be told", String.join(" ", command));
+            LOG.warn("Killing callback {}: the callback for a newer event is due", String.join(" ", command));
             if (!script.end()) {
-                LOG.warn(
-                        "The callback {} cannot be killed, the newer event waits for its end",
-                        String.join(" ", command));
+                LOG.warn("Cannot kill callback {}; the next callback waits until it exits", String.join(" ", command));
                 script.awaitPatiently();
             }
         }

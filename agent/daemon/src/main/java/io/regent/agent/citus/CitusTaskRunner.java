@@ -17,7 +17,7 @@ final class CitusTaskRunner {
                 try {
                     work.run();
                 } catch (RuntimeException e) {
-                    LOG.error("The nodes of Citus are not looked after", e);
+                    LOG.error("Internal error while updating the Citus metadata (pg_dist_node)", e);
                 } finally {
                     busy.set(false);
                 }

@@ -126,7 +126,9 @@ final class Coordinator implements Citus {
         Deadline patience = Deadline.after(clock.nanos(), event.timeout());
         try {
             if (!lock.tryLock(event.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("Statements for group {} do not wait, the nodes are being changed", event.group());
+                LOG.warn(
+                        "Cannot pause queries to Citus group {}: another update of pg_dist_node is in progress",
+                        event.group());
                 return;
             }
             try {
@@ -145,7 +147,7 @@ final class Coordinator implements Citus {
     private boolean hasItsTurn(int group, Deadline patience) throws InterruptedException {
         while (hold.filter(now -> now.group() != group).isPresent() && !letsGoOverdue()) {
             if (patience.passedAt(clock.nanos())) {
-                LOG.warn("Statements for group {} do not wait, those for another group still do", group);
+                LOG.warn("Cannot pause queries to Citus group {}: queries to another group are still paused", group);
                 return false;
             }
             Deadline end = hold.orElseThrow().until();
@@ -162,7 +164,11 @@ final class Coordinator implements Citus {
                 .filter(cluster -> cluster.isLedBy(event.leader()))
                 .flatMap(GroupServers::leader);
         if (leader.isEmpty()) {
-            LOG.warn("{} does not lead group {}: {} is not followed", event.leader(), group, event.type());
+            LOG.warn(
+                    "{} is not the leader of Citus group {}; ignoring its {} event",
+                    event.leader(),
+                    group,
+                    event.type());
             return;
         }
         boolean leaves = event.type() == CitusEvent.Type.BEFORE_DEMOTE;
@@ -197,7 +203,9 @@ final class Coordinator implements Citus {
     private boolean letsGoOverdue() {
         Optional<Hold> overdue = hold.filter(now -> now.until().passedAt(clock.nanos()));
         overdue.ifPresent(now -> {
-            LOG.warn("Nothing more was heard of group {}, statements for it do not wait any longer", now.group());
+            LOG.warn(
+                    "Timed out waiting for a new primary of Citus group {}; resuming queries to the group",
+                    now.group());
             letGo();
         });
         return overdue.isPresent();

@@ -76,7 +76,7 @@ final class NodeTableSync {
 
     private boolean succeeds(Outcome outcome) {
         if (outcome instanceof Outcome.Failed(String reason) && !reason.equals(told)) {
-            LOG.warn("The nodes of Citus could not be changed: {}", reason);
+            LOG.warn("Cannot update the Citus metadata (pg_dist_node): {}", reason);
             told = reason;
         }
         return outcome instanceof Outcome.Done;

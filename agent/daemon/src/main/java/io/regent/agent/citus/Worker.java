@@ -104,7 +104,7 @@ final class Worker implements Citus {
         try {
             telling.run();
         } catch (RuntimeException e) {
-            LOG.error("The coordinator could not be told", e);
+            LOG.error("Internal error while notifying the Citus coordinator", e);
         }
     }
 
@@ -114,7 +114,7 @@ final class Worker implements Citus {
                 ? cluster.leaderMember().flatMap(Member::apiUrl)
                 : Optional.empty();
         if (url.isEmpty()) {
-            LOG.warn("The coordinator has no leader that is known here: statements for this group do not wait");
+            LOG.warn("Cannot pause queries to this group: the Citus coordinator has no known leader");
         }
         return url;
     }
@@ -122,7 +122,7 @@ final class Worker implements Citus {
     /** Who is gone would be waited for in vain for as long as it may take to hold the statements. */
     private boolean answers(String apiUrl) {
         var question = MemberRequest.to(Method.GET, apiUrl, "liveness");
-        return told(client.get().send(question, timing().retryTimeout()), "whether it lives");
+        return told(client.get().send(question, timing().retryTimeout()), "liveness check");
     }
 
     private void tell(String apiUrl, CitusEvent.Type event, Duration patience) {
@@ -139,12 +139,21 @@ final class Worker implements Citus {
     private static boolean told(RestAnswer answer, String what) {
         boolean taken = answer instanceof RestAnswer.Replied(int status, String _, var _) && status == OK;
         if (!taken) {
-            LOG.warn("The coordinator does not answer as it should ({}): {}", what, answer);
+            LOG.warn("Request to the Citus coordinator failed ({}): {}", what, describe(answer));
         }
         return taken;
     }
 
     private LeaseTiming timing() {
         return settings.cluster().timing();
+    }
+
+    private static String describe(RestAnswer answer) {
+        return switch (answer) {
+            case RestAnswer.Replied(int status, String body, var _) ->
+                "HTTP %d %s".formatted(status, body).strip();
+            case RestAnswer.Unreachable(String cause) -> cause;
+            case RestAnswer.Unanswered(String cause) -> cause;
+        };
     }
 }

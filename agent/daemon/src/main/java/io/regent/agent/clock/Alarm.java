@@ -3,12 +3,12 @@ package io.regent.agent.clock;
 import io.regent.dcs.Deadline;
 
 /**
- * Lets one thread sleep until a point on the monotonic clock, and counts the time in which the machine was suspended: a timed wait of Java
- * does not, so that whoever relies on one has to wake up again and again to look at the clock.
+ * Lets one thread sleep until a monotonic deadline, counting time in which the host is suspended. Java's timed waits do not count that
+ * time.
  */
 public interface Alarm {
 
-    /** Sleeps until the point has come or somebody called {@link #ring}, be it before the sleep began. May end earlier, as any wait. */
+    /** Sleeps until the deadline or a call of {@link #ring}, including one made before the sleep. May wake up spuriously. */
     void sleepUntil(Deadline point);
 
     /** Ends the sleep. Any thread may call it; it does not block. */

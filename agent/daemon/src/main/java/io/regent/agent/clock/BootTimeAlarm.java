@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A timer of the kernel on the clock of {@link BootTimeClock} (timerfd_create(2)): nobody wakes up before its time, and a machine that was
- * suspended beyond it rings at once. Lives as long as the process.
+ * A kernel timer on {@code CLOCK_BOOTTIME} (timerfd_create(2)). It needs no polling, and fires immediately when the host resumes after the
+ * deadline. Lives as long as the process.
  */
 final class BootTimeAlarm implements Alarm {
 
@@ -52,7 +52,7 @@ final class BootTimeAlarm implements Alarm {
         try {
             return Optional.of(new BootTimeAlarm());
         } catch (LastErrorException e) {
-            LOG.debug("There is no timer on CLOCK_BOOTTIME", e);
+            LOG.debug("Cannot create a timer on CLOCK_BOOTTIME; polling instead", e);
             return Optional.empty();
         }
     }

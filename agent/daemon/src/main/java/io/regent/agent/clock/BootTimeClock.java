@@ -33,7 +33,7 @@ public final class BootTimeClock implements MachineClock {
         return time[0] * NANOS_PER_SECOND + time[1];
     }
 
-    /** The kernel's own, where it has one. */
+    /** Uses a kernel timer if available, and polling otherwise. */
     @Override
     public Alarm alarm() {
         return BootTimeAlarm.open().<Alarm>map(alarm -> alarm).orElseGet(() -> new PollingAlarm(this));

@@ -3,6 +3,7 @@ package io.regent.agent.configuration;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.wire.ConfigText;
 import io.regent.dcs.wire.Wire;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ public final class DynamicConfigFile {
             saved = found.orElse(null);
             return found;
         } catch (IOException e) {
-            LOG.warn("{} cannot be read: {}", file, e.toString());
+            LOG.warn("Cannot read {}: {}", file, ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -59,7 +60,7 @@ public final class DynamicConfigFile {
             file.replace(Wire.config(document));
             saved = document;
         } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", file, e.toString());
+            LOG.warn("Cannot write {}: {}", file, ErrorText.of(e));
         }
     }
 

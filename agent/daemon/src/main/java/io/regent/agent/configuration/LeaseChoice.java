@@ -14,30 +14,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this member takes the short lease that the cluster's settings ask for, or the ordinary one. Members need not agree at every moment:
- * each fences by its own lease, and nobody concludes from a short one of its own that another's has ended.
+ * Chooses between the configured short lease and the ordinary one. Members may disagree temporarily: each fences itself by its own lease,
+ * and none uses its own short ttl to conclude that another member's lease has expired.
  *
- * <p>The loop's thread tells what it sees; any thread may ask.
+ * <p>Updated by the HA loop; any thread may read.
  */
 public final class LeaseChoice {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseChoice.class);
 
-    /** The first turns of an agent load its code from the disk, and are slow. */
+    /** The first HA cycles load classes from disk, and are too slow for a short lease. */
     private static final Duration WARMING_UP = Duration.ofSeconds(5);
 
     /** Longer than it takes to replace an agent. */
-    private static final Duration MAKING_WAY = Duration.ofSeconds(60);
+    private static final Duration REPLACEMENT_WINDOW = Duration.ofSeconds(60);
 
     private volatile boolean allowed;
     private volatile boolean watchdog;
-    private volatile boolean successorComes;
+    private volatile boolean replacementRequested;
     private Optional<Deadline> notBefore = Optional.empty();
-    private boolean makingWay;
+    private boolean beingReplaced;
     private boolean vipLapses;
-    private String told = "";
+    private String lastLogged = "";
 
-    /** The timing that holds for this member under these settings. */
+    /** The lease timing in effect on this member. */
     LeaseTiming timing(ClusterSettings cluster) {
         return cluster.shortLease()
                 .filter(_ -> allowed)
@@ -45,22 +45,22 @@ public final class LeaseChoice {
                 .orElse(cluster.timing());
     }
 
-    /** This agent is about to be replaced, and the lease has to last until the next one is there. Any thread may say so. */
-    public void successorComes() {
-        successorComes = true;
+    /** Switches to the ordinary lease, which must last until {@code regent --replace} has started the next agent. Thread-safe. */
+    public void prepareForReplacement() {
+        replacementRequested = true;
     }
 
     /**
-     * The store was read.
+     * Updates the choice after a DCS read.
      *
-     * @param hasWatchdog whether a device would reset this machine while it leads
-     * @param now in nanoseconds of the clock
+     * @param hasWatchdog whether this member uses a watchdog when it is the leader
+     * @param now in monotonic nanoseconds
      */
     public void saw(Cluster seen, MemberName me, ClusterSettings cluster, boolean hasWatchdog, long now) {
-        if (successorComes || notBefore.isEmpty()) {
-            makingWay = successorComes;
-            successorComes = false;
-            notBefore = Optional.of(Deadline.after(now, makingWay ? MAKING_WAY : WARMING_UP));
+        if (replacementRequested || notBefore.isEmpty()) {
+            beingReplaced = replacementRequested;
+            replacementRequested = false;
+            notBefore = Optional.of(Deadline.after(now, beingReplaced ? REPLACEMENT_WINDOW : WARMING_UP));
         }
         List<MemberName> unable = seen.members().stream()
                 .filter(member -> !member.keepsShortLease() && !member.name().equals(me))
@@ -69,7 +69,7 @@ public final class LeaseChoice {
         boolean ready = notBefore.orElseThrow().passedAt(now);
         watchdog = hasWatchdog;
         allowed = ready && unable.isEmpty();
-        tell(cluster.shortLease().isPresent() ? words(timing(cluster), ready, unable) : "");
+        logIfChanged(cluster.shortLease().isPresent() ? describe(timing(cluster), ready, unable) : "");
     }
 
     /** Warns once when the lease in force becomes too short for the virtual IP of this member. */
@@ -85,13 +85,13 @@ public final class LeaseChoice {
         vipLapses = lapses;
     }
 
-    private String words(LeaseTiming timing, boolean ready, List<MemberName> unable) {
-        String lease = "The lease lasts %d s".formatted(timing.ttl().toSeconds());
+    private String describe(LeaseTiming timing, boolean ready, List<MemberName> unable) {
+        String lease = "Leader lease ttl is %d s".formatted(timing.ttl().toSeconds());
         if (!ready) {
-            return lease + (makingWay ? " while this agent is being replaced" : " while this agent starts");
+            return lease + (beingReplaced ? " while this agent is being replaced" : " while this agent starts");
         }
         if (!unable.isEmpty()) {
-            return lease + " until every member keeps a short one; not so far: " + unable;
+            return lease + " until all members support a short lease; waiting for: " + unable;
         }
         return "%s%s: loop_wait %s s, retry_timeout %s s"
                 .formatted(
@@ -101,10 +101,10 @@ public final class LeaseChoice {
                         LeaseTiming.seconds(timing.retryTimeout()));
     }
 
-    private void tell(String words) {
-        if (!words.isEmpty() && !words.equals(told)) {
-            LOG.info("{}", words);
+    private void logIfChanged(String message) {
+        if (!message.isEmpty() && !message.equals(lastLogged)) {
+            LOG.info("{}", message);
         }
-        told = words;
+        lastLogged = message;
     }
 }

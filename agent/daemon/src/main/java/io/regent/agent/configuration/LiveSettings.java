@@ -91,7 +91,7 @@ public final class LiveSettings {
             try {
                 return new LiveSettings(source, environment, file, lastKnown.orElseThrow());
             } catch (InvalidSettings e) {
-                LOG.warn("The saved dynamic configuration is not used: {}", e.getMessage());
+                LOG.warn("Ignoring the invalid dynamic configuration in patroni.dynamic.json: {}", e.getMessage());
             }
         }
         return new LiveSettings(source, environment, file, file.firstDocument());
@@ -199,7 +199,8 @@ public final class LiveSettings {
         } else {
             String refusal = faults.stream()
                     .map(Fault::toString)
-                    .collect(Collectors.joining("; ", "the dynamic configuration is not used: ", ""));
+                    .collect(
+                            Collectors.joining("; ", "the dynamic configuration is invalid and was not applied: ", ""));
             inForce = new InForce(inForce.file(), inForce.dynamic(), revision, inForce.cluster(), Optional.of(refusal));
         }
         return faults.isEmpty();
@@ -281,12 +282,12 @@ public final class LiveSettings {
         }
         changes.forEach(change -> LOG.info(
                 "Changed in the configuration{}: {}",
-                AgentSettings.isReadAtStart(change.path()) ? ", for the next start of the agent" : "",
+                AgentSettings.isReadAtStart(change.path()) ? " (takes effect after an agent restart)" : "",
                 change));
     }
 
     private static void tellRefusal(String reason) {
-        LOG.error("The configuration is not reloaded, the old one stays in force: {}", reason);
+        LOG.error("Configuration reload failed, keeping the previous configuration: {}", reason);
     }
 
     /** Puts these settings in force, unless they have faults. */
@@ -298,7 +299,10 @@ public final class LiveSettings {
                 yield List.of();
             }
             case EffectiveSettings.Refused(var faults) -> {
-                LOG.error("The {} is not used, the old one stays in force: {}", what, faults);
+                LOG.error(
+                        "The {} is invalid, keeping the previous one: {}",
+                        what,
+                        faults.stream().map(Fault::toString).collect(Collectors.joining("; ")));
                 yield faults;
             }
         };

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the decisions in the real world. */
+/** Executes the decisions of the HA cycle against the DCS, PostgreSQL and the other members. */
 public final class ActionExecutor implements Performer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ActionExecutor.class);
@@ -50,11 +50,11 @@ public final class ActionExecutor implements Performer {
     private final EndOfCycle endOfCycle;
 
     /**
-     * @param reload brings changed settings to the server
-     * @param dynamicFile where the dynamic document is kept
-     * @param callbacks told of what becomes of the server
-     * @param citus likewise
-     * @param beside what the member's record has of work beside the loop: backups, and a restore
+     * @param reload applies changed settings to PostgreSQL
+     * @param dynamicFile the local copy of the dynamic configuration
+     * @param callbacks notified of changes in PostgreSQL's state and role
+     * @param citus notified of the same changes
+     * @param beside the fields of the member key that describe backups and a restore
      */
     public ActionExecutor(
             AgentComponents agentComponents,
@@ -105,14 +105,14 @@ public final class ActionExecutor implements Performer {
     public View ask(Action.Question question, View view) {
         return switch (question) {
             case Action.RenewLease _ -> {
-                introduce(view);
+                ensureMemberKey(view);
                 yield view.with(leadership.renew(view));
             }
-            case Action.AcquireLease _ -> raced(view);
+            case Action.AcquireLease _ -> acquireLease(view);
             case Action.ArmWatchdog _ -> view.with(leadership.armWatchdog(view));
-            case Action.AskFailsafe(var voters) -> consented(voters, view);
+            case Action.AskFailsafe(var voters) -> runFailsafeRound(voters, view);
             case Action.AskPeers(var members) -> view.with(peers.ask(members, view));
-            case Action.ExamineDivergence(DataSource historian) -> view.with(server.examine(view, historian));
+            case Action.ExamineDivergence(DataSource source) -> view.with(server.examine(view, source));
             case Action.ClaimBootstrap _ ->
                 bootstrapGuard.objection().map(view::with).orElseGet(() -> conditionalWrites.claimBootstrap(view));
             case Action.WriteInitialize(var system) -> conditionalWrites.writeInitialize(view, system);
@@ -122,17 +122,17 @@ public final class ActionExecutor implements Performer {
             case Action.NameSuccessor(var successor) -> conditionalWrites.nameSuccessor(view, successor);
             case Action.TryWrite _ -> conditionalWrites.tryWrite(view);
             case Action.AnnounceReplacement _ -> replacementAnnounced(view);
-            case Action.SetSyncNames(var names) -> sync.waitFor(view, names);
-            case Action.WriteSync(var promise) -> sync.promise(view, promise);
+            case Action.SetSyncNames(var names) -> sync.setStandbyNames(view, names);
+            case Action.WriteSync(var state) -> sync.writeSyncKey(view, state);
         };
     }
 
-    /** A promise that came in since the world was looked at forbids to ask for the lease. */
-    private View raced(View view) {
+    /** Tries to acquire the lease, unless this member has accepted a leader's failsafe request since the view was observed. */
+    private View acquireLease(View view) {
         if (!agentComponents.voter().race()) {
             return agentComponents.voter().notice().map(view::with).orElse(view);
         }
-        introduce(view);
+        ensureMemberKey(view);
         Lease answer = leadership.acquire(view);
         agentComponents.voter().raced(answer, view.settings().ttl());
         takeovers.raced(view, answer);
@@ -140,27 +140,27 @@ public final class ActionExecutor implements Performer {
     }
 
     /**
-     * After an outage the record of this member is gone as well. It has to be there before the leader key is: standbys that see a leader without an
-     * address know nobody to stream from, and those of Patroni leave the server that they stream from.
+     * Recreates the member key if it expired during a DCS outage. It must exist before the leader key: standbys cannot follow a leader
+     * without an address, and Patroni standbys would disconnect from their current upstream.
      */
-    private void introduce(View view) {
+    private void ensureMemberKey(View view) {
         if (view.cluster().member(view.me()).isEmpty()) {
             ownRecord.announce(view, false);
         }
     }
 
-    private View consented(SortedMap<MemberName, String> voters, View view) {
+    private View runFailsafeRound(SortedMap<MemberName, String> voters, View view) {
         long asked = agentComponents.clocks().monotonic().nanos();
         FailsafeVotes votes = failsafe.ask(voters, view, leadership.until());
         if (votes instanceof FailsafeVotes.Accepted(Deadline until, var _)) {
-            leadership.consented(until, view, asked);
+            leadership.extendByFailsafe(until, view, asked);
         }
         return view.with(votes);
     }
 
     /**
-     * What the decision was made on may be as old as this agent's last pause. Who was named by the last leader learns of that when it
-     * clears the request, which fails if anybody has led since.
+     * Reads the DCS again after acquiring the lease, because the view is stale if this process was suspended. A successor named by the
+     * previous leader skips the read: its conditional clearing of the failover key fails if another member has been leader since.
      */
     private View afterAcquiring(View view, Lease answer) {
         boolean proved = isSuccessorNamed(view);
@@ -205,12 +205,12 @@ public final class ActionExecutor implements Performer {
     }
 
     /**
-     * The final LSN is the last write before the release. A DCS that rejects it would grant the successor no lease either, so the switchover is
-     * called off, and the next HA cycles find a stopped primary that holds the lease, and start it.
+     * Publishes the final LSN, then releases the lease. A DCS that rejects that write would not grant the successor a lease either, so the
+     * switchover is cancelled: this member keeps the lease, and a later HA cycle restarts its primary.
      */
     private void release(View view, Optional<Lsn> endOfLog) {
-        leadership.stepDown();
-        sayThatTheServerIsGone(view);
+        leadership.failLeaderChecks();
+        publishServerStopped(view);
         Optional<WriteAnswer> published = endOfLog.map(end -> endOfTurnWrites.publishEnd(view, end));
         if (published.orElse(null) instanceof WriteAnswer.Rejected(String cause)
                 && isSuccessorNamed(view)
@@ -238,10 +238,10 @@ public final class ActionExecutor implements Performer {
     }
 
     /**
-     * While the record tells of a running server, and nobody answers for it, the others wait for the end of its lease. A named successor
-     * does not, and hears of the release sooner without it.
+     * Publishes that PostgreSQL has stopped. If the member key says "running" and this member is unreachable, the others wait until its
+     * lease would have expired. A named successor does not wait, so the write is skipped to speed up the switchover.
      */
-    private void sayThatTheServerIsGone(View view) {
+    private void publishServerStopped(View view) {
         boolean saidToRun =
                 view.cluster().member(view.me()).filter(Member::isRunning).isPresent();
         boolean named = isSuccessorNamed(view);
@@ -268,18 +268,18 @@ public final class ActionExecutor implements Performer {
         return view.request().flatMap(agentComponents.requests()::take);
     }
 
-    /** Who waits for a stopped server to be restarted waits for its start. */
+    /** A restart request for a stopped server is completed by starting the server. */
     private Optional<RequestInbox.Entry> restartWanted(View view) {
         return view.request()
                 .filter(OperatorRequest.Restart.class::isInstance)
                 .flatMap(agentComponents.requests()::take);
     }
 
-    /** The lease and the right to initialise are given back only once the server is stopped. */
+    /** Releases the lease and the initialize key, but only after PostgreSQL has stopped. */
     private void abandonBootstrap(View view) {
         Outcome cleared = server.abandonBootstrap();
         if (!(cleared instanceof Outcome.Done)) {
-            LOG.error("What the failed bootstrap left could not be put aside: {}", cleared);
+            LOG.error("Cannot move the data directory aside after the failed bootstrap: {}", OutcomeText.of(cleared));
             return;
         }
         leadership.release();

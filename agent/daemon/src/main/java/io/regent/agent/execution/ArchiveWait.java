@@ -34,10 +34,11 @@ final class ArchiveWait {
     Optional<String> beforeRestart() {
         restartEnds = restartEnds.or(() -> Optional.of(Deadline.after(clock.nanos(), limit())));
         if (restartEnds.orElseThrow().passedAt(clock.nanos())) {
-            return Optional.of("pg_ctl_timeout of %d s is over".formatted(limit().toSeconds()));
+            return Optional.of("pg_ctl_timeout (%d s) has expired".formatted(limit().toSeconds()));
         }
         return isStalledFor(RESTART_STALL)
-                ? Optional.of("a restart waits %d s for progress".formatted(RESTART_STALL.toSeconds()))
+                ? Optional.of(
+                        "the shutdown for a restart made no progress for %d s".formatted(RESTART_STALL.toSeconds()))
                 : Optional.empty();
     }
 

@@ -6,6 +6,7 @@ import io.regent.agent.view.Task;
 import io.regent.dcs.Deadline;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.ShutdownCheckpoint;
+import io.regent.postgres.error.ErrorText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,30 +22,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one place for work on the server that takes longer than a cycle. It has one owner at a time: later work replaces
- * earlier work by interrupting it.
+ * Runs one long task on PostgreSQL at a time, like Patroni's async executor. A new task interrupts and replaces the current one.
  *
- * <p>Small chores run one after another while there is no work. They belong to the moment: work that begins ends them and
- * forgets those that wait, and each cycle asks again for what is still to be done.
+ * <p>Chores are small jobs that run in sequence while no task runs. Starting a task interrupts the running chore and discards the queued
+ * ones; each HA cycle queues again what is still needed.
  *
- * <p>The loop starts and looks; the work's own thread reports. Both synchronise on this object, and nothing of others is
- * called while it is held.
+ * <p>The HA loop and the task's thread both synchronize on this object. No callback runs while the lock is held.
  */
 public final class BackgroundSlot implements AutoCloseable {
 
-    /** Long work. Ends early when its thread is interrupted. */
+    /** The body of a task. Returns early when its thread is interrupted. */
     @FunctionalInterface
     public interface Work {
         Outcome run(Progress progress);
     }
 
-    /** What work tells while it runs. */
+    /** How a running task reports its progress. */
     public interface Progress {
 
         /**
-         * Asks to take the step that cannot be taken back.
+         * Requests permission for an irreversible step, such as a promotion.
          *
-         * @return whether it may be taken; not when the work was to end before. If so, {@link #cancel} does not end it any more
+         * @return false if the task was cancelled or replaced. After true, {@link #cancel} no longer interrupts the task
          */
         boolean commits();
 
@@ -53,12 +52,12 @@ public final class BackgroundSlot implements AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSlot.class);
-    private static final Duration LETTING_GO = Duration.ofSeconds(2);
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
 
     private final MachineClock clock;
     private final Runnable wakeLoop;
-    private final Runnable tellEnd;
-    private final Duration lettingGo;
+    private final Runnable onTaskEnd;
+    private final Duration cancelTimeout;
     private final Map<String, Runnable> chores = new LinkedHashMap<>();
     private final Set<Worker> interrupted = new HashSet<>();
     private @Nullable Job job;
@@ -70,32 +69,30 @@ public final class BackgroundSlot implements AutoCloseable {
     private Optional<CompletableFuture<Boolean>> reservation = Optional.empty();
 
     /**
-     * @param wakeLoop called when work that runs has something to tell
-     * @param tellEnd called when work has ended; not for a failure that can wait for the next turn
+     * @param wakeLoop called when a running task reports progress
+     * @param onTaskEnd called when a task has ended, except for a failure that can wait for the next HA cycle
      */
-    public BackgroundSlot(MachineClock clock, Runnable wakeLoop, Runnable tellEnd) {
-        this(clock, wakeLoop, tellEnd, LETTING_GO);
+    public BackgroundSlot(MachineClock clock, Runnable wakeLoop, Runnable onTaskEnd) {
+        this(clock, wakeLoop, onTaskEnd, CANCEL_TIMEOUT);
     }
 
-    /**
-     * @param lettingGo how long interrupted work may take to end before its successor begins all the same
-     */
-    BackgroundSlot(MachineClock clock, Runnable wakeLoop, Runnable tellEnd, Duration lettingGo) {
+    /** @param cancelTimeout how long a new task waits for interrupted tasks to stop before it starts anyway */
+    BackgroundSlot(MachineClock clock, Runnable wakeLoop, Runnable onTaskEnd, Duration cancelTimeout) {
         this.clock = clock;
         this.wakeLoop = wakeLoop;
-        this.tellEnd = tellEnd;
-        this.lettingGo = lettingGo;
+        this.onTaskEnd = onTaskEnd;
+        this.cancelTimeout = cancelTimeout;
     }
 
-    /** Begins work; what runs is interrupted, and its end is not reported. */
+    /** Starts a task. A running task is interrupted, and its outcome is not reported to the HA cycle. */
     public void start(Task task, Work work) {
         start(task, work, outcome -> {});
     }
 
     /**
-     * Begins work; what runs is interrupted, and its end is not reported.
+     * Starts a task. A running task is interrupted, and its outcome is not reported to the HA cycle.
      *
-     * @param whenEnded told once how it ended, on the work's thread, even when the work was replaced before it began
+     * @param whenEnded called once with the outcome, on the task's thread, even if the task was replaced before it began
      */
     public synchronized void start(Task task, Work work, Consumer<Outcome> whenEnded) {
         interruptAll();
@@ -105,10 +102,10 @@ public final class BackgroundSlot implements AutoCloseable {
     }
 
     /**
-     * Keeps all work away from the data directory while somebody else changes it. Work that begins meanwhile waits.
+     * Reserves the data directory for a restore. Tasks that start meanwhile wait.
      *
-     * @return empty while work runs or another reservation holds. The caller completes it with whether the data may have changed; if so, work that was
-     *     decided on an earlier observation is not done
+     * @return empty while a task runs or another reservation is held. The caller completes the future with whether the data may have
+     *     changed; if so, tasks that were decided on an earlier observation are skipped
      */
     public synchronized Optional<CompletableFuture<Boolean>> reserve() {
         if (job != null || reservation.filter(last -> !last.isDone()).isPresent()) {
@@ -120,7 +117,7 @@ public final class BackgroundSlot implements AutoCloseable {
         return Optional.of(end);
     }
 
-    /** Interrupts the work that runs, and it ends as failed. If it has taken its last step, the loop is woken to look again. */
+    /** Interrupts the running task, which then counts as failed. After the task's irreversible step this only wakes the HA loop. */
     public void cancel() {
         if (!interruptUnlessCommitted()) {
             wakeLoop.run();
@@ -136,7 +133,7 @@ public final class BackgroundSlot implements AutoCloseable {
         return true;
     }
 
-    /** What runs. Work that has ended is told once. */
+    /** The state of the current task. The outcome of a finished task is returned only once. */
     public synchronized BackgroundWork look() {
         reservation = reservation.filter(last -> !last.isDone());
         if (job != null) {
@@ -153,7 +150,7 @@ public final class BackgroundSlot implements AutoCloseable {
         return Optional.ofNullable(job).map(present -> present.task);
     }
 
-    /** Has the chore done soon, unless work runs; a waiting chore of the same name is replaced. */
+    /** Queues a chore unless a task is running. Replaces a queued chore of the same name. */
     public synchronized void chore(String name, Runnable chore) {
         if (job != null) {
             return;
@@ -190,7 +187,7 @@ public final class BackgroundSlot implements AutoCloseable {
             try {
                 next.orElseThrow().run();
             } catch (RuntimeException e) {
-                LOG.error("A chore failed", e);
+                LOG.error("Internal error in a background task", e);
             }
             next = nextChore();
         }
@@ -226,10 +223,10 @@ public final class BackgroundSlot implements AutoCloseable {
         };
     }
 
-    /** What waits for long is asked for in each turn, and told once. */
+    /** A postponed task is retried in every HA cycle, so the reason is logged only when it changes. */
     private BackgroundWork notReady(Task task, String reason) {
         if (!reason.equals(awaited)) {
-            LOG.warn("{} has to wait: {}", task.words(), reason);
+            LOG.warn("{} is postponed: {}", task.words(), reason);
         }
         awaited = reason;
         return new BackgroundWork.NotReady(task, reason);
@@ -284,7 +281,7 @@ public final class BackgroundSlot implements AutoCloseable {
                     case Outcome.Done _, Outcome.StillUnderWay _, Outcome.Cancelled _ -> false;
                 };
                 if (!tryAgain || task.isUrgent()) {
-                    tellEnd.run();
+                    onTaskEnd.run();
                 }
             });
         }
@@ -293,23 +290,23 @@ public final class BackgroundSlot implements AutoCloseable {
             try {
                 awaitEnd(before);
                 if (dataChanged.isPresent() && dataChanged.get().get()) {
-                    return new Outcome.NotReady("a restore has exchanged the data directory");
+                    return new Outcome.NotReady("a restore has replaced the data directory");
                 }
                 return work.run(this);
             } catch (InterruptedException e) {
                 return new Outcome.Cancelled();
             } catch (ExecutionException | RuntimeException | Error e) {
                 LOG.error("{} failed", task.words(), e);
-                return new Outcome.Failed(e.toString());
+                return new Outcome.Failed(ErrorText.of(e));
             }
         }
 
         private void awaitEnd(List<Worker> before) throws InterruptedException, ExecutionException {
-            Deadline limit = Deadline.after(clock.nanos(), lettingGo);
+            Deadline limit = Deadline.after(clock.nanos(), cancelTimeout);
             for (Worker worker : before) {
                 if (!clock.limited(worker.end.copy(), limit.leftAt(clock.nanos()), false)
                         .get()) {
-                    LOG.warn("{} begins although earlier work does not let go", task.words());
+                    LOG.warn("{} begins although the previous background task has not stopped", task.words());
                 }
             }
         }

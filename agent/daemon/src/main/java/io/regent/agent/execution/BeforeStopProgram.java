@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operator's program that runs before PostgreSQL is stopped, whatever it ends with. */
+/** Runs the {@code before_stop} script. PostgreSQL is stopped even if the script fails. */
 final class BeforeStopProgram {
 
     private static final Logger LOG = LoggerFactory.getLogger(BeforeStopProgram.class);
@@ -31,23 +31,23 @@ final class BeforeStopProgram {
     }
 
     /**
-     * Before a stop that can wait: the server is a standby, or the lease is renewed while the program runs. It is ended after the time
-     * that a start may take, because a program that never ends would keep the lease from everybody.
+     * For a stop that is not urgent: the server is a standby, or the lease is renewed meanwhile. The script still has a timeout, because a
+     * hanging script would block failover forever.
      *
-     * @return done, whatever the program ended with, or cancelled
+     * @return done, regardless of the exit code, or cancelled
      */
     Outcome patiently() {
         return run(settings.cluster().scriptLimit());
     }
 
-    /** Before a standby follows another server, which is a stop where a reload is not enough. */
+    /** Runs the script before a change of upstream if this PostgreSQL version needs a restart for that. */
     Outcome ofAnOldStandby(View view) {
         return view.postgres() instanceof PostgresState.Running(ServerFacts facts) && !facts.followsByReload()
                 ? patiently()
                 : new Outcome.Done();
     }
 
-    /** Before a stop that cannot: it gets half of the time that is left until the fence acts, and without a lease none. */
+    /** For an urgent stop: the script gets half of the time left before fencing, and is skipped if no time is left. */
     Outcome withinTheLease() {
         return run(leadership
                 .until()
@@ -63,12 +63,12 @@ final class BeforeStopProgram {
             return new Outcome.Done();
         }
         if (!limit.isPositive()) {
-            LOG.warn("before_stop is not run: the lease is over, PostgreSQL is stopped without waiting for anything");
+            LOG.warn("Skipping before_stop: the leader lease is expiring, so PostgreSQL must stop immediately");
             return new Outcome.Done();
         }
         Outcome outcome = OperatorProgram.run(programs, "before_stop", command, limit);
         if (outcome instanceof Outcome.Failed(String reason)) {
-            LOG.warn("{}; PostgreSQL is stopped all the same", reason);
+            LOG.warn("{}; stopping PostgreSQL anyway", reason);
             return new Outcome.Done();
         }
         return outcome;

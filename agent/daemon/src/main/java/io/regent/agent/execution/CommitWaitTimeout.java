@@ -18,17 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code regent.commit_wait_timeout}. A client that cancels the wait for a standby is told of success, although its commit is lost if another member
- * takes over; one whose session is ended first is not.
+ * Enforces {@code regent.commit_wait_timeout} by terminating sessions that wait too long for a synchronous standby. Cancelling the wait
+ * would report success for a commit that a failover can lose; terminating the session does not.
  *
- * <p>Has a thread of its own while the setting is there and the server is a primary: commits wait longest when the network is cut, and then the loop
- * waits for the store.
+ * <p>Runs on its own thread on a primary: commits wait longest in a network partition, when the HA loop is blocked on the DCS.
  */
 final class CommitWaitTimeout {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitWaitTimeout.class);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250);
-    /** A standby in order confirms within milliseconds, and poolers hold everybody else back while one transaction does not end. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    /**
+     * The timeout before a shutdown. A healthy standby confirms within milliseconds, and one waiting commit prolongs PgBouncer's PAUSE for
+     * all clients.
+     */
     private static final Duration BEFORE_A_STOP = Duration.ofSeconds(1);
 
     private final AgentComponents agentComponents;
@@ -42,7 +44,7 @@ final class CommitWaitTimeout {
         this.clock = agentComponents.clocks().monotonic();
     }
 
-    /** The end of a cycle; called by its thread, returns at once. */
+    /** Starts the monitoring thread if needed. Called by the HA loop at the end of a cycle; does not block. */
     void settle(View view) {
         primary = view.isPrimary();
         if (limit().isEmpty() || (thread != null && thread.isAlive())) {
@@ -59,8 +61,8 @@ final class CommitWaitTimeout {
 
     private void complain() {
         if (!complained) {
-            LOG.error("regent.commit_wait_timeout has no effect with PostgreSQL 9.6, which does not tell whose commit"
-                    + " waits; it needs version 10 or newer");
+            LOG.error("regent.commit_wait_timeout has no effect with PostgreSQL 9.6, which does not report waiting"
+                    + " commits; it needs version 10 or newer");
         }
         complained = true;
     }
@@ -84,18 +86,18 @@ final class CommitWaitTimeout {
                 .isPresent();
     }
 
-    /** PostgreSQL tells when a statement began, and not when it began to wait: that is counted here, from the first look that has found it. */
+    /** PostgreSQL does not report when a commit began to wait, so the wait is measured from the first poll that sees it. */
     private void watch() {
         var firstSeen = new HashMap<Commit, Long>();
         try (CommitQueue queue = agentComponents.postgres().commitQueue()) {
             for (var limit = limit(); limit.isPresent(); limit = limit()) {
-                look(queue, firstSeen, limit.orElseThrow());
-                clock.park(BETWEEN_LOOKS);
+                terminateOverdue(queue, firstSeen, limit.orElseThrow());
+                clock.park(POLL_INTERVAL);
             }
         }
     }
 
-    private void look(CommitQueue queue, Map<Commit, Long> firstSeen, Duration limit) {
+    private void terminateOverdue(CommitQueue queue, Map<Commit, Long> firstSeen, Duration limit) {
         Optional<Set<Commit>> waiting = queue.waiting();
         if (waiting.isEmpty()) {
             return;
@@ -110,7 +112,7 @@ final class CommitWaitTimeout {
         int ended = overdue.isEmpty() ? 0 : queue.end(overdue);
         if (ended > 0) {
             LOG.warn(
-                    "Ended {} whose commit had waited {} s for synchronous standbys (regent.commit_wait_timeout)",
+                    "Terminated {} whose commit had waited {} s for synchronous standbys (regent.commit_wait_timeout)",
                     ended == 1 ? "1 session" : ended + " sessions",
                     limit.toSeconds());
         }

@@ -21,7 +21,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Short conditional writes whose outcome goes back into the view. A lost race shows the cluster as it is now. */
+/** Conditional DCS writes whose result updates the view. After a conflict the view shows the current state of the cluster. */
 final class ConditionalWrites {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConditionalWrites.class);
@@ -54,17 +54,17 @@ final class ConditionalWrites {
     }
 
     /**
-     * Gives the right to initialise back, if this member still has it: the key is empty, or holds the identity of the data
-     * that were given up.
+     * Deletes the initialize key after a failed bootstrap if it is still this member's: empty, or with the system identifier of the
+     * abandoned data.
      */
     void giveBootstrapBack(View view) {
         switch (store.read()) {
             case ReadAnswer.Seen(Cluster cluster) -> {
                 if (isOurs(cluster.initialization(), view)) {
-                    tellIfKept(store.delete(ClusterKey.INITIALIZE, new Precondition.Anything()));
+                    logIfNotDeleted(store.delete(ClusterKey.INITIALIZE, new Precondition.Anything()));
                 }
             }
-            case ReadAnswer.Unreachable(String cause) -> tellThatItIsKept(cause);
+            case ReadAnswer.Unreachable(String cause) -> logNotDeleted(cause);
         }
     }
 
@@ -77,19 +77,21 @@ final class ConditionalWrites {
         };
     }
 
-    private static void tellIfKept(WriteAnswer answer) {
+    private static void logIfNotDeleted(WriteAnswer answer) {
         switch (answer) {
             case WriteAnswer.Done _, WriteAnswer.Conflict _ -> {}
-            case WriteAnswer.Rejected(String cause) -> tellThatItIsKept(cause);
-            case WriteAnswer.Unreachable(String cause) -> tellThatItIsKept(cause);
+            case WriteAnswer.Rejected(String cause) -> logNotDeleted(cause);
+            case WriteAnswer.Unreachable(String cause) -> logNotDeleted(cause);
         }
     }
 
-    private static void tellThatItIsKept(String cause) {
-        LOG.error("The initialize key could not be removed, nobody else can bootstrap the cluster: {}", cause);
+    private static void logNotDeleted(String cause) {
+        LOG.error(
+                "Cannot remove the initialize key from the DCS; no other member can bootstrap the cluster while the key exists: {}",
+                cause);
     }
 
-    /** The settings that this node knows. */
+    /** Writes this member's copy of the dynamic configuration to the DCS. */
     View writeConfig(View view) {
         DynamicConfig config = settings.dynamic();
         return learn(
@@ -98,7 +100,10 @@ final class ConditionalWrites {
                 revision -> view.cluster().withConfig(Optional.of(new Versioned<>(config, revision))));
     }
 
-    /** The failover request as it is, because that will have to be written next; without one the position. */
+    /**
+     * Tests whether the DCS accepts writes by rewriting a key unchanged: the failover key, which must be written next, or else {@code
+     * /status}.
+     */
     View tryWrite(View view) {
         return view.failover().map(request -> nameSuccessor(view, request)).orElseGet(() -> writePosition(view));
     }
@@ -125,7 +130,7 @@ final class ConditionalWrites {
         return replaced(view, store.write(ClusterKey.FAILOVER, Wire.failover(reduced), unchanged(view)), reduced);
     }
 
-    /** A word that does not hold any more goes with the whole request where nothing can be written in its place. */
+    /** Updates the failover key. If the DCS rejects a write that withdraws an outdated final LSN, the whole request is cleared instead. */
     View nameSuccessor(View view, FailoverRequest successor) {
         boolean mustGo = successor.endOfLog().isEmpty()
                 && view.failover().flatMap(FailoverRequest::endOfLog).isPresent();
@@ -159,7 +164,7 @@ final class ConditionalWrites {
         };
     }
 
-    /** The view with the cluster as it is now. */
+    /** Refreshes the view from the DCS. */
     View readAgain(View view) {
         return switch (store.read()) {
             case ReadAnswer.Seen(Cluster cluster) -> view.with(cluster);

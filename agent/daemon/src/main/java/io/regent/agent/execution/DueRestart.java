@@ -40,11 +40,11 @@ final class DueRestart {
         Duration tolerated =
                 view.settings().unhurried().loopWait().multipliedBy(3).dividedBy(2);
         if (isOfAnEarlierServer(view, plan)) {
-            drop(plan, "PostgreSQL was restarted meanwhile");
+            drop(plan, "PostgreSQL has already been restarted");
         } else if (late.isNegative()) {
             agentComponents.turnTimer().wakeAt(agentComponents.clocks().at(at));
         } else if (late.compareTo(tolerated) > 0) {
-            drop(plan, "its time has passed");
+            drop(plan, "the scheduled time was missed");
         } else if (!view.paused() && !(view.work() instanceof BackgroundWork.Running)) {
             plan.restart()
                     .conditions()
@@ -60,7 +60,7 @@ final class DueRestart {
     }
 
     private void drop(RestartPlan plan, String reason) {
-        LOG.warn("The restart scheduled for {} is dropped: {}", plan.restart().at(), reason);
+        LOG.warn("Cancelled the restart scheduled for {}: {}", plan.restart().at(), reason);
         agentComponents.requests().unschedule(plan);
         agentComponents.turnTimer().wake();
     }
@@ -75,7 +75,7 @@ final class DueRestart {
                 .submit(new OperatorRequest.Restart(Optional.of(limit)))
                 .ifPresent(entry -> {
                     LOG.info(
-                            "The restart scheduled for {} begins",
+                            "Starting the restart scheduled for {}",
                             plan.restart().at());
                     agentComponents.requests().unschedule(plan);
                     agentComponents.turnTimer().wake();

@@ -96,7 +96,7 @@ final class EndOfCycle {
 
         publishStatus(view, tags, progress);
 
-        tellFailsafe();
+        logFailsafeChange();
         dueRestart.settle(view);
         wakeForSwitchover(view);
     }
@@ -112,7 +112,7 @@ final class EndOfCycle {
         duties.commitWaits().settle(seen);
     }
 
-    /** A server that is about to stop says so before its lease can be released, and any other work is told at once. */
+    /** Adds the task that this cycle started, so that the member key shows "stopping" before the lease can be released. */
     private View withWorkThatBegan(View view) {
         return agentComponents
                 .slot()
@@ -135,7 +135,7 @@ final class EndOfCycle {
     private void settleLease(View view, Decision decision) {
         agentComponents.voter().settle(view);
         if (!view.leads()) {
-            leadership.stepDown();
+            leadership.failLeaderChecks();
         }
         leadership.settle(view, decision);
     }
@@ -153,17 +153,17 @@ final class EndOfCycle {
                 Deadline.after(view.now(), view.settings().loopWait()));
     }
 
-    /** Its beginning and its end are told on every member. */
-    private void tellFailsafe() {
+    /** Every member logs when failsafe mode becomes active or inactive. */
+    private void logFailsafeChange() {
         long now = agentComponents.clocks().monotonic().nanos();
         boolean active = board.snapshot().safeguards().failsafeActiveAt(now);
         if (active != failsafeActive) {
-            LOG.info(active ? "Failsafe mode is active" : "Failsafe mode is over");
+            LOG.info(active ? "Failsafe mode is active" : "Failsafe mode is no longer active");
         }
         failsafeActive = active;
     }
 
-    /** A scheduled switchover is looked at when its time has come, not up to a turn later. */
+    /** Runs an HA cycle exactly at the time of a scheduled switchover, rather than up to {@code loop_wait} later. */
     private void wakeForSwitchover(View view) {
         view.failover()
                 .flatMap(FailoverRequest::scheduledAt)

@@ -90,7 +90,7 @@ final class EndOfTurnWrites {
                 .orElseGet(() -> new WriteAnswer.Done(view.cluster().revision()));
         WriteAnswer last = status instanceof WriteAnswer.Unreachable ? status : announced(view, Wire.member(record));
         if (last instanceof WriteAnswer.Unreachable(String cause)) {
-            LOG.warn("This member's state was not published: {}", cause);
+            LOG.warn("Cannot update the member key in the DCS: {}", cause);
         }
         return last;
     }
@@ -202,14 +202,14 @@ final class EndOfTurnWrites {
     private void keepSlots(SlotPlan wanted) {
         slot.chore("slots", () -> {
             if (postgres.slots().keep(wanted, foreign()) instanceof Outcome.Failed(String reason)) {
-                LOG.warn("Replication slots could not be adjusted: {}", reason);
+                LOG.warn("Cannot update the replication slots: {}", reason);
             }
         });
     }
 
     private void resumeReplay() {
         if (postgres.resumeReplay() instanceof Outcome.Failed(String reason)) {
-            LOG.warn("Replay could not be resumed: {}", reason);
+            LOG.warn("Cannot resume WAL replay: {}", reason);
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Asks the members for their consent that this one leads on without the store, all at once. */
+/** Sends {@code POST /failsafe} to all other members in parallel, so that the leader can remain primary while the DCS is unreachable. */
 public final class FailsafePoll {
 
     private final LiveSettings settings;
@@ -44,39 +44,37 @@ public final class FailsafePoll {
     }
 
     /**
-     * One round. Takes half of the time that is left until the fence acts, at most.
+     * Runs one failsafe round, in at most half of the time left before fencing.
      *
-     * @param voters where each of them is asked
-     * @param until until when this node leads, as last confirmed
+     * @param voters the REST API URL of each member
+     * @param until the expiry of the last confirmed lease
      */
     FailsafeVotes ask(SortedMap<MemberName, String> voters, View view, Optional<Deadline> until) {
         return FailsafeRound.begin(until, view.settings(), clock.nanos())
-                .map(round -> round.close(answers(voters, caller(view), round), clock.nanos()))
+                .map(round -> round.close(answers(voters, requestBody(view), round), clock.nanos()))
                 .orElseGet(() -> new FailsafeVotes.Refused(new TreeMap<>()));
     }
 
     private SortedMap<MemberName, FailsafeAnswer> answers(
-            SortedMap<MemberName, String> voters, Map<String, Object> caller, FailsafeRound round) {
-        MemberApi asking = client.get();
+            SortedMap<MemberName, String> voters, Map<String, Object> body, FailsafeRound round) {
+        MemberApi api = client.get();
         Deadline end = Deadline.after(round.sent(), round.patience());
-        var questions = new TreeMap<MemberName, TimeLimitedCall<FailsafeAnswer>>();
-        voters.forEach((name, url) -> questions.put(
-                name,
-                TimeLimitedCall.ask(clock, () -> answer(asking, url, caller, round.patience(), end, round.ttl()))));
+        var requests = new TreeMap<MemberName, TimeLimitedCall<FailsafeAnswer>>();
+        voters.forEach((name, url) -> requests.put(
+                name, TimeLimitedCall.ask(clock, () -> answer(api, url, body, round.patience(), end, round.ttl()))));
         var answers = new TreeMap<MemberName, FailsafeAnswer>();
-        questions.forEach((name, question) -> answers.put(
-                name, question.within(end.leftAt(clock.nanos()), new FailsafeAnswer.Silent("no answer in time"))));
+        requests.forEach((name, question) ->
+                answers.put(name, question.within(end.leftAt(clock.nanos()), new FailsafeAnswer.Silent("timed out"))));
         return answers;
     }
 
-    /** A member that could not be reached, or whose answer was lost, is asked once more: to promise twice does no harm. */
+    /** Retries once if the member is unreachable or its response is lost; the request is idempotent. */
     private FailsafeAnswer answer(
-            MemberApi asking, String url, Map<String, Object> caller, Duration patience, Deadline end, Duration ttl) {
-        ConsentAnswer first = asking.askConsent(url, caller, patience.dividedBy(2));
+            MemberApi api, String url, Map<String, Object> body, Duration timeout, Deadline end, Duration ttl) {
+        ConsentAnswer first = api.askConsent(url, body, timeout.dividedBy(2));
         Duration left = end.leftAt(clock.nanos());
-        ConsentAnswer last = first instanceof ConsentAnswer.Silent && left.isPositive()
-                ? asking.askConsent(url, caller, left)
-                : first;
+        ConsentAnswer last =
+                first instanceof ConsentAnswer.Silent && left.isPositive() ? api.askConsent(url, body, left) : first;
         return switch (last) {
             case ConsentAnswer.Accepted(Optional<Duration> holds, Optional<Lsn> position) ->
                 new FailsafeAnswer.Accepted(holds.orElse(ttl), position);
@@ -85,14 +83,14 @@ public final class FailsafePoll {
         };
     }
 
-    private Map<String, Object> caller(View view) {
+    private Map<String, Object> requestBody(View view) {
         var slots = new TreeMap<String, Object>();
         EndOfTurnTasks.slotPositions(view).forEach((name, position) -> slots.put(name, position.position()));
-        var caller = new LinkedHashMap<String, Object>();
-        caller.put("name", view.me().value());
-        caller.put("conn_url", ServerAddress.url(view, settings, listens.get()));
-        caller.put("api_url", settings.file().restapi().apiUrl());
-        caller.put("slots", slots);
-        return caller;
+        var body = new LinkedHashMap<String, Object>();
+        body.put("name", view.me().value());
+        body.put("conn_url", ServerAddress.url(view, settings, listens.get()));
+        body.put("api_url", settings.file().restapi().apiUrl());
+        body.put("slots", slots);
+        return body;
     }
 }

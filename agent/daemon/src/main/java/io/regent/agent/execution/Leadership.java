@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lease and what hangs on it: the fence timer, the supervisor, the watchdog, the health answers and the address that clients know. All move the
- * moment a lease is confirmed, or all members have consented to do without, and nothing else moves them forward.
+ * Keeps everything that depends on the leader lease in step with it: the fence timer, the supervisor, the watchdog, the health checks and
+ * the VIP. Their deadlines are extended only when the DCS confirms the lease or, in failsafe mode, when all members accept this leader.
  */
 public final class Leadership {
 
@@ -37,81 +37,79 @@ public final class Leadership {
     private final Supervision supervisor;
     private final WatchdogGuard watchdog;
     private final SharedAddress address;
-    private final PublishedStatus board;
+    private final PublishedStatus status;
     private final LeaseKeeper keeper;
     private final MonotonicClock clock;
-    private final LongConsumer whenConsented;
+    private final LongConsumer onFailsafeAccepted;
 
-    /**
-     * @param whenConsented told when the members were asked who then consented, in nanoseconds of the clock
-     */
+    /** @param onFailsafeAccepted called after a failsafe round that all members accepted, with the monotonic time at which the round began */
     public Leadership(
             LeaseHolder lease,
             Fence fence,
             Supervision supervisor,
             WatchdogGuard watchdog,
             SharedAddress address,
-            PublishedStatus board,
+            PublishedStatus status,
             LeaseKeeper keeper,
             MonotonicClock clock,
-            LongConsumer whenConsented) {
+            LongConsumer onFailsafeAccepted) {
         this.lease = lease;
         this.fence = fence;
         this.supervisor = supervisor;
         this.watchdog = watchdog;
         this.address = address;
-        this.board = board;
+        this.status = status;
         this.keeper = keeper;
         this.clock = clock;
-        this.whenConsented = whenConsented;
+        this.onFailsafeAccepted = onFailsafeAccepted;
     }
 
-    /** Until when the lease was confirmed; the point may have passed. Any thread may ask. */
+    /** The expiry of the last confirmed lease, which may be in the past. Thread-safe. */
     public Optional<Deadline> until() {
         return lease.until();
     }
 
-    /** Whether the lease is ours at this very moment. Any thread may ask. */
+    /** Whether this member holds the lease now. Thread-safe. */
     public boolean isHeld() {
         return isHeldFor(Duration.ZERO);
     }
 
-    /** Whether the lease is ours at this very moment, and for the margin to come. Any thread may ask. */
+    /** Whether this member holds the lease for at least {@code margin} longer. Thread-safe. */
     boolean isHeldFor(Duration margin) {
         return until().filter(end -> !end.minus(margin).passedAt(clock.nanos())).isPresent();
     }
 
-    /** The server was stopped and will be started as a standby: the fence has nothing to end. Any thread may say so. */
+    /** Disarms all fencing and drops the VIP, because PostgreSQL has stopped and will restart as a standby. Thread-safe. */
     void serverIsStopped() {
         disarm();
         address.drop();
         watchdog.serverIsDown();
     }
 
-    /** No session is left that could commit, and none can begin: the watchdog may rest. Any thread may say so. */
+    /** Allows the watchdog to be disabled: no backend that could commit is left, and none can start. Thread-safe. */
     void nothingCanCommit() {
         watchdog.serverIsDown();
     }
 
-    /** What can be expected of the watchdog. */
+    /** The current state of the watchdog. */
     public WatchdogState watchdog() {
         return watchdog.state();
     }
 
-    /** Starts the watchdog, if it can be had. */
+    /** Activates the watchdog if it is available. */
     WatchdogState armWatchdog(View view) {
         WatchdogState state = watchdog.arm(view);
         if (state instanceof WatchdogState.Unusable(String reason)) {
-            LOG.warn("There is no watchdog: {}", reason);
+            LOG.warn("Continuing without a watchdog: {}", reason);
         }
         return state;
     }
 
-    /** The end of a cycle: the watchdog rests when nothing is left that it is for, and clients find whoever serves them. */
+    /** Ends an HA cycle: disables the watchdog if it is no longer needed, and adds or drops the VIP. */
     void settle(View view, Decision decision) {
         watchdog.settle(view, decision);
         if (!(view.lease() instanceof Lease.Mine)) {
-            keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
+            keeper.stopRenewing(LeaseKeeper.Kept.LEADER_KEY);
         }
         if (isHeld()) {
             if (isServing(view)) {
@@ -122,44 +120,44 @@ public final class Leadership {
         }
     }
 
-    /** A read-only leader has readers. */
+    /** A read-only leader (standby cluster, write hold) also gets the VIP, because it serves reads. */
     private static boolean isServing(View view) {
         return view.isPrimary() || (!view.wantsPrimary() && view.postgres() instanceof PostgresState.Running);
     }
 
-    /** The server has become a primary. Any thread may say so. */
+    /** Adds the VIP as soon as PostgreSQL has become a primary. Thread-safe. */
     void serverIsWritable() {
         address.serves();
     }
 
-    /** A server is about to be started that may accept writes. Any thread may say so. */
+    /** Registers with the supervisor the process that is about to start as a primary. Thread-safe. */
     void serverStarts() {
         supervisor.serverStarts();
     }
 
-    /** The store was read, and shows that the lease is another's; the health answers change at once. */
-    public void forget() {
+    /** Called when the DCS shows another member as the leader. Drops the VIP and fails the leader health checks immediately. */
+    public void lostToAnotherMember() {
         lease.forget();
-        keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
+        keeper.stopRenewing(LeaseKeeper.Kept.LEADER_KEY);
         address.drop();
-        stepDown();
+        failLeaderChecks();
     }
 
-    /** The store was read, and shows that nobody holds the lease; the consent of all members outlasts that. */
+    /** Called when the DCS has no leader key. A lease that was extended in failsafe mode remains valid. */
     void vacant() {
         lease.vacant();
-        keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
+        keeper.stopRenewing(LeaseKeeper.Kept.LEADER_KEY);
         if (!isHeld()) {
-            stepDown();
+            failLeaderChecks();
         }
     }
 
     /**
-     * Takes the fence away from a server that was seen not to accept writes, or that an operator runs. A server that nobody
-     * could look at keeps it.
+     * Disarms fencing when PostgreSQL is known not to accept writes, or the cluster is paused. Outside a pause, fencing stays armed while
+     * the state of PostgreSQL is unknown or a promotion may be in progress.
      */
-    void relax(View view) {
-        boolean harmless = switch (view.postgres()) {
+    void disarmIfSafe(View view) {
+        boolean cannotWrite = switch (view.postgres()) {
             case PostgresState.Running(ServerFacts facts) -> facts.role() == Role.STANDBY;
             case PostgresState.Stopped _, PostgresState.HalfDone _ -> true;
             case PostgresState.Starting _,
@@ -167,11 +165,11 @@ public final class Leadership {
                     PostgresState.NoData _,
                     PostgresState.UnreadableData _ -> false;
         };
-        boolean becoming = view.work() instanceof BackgroundWork.Running running
+        boolean mayBePromoting = view.work() instanceof BackgroundWork.Running running
                 && running.task().mayConcealAPromotion();
         if (view.paused()) {
             disarm();
-        } else if (harmless && !becoming) {
+        } else if (cannotWrite && !mayBePromoting) {
             fence.disarm();
             supervisor.standbySeen();
         }
@@ -182,88 +180,97 @@ public final class Leadership {
         supervisor.disarm();
     }
 
-    /** Extends the lease. A shorter ttl holds from before the store can have it, because the answer may never come. */
+    /**
+     * Renews the lease. A reduced ttl shortens the fencing deadlines before the request is sent, because the DCS may apply the request and
+     * its response may be lost.
+     */
     Lease renew(View view) {
         Deadline end = Deadline.after(clock.nanos(), view.settings().ttl());
         if (until().filter(known -> known.compareTo(end) > 0).isPresent()) {
-            endsAt(end, view);
+            shortenTo(end, view);
         }
         long sent = clock.nanos();
-        return kept(learned(lease.renew(view.settings().ttl()), view), sent, view);
+        return scheduleRenewals(applyResponse(lease.renew(view.settings().ttl()), view), sent, view);
     }
 
-    /** Takes the vacant lease. */
+    /** Tries to acquire the vacant lease. */
     Lease acquire(View view) {
         long sent = clock.nanos();
-        return kept(learned(lease.acquire(view.settings().ttl()), view), sent, view);
+        return scheduleRenewals(applyResponse(lease.acquire(view.settings().ttl()), view), sent, view);
     }
 
-    /** What the table has had confirmed is kept while the loop waits, until a turn ends without a confirmation of its own. */
-    private Lease kept(Lease answer, long sent, View view) {
+    /** Lets the {@link LeaseKeeper} renew a confirmed lease while the HA loop waits, until an HA cycle ends without a confirmation. */
+    private Lease scheduleRenewals(Lease answer, long sent, View view) {
         if (answer instanceof Lease.Mine) {
-            keeper.keep(LeaseKeeper.Kept.LEADER_KEY, sent, view.settings().timing(), () -> prolonged(view));
+            keeper.keep(LeaseKeeper.Kept.LEADER_KEY, sent, view.settings().timing(), () -> renewWhileWaiting(view));
         } else {
-            keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
+            keeper.stopRenewing(LeaseKeeper.Kept.LEADER_KEY);
         }
         return answer;
     }
 
-    /** The view may be that of the last turn: it moves what is there, and makes nobody a leader again who has stepped down since. */
-    private boolean prolonged(View view) {
+    /**
+     * A renewal by the {@link LeaseKeeper}. The view may be from the previous HA cycle, so this only extends deadlines: it never makes the
+     * leader health checks pass again after a demotion has begun.
+     */
+    private boolean renewWhileWaiting(View view) {
         if (!isHeld()) {
             return false;
         }
         Lease answer = lease.renew(view.settings().ttl());
         if (!(answer instanceof Lease.Mine(Deadline until))) {
-            learned(answer, view);
+            applyResponse(answer, view);
             return false;
         }
-        board.stillLeading(until);
+        status.stillLeading(until);
         guardUntil(until, view);
         return true;
     }
 
-    /** This node leads no more, or is about to stop leading: the health answers change at once. */
-    void stepDown() {
-        board.notLeading();
+    /** Fails the leader health checks immediately. Neither releases the lease nor stops PostgreSQL. */
+    void failLeaderChecks() {
+        status.notLeading();
     }
 
-    /** Without the lease the VIP goes at once: the end of this HA cycle may wait for a slow DCS, while another member is promoted. */
+    /** If the lease is lost, drops the VIP now: the end of this HA cycle may wait for a slow DCS while another member is promoted. */
     void demotionBegins() {
-        stepDown();
+        failLeaderChecks();
         if (!isHeld()) {
             address.drop();
         }
     }
 
-    /** Gives the lease up. The server cannot commit any more. While the clients' address is here nobody else may lead. */
+    /**
+     * Releases the lease; PostgreSQL must already be unable to commit. If the VIP cannot be removed, the lease is not released, so that
+     * two hosts never have the VIP.
+     */
     public void release() {
-        keeper.letGo(LeaseKeeper.Kept.LEADER_KEY);
-        stepDown();
-        board.noPrimaryAnyMore();
+        keeper.stopRenewing(LeaseKeeper.Kept.LEADER_KEY);
+        failLeaderChecks();
+        status.noPrimaryAnyMore();
         if (address.lower()) {
             lease.release();
         } else {
-            LOG.error("The lease is kept until the address of the section vip is gone");
+            LOG.error("Not releasing the leader lease: the virtual IP could not be removed from this host");
         }
         disarm();
         watchdog.serverIsDown();
     }
 
-    /** All members consent that this node leads until then, although the store is silent. */
-    void consented(Deadline until, View view, long asked) {
+    /** Extends the lease without the DCS, because all members have accepted this leader in a failsafe round. */
+    void extendByFailsafe(Deadline until, View view, long roundStart) {
         lease.consented(until);
-        whenConsented.accept(asked);
+        onFailsafeAccepted.accept(roundStart);
         confirmed(until, view);
     }
 
-    /** Silence leaves the fence where it was, unless a shorter ttl was asked for. */
-    private Lease learned(Lease answer, View view) {
+    /** Applies the DCS's response to a lease request. Without a response the fencing deadlines stay, unless the request reduced the ttl. */
+    private Lease applyResponse(Lease answer, View view) {
         switch (answer) {
             case Lease.Mine(Deadline until) -> confirmed(until, view);
-            case Lease.Unanswered _ -> lease.until().ifPresent(until -> endsAt(until, view));
+            case Lease.Unanswered _ -> lease.until().ifPresent(until -> shortenTo(until, view));
             case Lease.Lost _ -> {
-                stepDown();
+                failLeaderChecks();
                 address.drop();
             }
             case Lease.Vacant _, Lease.Claimed _, Lease.Theirs _ -> {}
@@ -271,15 +278,15 @@ public final class Leadership {
         return answer;
     }
 
-    private void endsAt(Deadline until, View view) {
-        board.leadingAtMost(until);
+    private void shortenTo(Deadline until, View view) {
+        status.leadingAtMost(until);
         fenceAt(until, view);
         watchdog.shortened(until);
     }
 
     private void confirmed(Deadline until, View view) {
         if (!isBeingDemoted(view)) {
-            board.leading(until);
+            status.leading(until);
         }
         guardUntil(until, view);
     }
@@ -291,7 +298,7 @@ public final class Leadership {
         }
     }
 
-    /** The lease is kept until the server is down, and nobody is to be sent there meanwhile. */
+    /** During a demotion the lease is renewed until PostgreSQL is down, but the health checks must not route clients to this member. */
     private static boolean isBeingDemoted(View view) {
         boolean stops = view.work() instanceof BackgroundWork.Running running && running.task() == Task.DEMOTE;
         return stops || view.memory().server().steppingDown();

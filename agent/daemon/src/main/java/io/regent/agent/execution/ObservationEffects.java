@@ -45,20 +45,20 @@ public final class ObservationEffects implements ImmediateEffects {
             }
             case DcsView.Silent _ -> {
                 agentComponents.voter().sawNothing();
-                agentComponents.keeper().letGo(LeaseKeeper.Kept.LEADER_KEY);
-                agentComponents.keeper().letGo(LeaseKeeper.Kept.MEMBER_RECORD);
+                agentComponents.keeper().stopRenewing(LeaseKeeper.Kept.LEADER_KEY);
+                agentComponents.keeper().stopRenewing(LeaseKeeper.Kept.MEMBER_RECORD);
             }
         }
         switch (reading.lease()) {
             case Lease.Vacant _ -> leadership.vacant();
-            case Lease.Theirs _ -> leadership.forget();
+            case Lease.Theirs _ -> leadership.lostToAnotherMember();
             case Lease.Mine _, Lease.Claimed _, Lease.Lost _, Lease.Unanswered _ -> {}
         }
     }
 
     @Override
     public void relaxFence(View view) {
-        leadership.relax(view);
+        leadership.disarmIfSafe(view);
     }
 
     @Override

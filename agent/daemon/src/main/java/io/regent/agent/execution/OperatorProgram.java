@@ -35,10 +35,7 @@ final class OperatorProgram {
             Program.Result result = programs.run(command.orElseThrow(), limit);
             if (result.succeeded()) {
                 LOG.info(
-                        "{} ({}) ended well: {}",
-                        setting,
-                        words,
-                        result.output().strip());
+                        "{} ({}) succeeded: {}", setting, words, result.output().strip());
                 return new Outcome.Done();
             }
             return new Outcome.Failed("%s (%s): %s".formatted(setting, words, result.lastWords()));

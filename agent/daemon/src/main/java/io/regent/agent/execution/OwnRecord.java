@@ -46,7 +46,7 @@ final class OwnRecord {
                 tags,
                 agentComponents.settings().file().restapi().apiUrl(),
                 new MemberRecord.Besides(
-                        checkpoint.isOwed(),
+                        checkpoint.isPending(),
                         agentComponents.requests().scheduled(),
                         progress,
                         replacesData,

@@ -28,20 +28,20 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks other members for their status, all at once, with one short deadline. */
+/** Queries the REST APIs of other members in parallel, with a short timeout. */
 public final class PeerPoll {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerPoll.class);
 
     /** How long a member may take to answer. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** The end of the wait for answers that do not even keep their own deadline. */
-    private static final Duration LIMIT = PATIENCE.plusMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** A backstop for requests that overrun their own timeout. */
+    private static final Duration LIMIT = TIMEOUT.plusMillis(500);
 
-    private static final PeerStatus NO_ANSWER = new PeerStatus.Silent("no answer in time");
+    private static final PeerStatus NO_ANSWER = new PeerStatus.Silent("timed out");
 
-    /** Many times what a packet needs between hosts that share a short lease. */
-    private static final Duration TO_ACCEPT = Duration.ofMillis(50);
+    /** The connect timeout for a lost leader: many times the round trip between hosts that are close enough for a short lease. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(50);
 
     private final MachineClock clock;
     private final LeaseKeeper keeper;
@@ -58,7 +58,8 @@ public final class PeerPoll {
         var urls = new TreeMap<MemberName, String>();
         members.forEach(member -> member.apiUrl().ifPresent(url -> urls.put(member.name(), url)));
         var answers = new TreeMap<MemberName, CandidateAnswer>();
-        members.forEach(member -> answers.put(member.name(), new CandidateAnswer.Silent("its address is not known")));
+        members.forEach(
+                member -> answers.put(member.name(), new CandidateAnswer.Silent("its REST API address is unknown")));
         poll(urls, Optional.empty(), question -> question.within(LIMIT, NO_ANSWER))
                 .forEach((name, status) -> answers.put(
                         name,
@@ -70,26 +71,26 @@ public final class PeerPoll {
         return answers;
     }
 
-    /** Passes on what an operator asks of a member. */
+    /** Forwards an operator's request to a member. */
     public RestAnswer send(MemberRequest request, Duration atMost) {
-        return client.get().send(request, PATIENCE, atMost);
+        return client.get().send(request, TIMEOUT, atMost);
     }
 
-    /** What each of the members has at an endpoint; for people who want to see it. */
+    /** Sends a GET to the same endpoint of each member. The responses are for display only. */
     public SortedMap<MemberName, RestAnswer> askAll(List<Member> members, String endpoint) {
         MemberApi asking = client.get();
         var questions = new TreeMap<MemberName, TimeLimitedCall<RestAnswer>>();
         members.forEach(member -> member.apiUrl().ifPresent(url -> {
             var request = MemberRequest.to(MemberRequest.Method.GET, url, endpoint);
-            questions.put(member.name(), TimeLimitedCall.ask(clock, () -> asking.send(request, PATIENCE, PATIENCE)));
+            questions.put(member.name(), TimeLimitedCall.ask(clock, () -> asking.send(request, TIMEOUT, TIMEOUT)));
         }));
         var answers = new TreeMap<MemberName, RestAnswer>();
-        questions.forEach((name, question) ->
-                answers.put(name, question.within(LIMIT, new RestAnswer.Unanswered("no answer in time"))));
+        questions.forEach(
+                (name, question) -> answers.put(name, question.within(LIMIT, new RestAnswer.Unanswered("timed out"))));
         return answers;
     }
 
-    /** The members' answers for a decision; a member whose address is not known counts as not reached. */
+    /** The status of the members, for an HA decision. A member without a known address counts as unreachable. */
     Peers ask(Collection<MemberName> members, View view) {
         var urls = new TreeMap<MemberName, String>();
         members.forEach(name -> view.cluster()
@@ -99,7 +100,7 @@ public final class PeerPoll {
                 .or(() -> Optional.ofNullable(view.cluster().failsafe().get(name.value())))
                 .ifPresent(url -> urls.put(name, url)));
         var answers = new TreeMap<MemberName, PeerAnswer>();
-        members.forEach(name -> answers.put(name, new PeerAnswer.Unreached("its address is not known")));
+        members.forEach(name -> answers.put(name, new PeerAnswer.Unreached("its REST API address is unknown")));
         Optional<Deadline> due = takeBackDue(view);
         poll(urls, lostLeader(view), question -> keeper.await(question, limit(due), NO_ANSWER))
                 .forEach((name, status) -> answers.put(
@@ -120,8 +121,8 @@ public final class PeerPoll {
     }
 
     /**
-     * A primary whose leader key is gone has nothing to renew while it waits. The answers get half of the time until its fence acts, so that a
-     * slow member does not keep it from taking the lease back.
+     * A primary whose leader key has vanished cannot renew while it waits. The requests get half of the time left before fencing, so that
+     * a slow member does not prevent it from reacquiring the lease.
      */
     private Optional<Deadline> takeBackDue(View view) {
         long now = clock.nanos();
@@ -140,15 +141,15 @@ public final class PeerPoll {
                 .orElse(LIMIT);
     }
 
-    /** Whoever reads the log after a race wants to know who was not heard in it. */
+    /** Logs the member, so that the agent log shows whose LSN a leader race could not compare. */
     private static PeerAnswer unreached(MemberName name, String cause) {
-        LOG.warn("{} does not answer: {}", name, cause);
+        LOG.warn("Request to the REST API of {} failed: {}", name, cause);
         return new PeerAnswer.Unreached(cause);
     }
 
     /**
-     * Who has let a short lease run out. To wait for its answer would take nearly as long as the lease did. Where the DCS may have revoked the
-     * lease early, {@code VanishedLeader} keeps this member from racing.
+     * The former leader whose short lease has expired. The full request timeout for it would nearly double the failover time. If the DCS
+     * may have revoked the lease early, {@code VanishedLeader} keeps this member out of the leader race.
      */
     private static Optional<MemberName> lostLeader(View view) {
         return view.memory()
@@ -170,17 +171,17 @@ public final class PeerPoll {
                 TimeLimitedCall.ask(
                         clock,
                         () -> perhapsGone.equals(Optional.of(name))
-                                ? ifItIsThere(asking, url)
-                                : asking.ask(url, PATIENCE))));
+                                ? askIfReachable(asking, url)
+                                : asking.ask(url, TIMEOUT))));
         var answers = new TreeMap<MemberName, PeerStatus>();
         questions.forEach((name, question) -> answers.put(name, wait.apply(question)));
         return answers;
     }
 
-    /** A kernel accepts a connection at once however busy its host is, so that an agent which is only slow is still heard. */
-    private static PeerStatus ifItIsThere(MemberApi asking, String url) {
-        return asking.accepts(url, TO_ACCEPT, PATIENCE)
-                ? asking.ask(url, PATIENCE)
-                : new PeerStatus.Silent("its host accepts no connection");
+    /** The kernel accepts connections promptly even on a busy host, so an agent that is merely slow still gets the full timeout. */
+    private static PeerStatus askIfReachable(MemberApi asking, String url) {
+        return asking.accepts(url, CONNECT_TIMEOUT, TIMEOUT)
+                ? asking.ask(url, TIMEOUT)
+                : new PeerStatus.Silent("cannot connect to its host");
     }
 }

@@ -17,36 +17,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkpoint after a promotion: until it is done, the control data still carry the old timeline, and nobody may rewind
- * from here.
+ * Runs the checkpoint after a promotion. Until it completes, {@code pg_control} has the old timeline and this server must not be the
+ * source of a {@code pg_rewind}.
  *
- * <p>What is owed follows from the server's timeline alone, so it outlives whatever interrupts the checkpoint or restarts the
- * agent, and an earlier result never counts for a later promotion.
+ * <p>Whether the checkpoint is pending is derived from the server's timeline alone. It therefore survives an interruption or an agent
+ * restart, and an earlier checkpoint never counts for a later promotion.
  */
 final class PromotionCheckpoint {
 
     private static final Logger LOG = LoggerFactory.getLogger(PromotionCheckpoint.class);
 
-    /**
-     * The clients that wait for a primary come first: a session of ours and the writing would take the processors from them. By then the server has
-     * often done the checkpoint by itself.
-     */
-    private static final Duration CLIENTS_FIRST = Duration.ofMillis(500);
+    /** Delays the checkpoint so that it does not compete with reconnecting clients for CPU. PostgreSQL has often completed its own by then. */
+    private static final Duration START_DELAY = Duration.ofMillis(500);
 
-    /** A timeline of which the checkpoint is owed, and from when on it is made. */
-    private record Debt(Timeline timeline, Deadline due) {}
+    /** A timeline that still needs its checkpoint, and when to start it. */
+    private record Scheduled(Timeline timeline, Deadline due) {}
 
     private final Postgres postgres;
     private final BackgroundSlot slot;
     private final Runnable wakeLoop;
     private final Consumer<Deadline> wakeLoopAt;
-    private volatile Timeline settled = Timeline.FIRST;
-    private Optional<Debt> debt = Optional.empty();
-    private boolean owed;
+    private volatile Timeline checkpointed = Timeline.FIRST;
+    private Optional<Scheduled> scheduled = Optional.empty();
+    private boolean pending;
 
     /**
-     * @param wakeLoop called when a checkpoint is done, so that the others know at once
-     * @param wakeLoopAt called with the time at which one is to be begun
+     * @param wakeLoop called after the checkpoint, so that the member key is updated immediately
+     * @param wakeLoopAt schedules an HA cycle for the time at which the checkpoint is due
      */
     PromotionCheckpoint(Postgres postgres, BackgroundSlot slot, Runnable wakeLoop, Consumer<Deadline> wakeLoopAt) {
         this.postgres = postgres;
@@ -55,14 +52,14 @@ final class PromotionCheckpoint {
         this.wakeLoopAt = wakeLoopAt;
     }
 
-    /** Looks at what a cycle saw, and has the checkpoint done when it is due. Called on the loop's thread. */
+    /** Starts the checkpoint when it is due. Called by the HA loop at the end of a cycle. */
     void settle(View view) {
         boolean promoting = view.work() instanceof BackgroundWork.Running running && running.task() == Task.PROMOTE;
         switch (view.postgres()) {
             case PostgresState.Running(ServerFacts facts) -> {
                 boolean primary = facts.role() == Role.PRIMARY;
-                owed = primary ? !facts.timeline().equals(settled) : promoting;
-                if (owed && primary) {
+                pending = primary ? !facts.timeline().equals(checkpointed) : promoting;
+                if (pending && primary) {
                     makeWhenDue(facts.timeline(), view.now());
                 }
             }
@@ -71,19 +68,20 @@ final class PromotionCheckpoint {
                     PostgresState.UnreadableData _,
                     PostgresState.HalfDone _,
                     PostgresState.Stopped _,
-                    PostgresState.Starting _ -> owed = false;
+                    PostgresState.Starting _ -> pending = false;
         }
     }
 
-    /** Whether the checkpoint is still to come, as of the last cycle. */
-    boolean isOwed() {
-        return owed;
+    /** Whether the checkpoint was pending in the last HA cycle. */
+    boolean isPending() {
+        return pending;
     }
 
     private void makeWhenDue(Timeline timeline, long now) {
-        Debt current = debt.filter(known -> known.timeline().equals(timeline))
-                .orElseGet(() -> new Debt(timeline, Deadline.after(now, CLIENTS_FIRST)));
-        debt = Optional.of(current);
+        Scheduled current = scheduled
+                .filter(known -> known.timeline().equals(timeline))
+                .orElseGet(() -> new Scheduled(timeline, Deadline.after(now, START_DELAY)));
+        scheduled = Optional.of(current);
         if (current.due().passedAt(now)) {
             slot.chore("checkpoint", () -> make(timeline));
         } else {
@@ -92,16 +90,16 @@ final class PromotionCheckpoint {
     }
 
     private void make(Timeline timeline) {
-        if (timeline.equals(settled)) {
+        if (timeline.equals(checkpointed)) {
             return;
         }
         boolean done = postgres.checkpointTimeline().filter(timeline::equals).isPresent();
         Outcome outcome = done ? new Outcome.Done() : postgres.checkpoint();
         if (outcome instanceof Outcome.Done) {
-            settled = timeline;
+            checkpointed = timeline;
             wakeLoop.run();
         } else {
-            LOG.warn("The checkpoint after the promotion was not done, it is tried again: {}", outcome);
+            LOG.warn("The checkpoint after promotion failed and will be retried: {}", OutcomeText.of(outcome));
         }
     }
 }

@@ -38,15 +38,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Commands to the local server. Each is work for the background slot. */
+/** Runs commands on the local PostgreSQL (start, promote, demote, clone, rewind) as tasks in the {@link BackgroundSlot}. */
 final class ServerCommands {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommands.class);
 
-    /** A promotion ends when the server has left recovery, or when the lease is lost and a demotion takes its place. */
+    /** A promotion has no timeout: it ends when PostgreSQL leaves recovery, or when the lease is lost and a demotion cancels it. */
     private static final Duration UNLIMITED = Duration.ofDays(1);
-    /** How long the clearing up after a failed bootstrap may hold the end of the agent up. */
-    private static final Duration CLEARING_UP = Duration.ofSeconds(30);
+    /** How long the cleanup after a failed bootstrap may delay the agent's exit. */
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Outcome DONE = new Outcome.Done();
 
@@ -100,28 +100,28 @@ final class ServerCommands {
         var plan = new BootstrapPlan(method, wanted.pgHba(), wanted.postBootstrap());
         slot.start(
                 wanted.custom().isPresent() ? Task.CUSTOM_BOOTSTRAP : Task.BOOTSTRAP,
-                progress -> upToDate(() -> postgres.bootstrap(plan)));
+                progress -> withConfig(() -> postgres.bootstrap(plan)));
     }
 
-    /** @param asker who is told how it ended */
-    void startPrimary(Optional<RequestInbox.Entry> asker) {
+    /** @param requester the REST API request that waits for the outcome */
+    void startPrimary(Optional<RequestInbox.Entry> requester) {
         slot.start(
                 Task.START_PRIMARY,
-                progress -> underTheLease(() -> upToDate(this::startedAsPrimary)),
-                outcome -> tell(asker, outcome));
+                progress -> underTheLease(() -> withConfig(this::startedAsPrimary)),
+                outcome -> complete(requester, outcome));
     }
 
-    /** @param asker who is told how it ended */
-    void startStandby(View view, Optional<DataSource> origin, Optional<RequestInbox.Entry> asker) {
+    /** @param requester the REST API request that waits for the outcome */
+    void startStandby(View view, Optional<DataSource> origin, Optional<RequestInbox.Entry> requester) {
         Optional<Upstream> upstream = origin.flatMap(from -> UpstreamChoice.of(from, view));
         slot.start(
                 Task.START_STANDBY,
-                progress -> upToDate(() -> postgres.start(new StartAs.Standby(upstream))),
-                outcome -> tell(asker, outcome));
+                progress -> withConfig(() -> postgres.start(new StartAs.Standby(upstream))),
+                outcome -> complete(requester, outcome));
     }
 
-    private static void tell(Optional<RequestInbox.Entry> asker, Outcome outcome) {
-        asker.ifPresent(entry -> entry.end().complete(outcome));
+    private static void complete(Optional<RequestInbox.Entry> requester, Outcome outcome) {
+        requester.ifPresent(entry -> entry.end().complete(outcome));
     }
 
     void follow(View view, Optional<DataSource> origin) {
@@ -130,10 +130,13 @@ final class ServerCommands {
         slot.start(
                 Task.FOLLOW,
                 origin.map(from -> from(view, from, upstream -> follow.apply(Optional.of(upstream))))
-                        .orElse(progress -> upToDate(() -> follow.apply(Optional.empty()))));
+                        .orElse(progress -> withConfig(() -> follow.apply(Optional.empty()))));
     }
 
-    /** Only an old upstream can have outdated the comparison of this HA cycle. */
+    /**
+     * A standby that still has its old upstream may have received WAL since this HA cycle's divergence check, which can outdate the
+     * result.
+     */
     private Outcome followed(View view, Optional<Upstream> upstream) {
         return upstream.isPresent()
                         && view.divergence().orElse(null) instanceof Divergence.Follows
@@ -144,9 +147,9 @@ final class ServerCommands {
     }
 
     /**
-     * Copies the origin, in place of the data that are there. A standby cluster without a host gets its data from somewhere else.
+     * Clones the source, replacing any existing data. A standby cluster without a {@code host} uses a method that needs no connection.
      *
-     * @param fromLeader the operator wants a copy of that very server, so that no other method will do
+     * @param fromLeader {@code reinit --from-leader}: take a base backup of that server, and skip the other replica creation methods
      */
     void copy(View view, DataSource source, boolean fromLeader) {
         boolean nowhere = source instanceof DataSource.Remote
@@ -160,14 +163,14 @@ final class ServerCommands {
         slot.start(
                 Task.CLONE,
                 nowhere
-                        ? progress -> upToDate(() -> copied(view, Optional.empty(), plan))
+                        ? progress -> withConfig(() -> copied(view, Optional.empty(), plan))
                         : from(view, source, upstream -> copied(view, Optional.of(upstream), plan)));
     }
 
-    /** Gets the data by a method that needs no other server. */
+    /** Creates the replica with a method that needs no running leader ({@code no_leader}). */
     void copyWithoutLeader(View view) {
         ClonePlan plan = ClonePlans.of(settings.cluster(), replaces(view));
-        slot.start(Task.CLONE, progress -> upToDate(() -> copied(view, Optional.empty(), plan)));
+        slot.start(Task.CLONE, progress -> withConfig(() -> copied(view, Optional.empty(), plan)));
     }
 
     private Outcome copied(View view, Optional<Upstream> source, ClonePlan plan) {
@@ -183,7 +186,7 @@ final class ServerCommands {
                 : Optional.empty();
     }
 
-    /** What is left of a copy that was not finished is nothing that could be lost. */
+    /** Whether a clone would destroy data. The remains of an unfinished clone do not count. */
     private static boolean hasData(View view) {
         boolean halfCopied = view.postgres() instanceof PostgresState.HalfDone(PostgresState.HalfDone.Work work)
                 && work == PostgresState.HalfDone.Work.CLONE;
@@ -213,7 +216,10 @@ final class ServerCommands {
                                                         .options())))));
     }
 
-    /** The server goes on as it is unless there is something to copy. What has to wait is looked at again in the next turn. */
+    /**
+     * Copies logical slots from the leader. PostgreSQL is restarted only if a slot was fetched; postponed slots are retried in the next HA
+     * cycle.
+     */
     void copySlots(View view, Action.CopySlots copy) {
         Optional<Upstream> follows = upstream(view);
         slot.start(Task.COPY_SLOTS, from(view, new DataSource.Peer(copy.leader()), leader -> {
@@ -223,7 +229,9 @@ final class ServerCommands {
             if (copies.states().isEmpty()) {
                 return complete ? new Outcome.Failed(String.join("; ", copies.refusals())) : rest;
             }
-            copies.refusals().forEach(refusal -> LOG.warn("Not copied: {}", refusal));
+            copies.refusals()
+                    .forEach(
+                            refusal -> LOG.warn("Cannot copy a logical replication slot from the leader: {}", refusal));
             usableSlots.forget(copies.states().keySet());
             return after(
                     beforeStopProgram.patiently(), () -> after(postgres.installSlots(copies, follows), () -> rest));
@@ -241,7 +249,7 @@ final class ServerCommands {
                 return allowed;
             }
             if (!isLeaseLongEnough()) {
-                return tooLate();
+                return leaseTooShort();
             }
             usableSlots.warnBeforePromotion();
             return progress.commits() ? promoted(view) : new Outcome.Cancelled();
@@ -289,21 +297,21 @@ final class ServerCommands {
         return role instanceof StartAs.Primary
                 ? after(
                         citus.beforeDemotion(),
-                        () -> after(poolers.beforeStop(), () -> upToDate(this::restartedUnderTheLease)))
-                : upToDate(() -> postgres.restart(role));
+                        () -> after(poolers.beforeStop(), () -> withConfig(this::restartedUnderTheLease)))
+                : withConfig(() -> postgres.restart(role));
     }
 
-    /** The stop may take as long as it likes, and outlast the lease. */
+    /** The shutdown can outlast the lease, so the lease is checked again before the start. */
     private Outcome restartedUnderTheLease() {
         return after(stop.beforeRestart(), () -> writable(underTheLease(this::startedAsPrimary)));
     }
 
-    /** The stop that somebody else began; the server is started again by the next turn, in the role that it may have then. */
+    /** Completes a shutdown that was started externally. The next HA cycle starts PostgreSQL in the role that is allowed by then. */
     void finishStop() {
         slot.start(Task.RESTART, progress -> stop.beforeRestart());
     }
 
-    /** One demotion at a time: a later trigger joins it, unless it cannot wait for a graceful stop. */
+    /** Starts a demotion. One that is already running continues, unless it is graceful and the new one is urgent. */
     void demote(View view, Demotion kind) {
         boolean underWay = slot.running().filter(Task.DEMOTE::equals).isPresent();
         boolean stronger =
@@ -318,39 +326,46 @@ final class ServerCommands {
             case GRACEFUL ->
                 after(
                         beforeStopProgram.patiently(),
-                        () -> resting(stop.gracefully(primary, view.vitals().isDiskFull(), progress)));
+                        () -> releaseWatchdogIfStopped(
+                                stop.gracefully(primary, view.vitals().isDiskFull(), progress)));
             case IMMEDIATE, IMMEDIATE_NOLOCK ->
-                after(beforeStopProgram.withinTheLease(), () -> resting(hangs ? stop.kill() : stop.atOnce()));
+                after(
+                        beforeStopProgram.withinTheLease(),
+                        () -> releaseWatchdogIfStopped(hangs ? stop.kill() : stop.immediately()));
             case TO_STANDBY_CLUSTER ->
-                after(beforeStopProgram.patiently(), () -> resting(stop.withTheEndArchived(progress, reload)));
-            case TO_WRITE_HOLD -> after(beforeStopProgram.patiently(), () -> resting(stop.beforeWriteHold()));
+                after(
+                        beforeStopProgram.patiently(),
+                        () -> releaseWatchdogIfStopped(stop.archivingFinalWal(progress, reload)));
+            case TO_WRITE_HOLD ->
+                after(beforeStopProgram.patiently(), () -> releaseWatchdogIfStopped(stop.beforeWriteHold()));
             case OFFLINE -> {
                 Outcome stopped = after(beforeStopProgram.withinTheLease(), stop::withinTheLease);
-                yield stopped instanceof Outcome.Done ? readOnly() : stopped;
+                yield stopped instanceof Outcome.Done ? startReadOnly() : stopped;
             }
         });
     }
 
-    /** Stops everything and deletes nothing; what a failed bootstrap left is put aside. Waits for it, because the agent ends. */
+    /** Stops PostgreSQL and moves the data directory of a failed bootstrap aside, deleting nothing. Blocks, because the agent exits next. */
     Outcome abandonBootstrap() {
         var end = new CompletableFuture<Outcome>();
         slot.start(
                 Task.DEMOTE,
                 progress -> {
-                    Outcome stopped = stop.atOnce();
+                    Outcome stopped = stop.immediately();
                     return stopped instanceof Outcome.Done ? postgres.putDataAside() : stopped;
                 },
                 end::complete);
-        return clock.limited(end, CLEARING_UP, new Outcome.StillUnderWay()).join();
+        return clock.limited(end, CLEANUP_TIMEOUT, new Outcome.StillUnderWay()).join();
     }
 
     /**
-     * Compares the local history with the leader's, for no longer than a cycle may take. A standby need not wait for the checkpoint after the
-     * leader's promotion to follow it; a difference is believed only afterwards, when something can be done about it.
+     * Checks within {@code retry_timeout} whether the local timeline has diverged from that of the source. Until a new leader has
+     * completed its checkpoint after promotion, only "not diverged" is accepted: a standby can follow at once, but {@code pg_rewind} needs
+     * that checkpoint.
      */
-    Divergence examine(View view, DataSource historian) {
-        Divergence silent = new Divergence.NotKnown("the comparison with " + historian.words() + " took too long");
-        boolean settled = switch (historian) {
+    Divergence examine(View view, DataSource source) {
+        Divergence timedOut = new Divergence.NotKnown("the timeline comparison with " + source.words() + " timed out");
+        boolean checkpointed = switch (source) {
             case DataSource.Peer(MemberName leader) ->
                 view.cluster()
                         .member(leader)
@@ -358,14 +373,14 @@ final class ServerCommands {
                         .isPresent();
             case DataSource.Remote _ -> true;
         };
-        return UpstreamChoice.of(historian, view)
-                .filter(upstream -> settled || view.postgres() instanceof PostgresState.Running)
+        return UpstreamChoice.of(source, view)
+                .filter(upstream -> checkpointed || view.postgres() instanceof PostgresState.Running)
                 .map(upstream -> keeper.await(
                         TimeLimitedCall.ask(clock, () -> postgres.examineDivergence(upstream)),
                         view.settings().unhurried().retryTimeout(),
-                        silent))
-                .filter(found -> settled || found instanceof Divergence.Follows)
-                .orElseGet(() -> new Divergence.NotKnown(historian.words() + " is not ready to be compared with"));
+                        timedOut))
+                .filter(found -> checkpointed || found instanceof Divergence.Follows)
+                .orElseGet(() -> new Divergence.NotKnown(source.words() + " is not ready for a timeline comparison"));
     }
 
     private Outcome stopOldServer(View view) {
@@ -376,36 +391,39 @@ final class ServerCommands {
                     PostgresState.Unresponsive _,
                     PostgresState.UnreadableData _ -> {
                 Outcome waited = view.isPrimary() ? beforeStopProgram.withinTheLease() : beforeStopProgram.patiently();
-                yield after(waited, stop::atOnce);
+                yield after(waited, stop::immediately);
             }
         };
     }
 
-    /** The watchdog stays awake when the server did not stop. */
-    private Outcome resting(Outcome stopped) {
+    /** Allows the watchdog to be disabled only if PostgreSQL has really stopped. */
+    private Outcome releaseWatchdogIfStopped(Outcome stopped) {
         if (stopped instanceof Outcome.Done) {
             leadership.nothingCanCommit();
         }
         return stopped;
     }
 
-    /** Needs no store, and must not be taken for the primary that it was until a moment ago. */
-    private Outcome readOnly() {
+    /**
+     * Starts a standby without an upstream, which needs no DCS. Fencing is disarmed first, or it would kill the standby as the former
+     * primary.
+     */
+    private Outcome startReadOnly() {
         leadership.serverIsStopped();
-        return upToDate(() -> postgres.start(new StartAs.Standby(Optional.empty())));
+        return withConfig(() -> postgres.start(new StartAs.Standby(Optional.empty())));
     }
 
     /**
-     * The lease is looked at once more, right before a step after which the server may accept writes. In pause a
-     * primary may come back without it, but nobody becomes one.
+     * Checks the lease immediately before a step that lets PostgreSQL accept writes. In a paused cluster a primary may restart without the
+     * lease; a promotion always needs it.
      */
     private Outcome underTheLease(Supplier<Outcome> step) {
-        return settings.cluster().paused() || isLeaseLongEnough() ? step.get() : tooLate();
+        return settings.cluster().paused() || isLeaseLongEnough() ? step.get() : leaseTooShort();
     }
 
     /**
-     * The preparations of a start may hang in the disk for longer than the lease lasts. So the lease is checked again when the new process
-     * exists and waits, and the supervisor knows of it: that process is then either fenced in time, or never becomes a postmaster.
+     * Preparing a start can block on disk I/O for longer than the lease lasts. So the lease is checked again once the new process exists,
+     * is waiting, and is registered with the supervisor. That process is then either fenced in time or never becomes a postmaster.
      */
     private Outcome startedAsPrimary() {
         return postgres.start(new StartAs.Primary(), () -> {
@@ -415,8 +433,8 @@ final class ServerCommands {
     }
 
     /**
-     * The operator's program that has to end well before this member becomes the primary. The lease is ours while it
-     * runs and is renewed, so one that never ends would keep it from everybody.
+     * Runs {@code pre_promote}, which must succeed before the promotion. It has a timeout because the lease is renewed meanwhile: a
+     * hanging script would block failover forever.
      */
     private Outcome prePromote() {
         return OperatorProgram.run(
@@ -434,18 +452,18 @@ final class ServerCommands {
         return leadership.isHeldFor(settings.forDecision().fenceMargin());
     }
 
-    private static Outcome tooLate() {
-        return new Outcome.Failed("the lease ends before the server could be a primary");
+    private static Outcome leaseTooShort() {
+        return new Outcome.Failed("the leader lease expires too soon to run PostgreSQL as a primary");
     }
 
-    /** A server begins with the settings in force, also with those that came a moment ago. */
-    private Outcome upToDate(Supplier<Outcome> start) {
+    /** Writes the current configuration first, so that PostgreSQL starts with the latest settings. */
+    private Outcome withConfig(Supplier<Outcome> start) {
         return reload.run() instanceof Outcome.Cancelled cancelled ? cancelled : start.get();
     }
 
     private BackgroundSlot.Work from(View view, DataSource dataSource, Function<Upstream, Outcome> work) {
         Optional<Upstream> upstream = UpstreamChoice.of(dataSource, view);
-        return progress -> upstream.map(found -> upToDate(() -> work.apply(found)))
+        return progress -> upstream.map(found -> withConfig(() -> work.apply(found)))
                 .orElseGet(() -> new Outcome.Failed("the address of " + dataSource.words() + " is not known"));
     }
 }

@@ -72,7 +72,7 @@ public final class ServerReload {
         } else {
             asked = asked || wasAsked;
             adopted = adopted || wasAdopted;
-            LOG.error("PostgreSQL was not reloaded: {}", outcome);
+            LOG.error("Cannot reload PostgreSQL: {}", OutcomeText.of(outcome));
         }
         return outcome;
     }
@@ -80,7 +80,7 @@ public final class ServerReload {
     /** PostgreSQL reloads nothing of a file with an error in it, and tells nobody who asks for the reload. */
     private void check() {
         Optional<String> refusal = postgres.checkFiles() instanceof Outcome.Failed(String lines)
-                ? Optional.of("PostgreSQL does not load its configuration files, and would not start: " + lines)
+                ? Optional.of("PostgreSQL rejects its configuration files and would fail to start: " + lines)
                 : Optional.empty();
         refusal.ifPresent(LOG::error);
         settings.serverSays(refusal);

@@ -24,18 +24,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ways to stop the server (T9). A stop that was cancelled goes no further: its successor has taken over. */
+/** The ways to stop PostgreSQL. A cancelled stop does not escalate, because the task that cancelled it is now in control. */
 final class ServerStop {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerStop.class);
     /** How long an immediate stop may take before the processes are killed. */
     private static final Duration IMMEDIATE_STOP = Duration.ofSeconds(3);
-    /** Where {@code primary_stop_timeout} does not apply, a graceful stop has no limit of its own: the fence and the operator have. */
+    /** Without {@code primary_stop_timeout} a graceful shutdown has no timeout; fencing still applies if the lease expires. */
     private static final Duration UNLIMITED = Duration.ofDays(1);
 
     private static final Duration BETWEEN_ARCHIVINGS = Duration.ofSeconds(5);
     private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(1);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final Postgres postgres;
     private final LiveSettings settings;
@@ -54,18 +54,18 @@ final class ServerStop {
     }
 
     /**
-     * A primary writes a checkpoint first, so that the stop itself is short.
+     * A fast shutdown. A primary runs a checkpoint first, to shorten the downtime.
      *
-     * @param diskFull then the checkpoint is left out: it would crash the server, which restarts and writes WAL that no standby receives
-     * @param progress told as soon as the shutdown checkpoint is on disk
+     * @param diskFull skips the checkpoint: it would crash the server, which restarts and writes WAL that no standby receives
+     * @param progress notified as soon as the shutdown checkpoint is on disk
      */
     Outcome gracefully(boolean primary, boolean diskFull, Progress progress) {
-        Outcome checkpoint = primary && !diskFull ? whileWritesGoOn() : new Outcome.Done();
+        Outcome checkpoint = primary && !diskFull ? prepareShutdown() : new Outcome.Done();
         if (checkpoint instanceof Outcome.Cancelled) {
             return checkpoint;
         }
         if (checkpoint instanceof Outcome.Failed(String reason)) {
-            LOG.warn("The checkpoint before the stop failed, the stop does it: {}", reason);
+            LOG.warn("The checkpoint before shutdown failed, so the shutdown may take longer: {}", reason);
         }
         Outcome told = primary ? citus.beforeDemotion() : new Outcome.Done();
         if (told instanceof Outcome.Cancelled) {
@@ -75,26 +75,26 @@ final class ServerStop {
         return held instanceof Outcome.Cancelled ? held : stopFast(progress);
     }
 
-    /** What makes the stop of a primary shorter, and keeps no write waiting. */
-    private Outcome whileWritesGoOn() {
+    /** Work that shortens the shutdown of a primary and does not block client writes. */
+    private Outcome prepareShutdown() {
         postgres.endSessions();
         return postgres.checkpoint();
     }
 
     /**
-     * The server is to follow another cluster. Where the log is archived, what the other side needs is complete only when the segment
-     * with the shutdown checkpoint is there as well; until then the lease stays, for as long as {@link ArchiveWait} allows.
+     * Stops a primary whose cluster becomes a standby cluster. With WAL archiving, the other site needs the WAL segment with the shutdown
+     * checkpoint, so the lease is kept until that segment is archived or {@link ArchiveWait} gives up.
      *
-     * @param progress told of the shutdown checkpoint only where nothing is archived
-     * @param reload brings a corrected {@code archive_command} to the configuration files
+     * @param progress notified of the shutdown checkpoint only if archiving is off
+     * @param reload writes a corrected {@code archive_command} to the configuration files
      */
-    Outcome withTheEndArchived(Progress progress, ServerReload reload) {
+    Outcome archivingFinalWal(Progress progress, ServerReload reload) {
         LogArchive archive = postgres.archive();
         if (!archive.isOn()) {
-            return postgres.stop(StopMode.FAST, UNLIMITED, resting(progress::shutDownAt));
+            return postgres.stop(StopMode.FAST, UNLIMITED, stopListener(progress::shutDownAt));
         }
         var wait = new ArchiveWait(archive, settings, clock);
-        Outcome stopped = cutShort(whileArchiving(wait::beforeStandbyCluster), this::resting);
+        Outcome stopped = stopOrEscalate(whileArchiving(wait::beforeStandbyCluster), this::stopListener);
         if (!(stopped instanceof Outcome.Done) || postgres.shutdownCheckpoint().isEmpty()) {
             return stopped;
         }
@@ -122,22 +122,25 @@ final class ServerStop {
 
     /** The fast stop of a primary that keeps the lease and starts again read-only. */
     Outcome beforeWriteHold() {
-        return cutShort(
-                whileArchiving(new ArchiveWait(postgres.archive(), settings, clock)::beforeWriteHold), this::resting);
+        return stopOrEscalate(
+                whileArchiving(new ArchiveWait(postgres.archive(), settings, clock)::beforeWriteHold),
+                this::stopListener);
     }
 
     /** The fast stop of a server that starts again in place. */
     Outcome beforeRestart() {
-        return cutShort(new ArchiveWait(postgres.archive(), settings, clock)::beforeRestart, told -> told::accept);
+        return stopOrEscalate(
+                new ArchiveWait(postgres.archive(), settings, clock)::beforeRestart, told -> told::accept);
     }
 
     /**
-     * A fast stop. After its shutdown checkpoint a primary waits for its archiver and its WAL senders, however long they hang. An immediate
-     * shutdown at that point loses nothing: the control file says "shut down", and the segments stay marked for archiving.
+     * A fast shutdown that can escalate. After its shutdown checkpoint a primary waits for its archiver and its WAL senders, however long
+     * they hang. An immediate shutdown at that point loses nothing: the control file says "shut down", and the WAL segments stay marked
+     * for archiving.
      *
-     * @param objection asked from the checkpoint on; names why the wait ends
+     * @param objection polled after the shutdown checkpoint; returns a reason to stop waiting
      */
-    private Outcome cutShort(
+    private Outcome stopOrEscalate(
             Supplier<Optional<String>> objection, Function<Consumer<ShutdownCheckpoint>, StopListener> listener) {
         var shutDown = new AtomicBoolean();
         Deadline end = Deadline.after(clock.nanos(), UNLIMITED);
@@ -154,29 +157,31 @@ final class ServerStop {
                         "PostgreSQL has written its shutdown checkpoint, and is stopped without waiting for {}: {}",
                         SlowStopReport.blockers(postgres.process()),
                         reason.get());
-                return atOnce();
+                return immediately();
             }
             if (nextReport.passedAt(clock.nanos())) {
-                LOG.warn("PostgreSQL is still stopping, it waits for: {}", SlowStopReport.blockers(postgres.process()));
+                LOG.warn(
+                        "PostgreSQL is still shutting down, waiting for: {}",
+                        SlowStopReport.blockers(postgres.process()));
                 nextReport = Deadline.after(
                         clock.nanos(), settings.cluster().server().pgCtlTimeout());
             }
         }
     }
 
-    /** Before a demotion the WAL senders are never cut short: a successor needs what they send. */
+    /** A demotion escalates only while there is an archiving backlog, never for WAL senders alone: the next primary needs their WAL. */
     private Supplier<Optional<String>> whileArchiving(Supplier<Optional<String>> objection) {
         return () -> postgres.archive().backlog() > 0 ? objection.get() : Optional.empty();
     }
 
-    /** Where every commit that counts is on another member as well, a stop need not wait for ever. */
+    /** {@code primary_stop_timeout} applies only in synchronous mode, where a standby has every acknowledged commit. */
     private Outcome stopFast(Progress progress) {
         Optional<Duration> limit = stopTimeout();
-        Duration patience = settings.cluster().server().pgCtlTimeout();
+        Duration pgCtlTimeout = settings.cluster().server().pgCtlTimeout();
         SlowStopReport watch = SlowStopReport.over(clock, postgres.process());
         Outcome stopped;
         try {
-            stopped = postgres.stop(StopMode.FAST, limit.orElse(patience), resting(progress::shutDownAt));
+            stopped = postgres.stop(StopMode.FAST, limit.orElse(pgCtlTimeout), stopListener(progress::shutDownAt));
         } finally {
             watch.close();
         }
@@ -185,18 +190,18 @@ final class ServerStop {
         }
         if (limit.isEmpty()) {
             // Once a successor has the lease, no client waits for this server, and its archiver may take its time.
-            return cutShort(
-                    whileArchiving(
-                            () -> Optional.of("pg_ctl_timeout of %d s is over, and no member has taken the leader lease"
-                                            .formatted(patience.toSeconds()))
-                                    .filter(_ -> leadership.isHeld())),
-                    told -> resting(told.andThen(progress::shutDownAt)));
+            return stopOrEscalate(
+                    whileArchiving(() -> Optional.of(
+                                    "pg_ctl_timeout (%d s) has expired, and no other member has acquired the leader lease"
+                                            .formatted(pgCtlTimeout.toSeconds()))
+                            .filter(_ -> leadership.isHeld())),
+                    told -> stopListener(told.andThen(progress::shutDownAt)));
         }
         LOG.warn(
-                "primary_stop_timeout of {} s is over, PostgreSQL is stopped at once; it waited for: {}",
+                "primary_stop_timeout ({} s) has expired; stopping PostgreSQL in immediate mode. The shutdown was waiting for: {}",
                 limit.orElseThrow().toSeconds(),
                 SlowStopReport.blockers(postgres.process()));
-        return atOnce();
+        return immediately();
     }
 
     private Optional<Duration> stopTimeout() {
@@ -205,8 +210,8 @@ final class ServerStop {
                 .filter(limit -> settings.cluster().synchronous().mode() != SynchronousMode.OFF);
     }
 
-    /** Without a checkpoint; what does not obey is killed. */
-    Outcome atOnce() {
+    /** An immediate shutdown, followed by SIGKILL if it fails or times out. */
+    Outcome immediately() {
         Outcome stopped = postgres.stop(StopMode.IMMEDIATE, IMMEDIATE_STOP, end -> {});
         return switch (stopped) {
             case Outcome.Done _, Outcome.Cancelled _ -> stopped;
@@ -214,7 +219,7 @@ final class ServerStop {
         };
     }
 
-    /** Fast while there is time for it, and at once well before the fence timer would do the same. */
+    /** A fast shutdown while the lease leaves time for it, escalating to an immediate one well before the fence timer fires. */
     Outcome withinTheLease() {
         Duration left = leadership
                 .until()
@@ -222,16 +227,16 @@ final class ServerStop {
                 .orElse(Duration.ZERO)
                 .minus(settings.forDecision().fenceMargin().multipliedBy(2));
         Outcome stopped = left.isPositive()
-                ? postgres.stop(StopMode.FAST, left, resting(end -> {}))
+                ? postgres.stop(StopMode.FAST, left, stopListener(end -> {}))
                 : new Outcome.StillUnderWay();
         return switch (stopped) {
             case Outcome.Done _, Outcome.Cancelled _ -> stopped;
-            case Outcome.Failed _, Outcome.Impossible _, Outcome.NotReady _, Outcome.StillUnderWay _ -> atOnce();
+            case Outcome.Failed _, Outcome.Impossible _, Outcome.NotReady _, Outcome.StillUnderWay _ -> immediately();
         };
     }
 
-    /** A long checkpoint need not be interrupted by the watchdog once nobody is left who could commit. */
-    private StopListener resting(Consumer<ShutdownCheckpoint> whenShutDown) {
+    /** Allows the watchdog to be disabled once no backend can commit, so that a long shutdown checkpoint does not reset the host. */
+    private StopListener stopListener(Consumer<ShutdownCheckpoint> whenShutDown) {
         return new StopListener() {
             @Override
             public void shutDownAt(ShutdownCheckpoint checkpoint) {
@@ -246,7 +251,7 @@ final class ServerStop {
         };
     }
 
-    /** For a server that does not obey, or whose postmaster hangs and would not. */
+    /** Sends SIGKILL until all PostgreSQL processes are gone. Used when an immediate shutdown fails or the postmaster hangs. */
     Outcome kill() {
         ServerProcess process = postgres.process();
         Deadline limit = Deadline.after(clock.nanos(), IMMEDIATE_STOP);
@@ -255,10 +260,10 @@ final class ServerStop {
                 return new Outcome.Cancelled();
             }
             if (limit.passedAt(clock.nanos())) {
-                return new Outcome.Failed("processes of the server are still alive after SIGKILL");
+                return new Outcome.Failed("PostgreSQL processes are still running after SIGKILL");
             }
             process.signal(Signal.KILL);
-            clock.park(BETWEEN_LOOKS);
+            clock.park(POLL_INTERVAL);
         }
         return new Outcome.Done();
     }

@@ -32,14 +32,14 @@ final class SlowStopReport {
     /** The processes that are left, as one line. */
     static String blockers(ServerProcess process) {
         List<String> titles = process.titles();
-        return titles.isEmpty() ? "the postmaster alone" : titles.stream().collect(Collectors.joining("; "));
+        return titles.isEmpty() ? "the postmaster" : titles.stream().collect(Collectors.joining("; "));
     }
 
     private static void watch(MachineClock clock, ServerProcess process, Duration pause) {
         try {
             while (true) {
                 clock.sleep(pause);
-                LOG.warn("PostgreSQL is still stopping, it waits for: {}", blockers(process));
+                LOG.warn("PostgreSQL is still shutting down, waiting for: {}", blockers(process));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

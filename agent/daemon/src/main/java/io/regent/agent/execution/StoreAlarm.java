@@ -27,7 +27,7 @@ final class StoreAlarm {
     private void lookAtLease(View view) {
         if (view.dcs() instanceof DcsView.Seen && view.lease() instanceof Lease.Unanswered(String cause)) {
             if (!leaseUnconfirmed) {
-                LOG.warn("The DCS answers reads, but has not granted the leader lease: {}", cause);
+                LOG.warn("The DCS serves reads, but has not confirmed the leader lease: {}", cause);
             }
             leaseUnconfirmed = true;
         } else {
@@ -39,13 +39,13 @@ final class StoreAlarm {
         switch (view.dcs()) {
             case DcsView.Silent(String cause, Cluster _)
             when silentSince.isEmpty() -> {
-                LOG.warn("The DCS does not answer: {}", cause);
+                LOG.warn("The DCS is unreachable: {}", cause);
                 silentSince = OptionalLong.of(view.now());
             }
             case DcsView.Silent _ -> {}
             case DcsView.Seen _ -> {
                 silentSince.ifPresent(since -> LOG.info(
-                        "The DCS answers again, after {} s",
+                        "The DCS is reachable again after {} s",
                         Duration.ofNanos(view.now() - since).toSeconds()));
                 silentSince = OptionalLong.empty();
             }

@@ -28,18 +28,19 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two steps of a change of synchronous replication; each answers with what holds afterwards. What goes
- * wrong is told, and the next cycle begins anew with what is then.
+ * Executes the two steps that change synchronous replication: setting {@code synchronous_standby_names} and writing the {@code /sync} key.
+ * Each step returns the updated view. After a failure, the next HA cycle plans again from the actual state.
  */
 final class SyncSteps {
 
     private static final Logger LOG = LoggerFactory.getLogger(SyncSteps.class);
     private static final Duration SOON = Duration.ofSeconds(1);
-    /** How often a standby that wants to stop looks whether it was released. */
+    /** How often a stopping standby checks whether the leader has removed it from the synchronous standbys. */
     private static final Duration RELEASE_POLL = Duration.ofSeconds(2);
 
     private final ClusterStore store;
@@ -48,7 +49,7 @@ final class SyncSteps {
     private final LeaseKeeper keeper;
     private final MachineClock clock;
     private boolean blocked;
-    private Set<MemberName> namesakes = Set.of();
+    private Set<MemberName> ambiguousNames = Set.of();
 
     SyncSteps(AgentComponents agentComponents) {
         this.store = agentComponents.store();
@@ -58,41 +59,41 @@ final class SyncSteps {
         this.clock = agentComponents.clocks().monotonic();
     }
 
-    /** Half of the time of a cycle for the change, and half for the look at what came of it. */
-    View waitFor(View view, Optional<SyncNames> names) {
+    /** Sets {@code synchronous_standby_names}, then queries PostgreSQL for the effect. Each gets half of {@code retry_timeout}. */
+    View setStandbyNames(View view, Optional<SyncNames> names) {
         Duration half = view.settings().unhurried().retryTimeout().dividedBy(2);
         Outcome outcome = keeper.await(
                 TimeLimitedCall.ask(clock, () -> postgres.commitsWaitFor(names)), half, new Outcome.StillUnderWay());
         if (!(outcome instanceof Outcome.Done)) {
-            LOG.error("{} was not changed to {}: {}", SyncNames.PARAMETER, text(names), outcome);
+            LOG.error("Cannot set {} to {}: {}", SyncNames.PARAMETER, text(names), OutcomeText.of(outcome));
             return view.with(view.answers().sync().afterFailure());
         }
         View given = view.with(view.answers().sync().with(names));
         if (!(view.postgres() instanceof PostgresState.Running)) {
             return given;
         }
-        LOG.info("{} is {} now", SyncNames.PARAMETER, text(names));
+        LOG.info("Set {} to {}", SyncNames.PARAMETER, text(names));
         PostgresState seen = keeper.await(
                 TimeLimitedCall.ask(clock, postgres::observe),
                 half,
-                new PostgresState.UnreadableData("no answer after the change"));
+                new PostgresState.UnreadableData("the status query timed out after the change"));
         return seen instanceof PostgresState.Running
                 ? given.with(seen)
                 : given.with(given.answers().sync().afterFailure());
     }
 
-    View promise(View view, Optional<SyncState> promise) {
-        return promise(view, promise, precondition(view));
+    View writeSyncKey(View view, Optional<SyncState> wanted) {
+        return writeSyncKey(view, wanted, precondition(view));
     }
 
-    /** What an operator should know of how a cycle ended, and when to look again if that is sooner than usual. */
+    /** Ends an HA cycle: logs problems with synchronous replication, and schedules an early cycle while a change is awaited. */
     void settle(View view, Decision decision) {
         boolean nowBlocked = decision.rule() == Rule.LEAD_BLOCKED;
         if (nowBlocked && !blocked) {
             LOG.warn("No active replication connections from Patroni members and synchronous_mode_strict is requested");
         }
         blocked = nowBlocked;
-        tellNamesakes(view);
+        warnOfAmbiguousNames(view);
         if (decision.rule() == Rule.AWAIT_STANDBYS) {
             turnTimer.wakeAt(Deadline.after(view.now(), SOON));
         }
@@ -101,8 +102,8 @@ final class SyncSteps {
         }
     }
 
-    /** Once for as long as it is so. */
-    private void tellNamesakes(View view) {
+    /** Warns once about member names that PostgreSQL treats as equal in {@code synchronous_standby_names}. */
+    private void warnOfAmbiguousNames(View view) {
         boolean matters = view.leads() && view.settings().sync().mode() != SynchronousMode.OFF;
         var found = new TreeSet<MemberName>();
         if (matters) {
@@ -111,37 +112,35 @@ final class SyncSteps {
                     .forEach(member -> found.addAll(StreamingStandby.namesakes(
                             member.name(), view.me(), view.cluster().members())));
         }
-        if (!found.isEmpty() && !found.equals(namesakes)) {
+        if (!found.isEmpty() && !found.equals(ambiguousNames)) {
             LOG.warn(
-                    "PostgreSQL cannot tell the members {} apart, which are the same but for case or after 63 characters: none of them"
-                            + " can be a synchronous standby until it has another name",
-                    found);
+                    "Members {} cannot be synchronous standbys: PostgreSQL ignores case and compares only the first 63 characters"
+                            + " of their names. Rename the members",
+                    names(found));
         }
-        namesakes = found;
+        ambiguousNames = found;
     }
 
-    private View promise(View view, Optional<SyncState> promise, Precondition precondition) {
-        WriteAnswer answer = promise.map(made -> store.write(ClusterKey.SYNC, Wire.sync(made), precondition))
+    private View writeSyncKey(View view, Optional<SyncState> wanted, Precondition precondition) {
+        WriteAnswer answer = wanted.map(state -> store.write(ClusterKey.SYNC, Wire.sync(state), precondition))
                 .orElseGet(() -> store.delete(ClusterKey.SYNC, precondition));
         return switch (answer) {
             case WriteAnswer.Done(long revision) -> {
-                LOG.info(
-                        "Commits are promised to be on {} now",
-                        promise.map(Wire::sync).orElse("the leader only"));
-                yield view.with(view.cluster().withSync(promise.map(made -> new Versioned<>(made, revision))));
+                LOG.info("Synchronous standbys: {}", describe(wanted));
+                yield view.with(view.cluster().withSync(wanted.map(state -> new Versioned<>(state, revision))));
             }
-            case WriteAnswer.Conflict _ -> refused(view, promise, precondition);
+            case WriteAnswer.Conflict _ -> afterConflict(view, wanted, precondition);
             case WriteAnswer.Rejected(String cause) -> view.withRefusal(cause);
             case WriteAnswer.Unreachable(String cause) -> view.withSilentDcs(cause);
         };
     }
 
-    /** Whoever else wrote is right; only what nobody can read is written over. */
-    private View refused(View view, Optional<SyncState> promise, Precondition precondition) {
+    /** After a failed compare-and-set the concurrent write wins. Only a {@code /sync} key that cannot be parsed is overwritten. */
+    private View afterConflict(View view, Optional<SyncState> wanted, Precondition precondition) {
         return switch (store.read()) {
             case ReadAnswer.Seen(Cluster cluster)
             when cluster.sync().isEmpty() && precondition instanceof Precondition.Absent ->
-                promise(view.with(cluster), promise, new Precondition.Anything());
+                writeSyncKey(view.with(cluster), wanted, new Precondition.Anything());
             case ReadAnswer.Seen(Cluster cluster) ->
                 view.with(cluster).with(view.answers().sync().afterFailure());
             case ReadAnswer.Unreachable(String cause) -> view.withSilentDcs(cause);
@@ -151,11 +150,22 @@ final class SyncSteps {
     private static Precondition precondition(View view) {
         return view.cluster()
                 .sync()
-                .<Precondition>map(made -> new Precondition.Unchanged(made.revision()))
+                .<Precondition>map(state -> new Precondition.Unchanged(state.revision()))
                 .orElseGet(Precondition.Absent::new);
     }
 
     private static String text(Optional<SyncNames> names) {
-        return names.map(value -> "'" + value.text() + "'").orElse("the user's own");
+        return names.map(value -> "'" + value.text() + "'").orElse("its configured value");
+    }
+
+    static String describe(Optional<SyncState> sync) {
+        return sync.filter(state -> !state.standbys().isEmpty())
+                .map(state ->
+                        names(state.standbys()) + (state.quorum() > 0 ? " (quorum: %d)".formatted(state.quorum()) : ""))
+                .orElse("none");
+    }
+
+    private static String names(Set<MemberName> members) {
+        return members.stream().map(MemberName::value).collect(Collectors.joining(", "));
     }
 }

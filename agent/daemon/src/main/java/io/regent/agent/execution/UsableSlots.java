@@ -44,7 +44,7 @@ final class UsableSlots {
                 view.postgres() instanceof Running(ServerFacts facts) && LogicalSlots.areTooNewFor(facts, view);
         if (tooOld && !toldTooOld) {
             LOG.warn(
-                    "slots: logical slots are not kept on PostgreSQL before 11, their consumers lose changes at a failover");
+                    "slots: logical slot failover needs PostgreSQL 11 or newer; consumers lose changes after a failover");
         }
         toldTooOld = tooOld;
     }
@@ -103,8 +103,8 @@ final class UsableSlots {
     synchronized void warnBeforePromotion() {
         if (!doubtful.isEmpty()) {
             LOG.warn(
-                    "Logical slots {} may lack changes after this promotion: they were not here yet, or not long enough. Their consumers"
-                            + " should begin with a new copy of the data",
+                    "Logical slots {} may miss changes after this promotion: they were not yet synchronized with the old primary."
+                            + " Resynchronize their consumers",
                     doubtful);
         }
     }

@@ -3,14 +3,14 @@ package io.regent.agent.fence;
 import io.regent.agent.view.Memory;
 
 /**
- * The word that an agent leaves for the next one when it ends in good order: no promise to a leader without the DCS binds this member any more
- * (decision 13). Without it the next agent does not race for {@code ttl}.
+ * A marker that an agent leaves for the next one on a clean shutdown. It states that no accepted failsafe request still forbids this
+ * member's promotion (decision 13). Without it, failsafe mode keeps the next agent out of the leader race for {@code ttl}.
  */
 public interface CleanShutdown {
 
-    /** Takes the word away, if there is one; what an agent begins with that has found this. */
+    /** Consumes the marker, if present, and returns the agent's initial memory accordingly. */
     Memory take();
 
-    /** Leaves the word. From now on this agent must not promise anything. */
+    /** Writes the marker. Afterwards this agent must not accept any failsafe request. */
     void leave();
 }

@@ -9,52 +9,54 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The word of a clean shutdown as a file in memory.
+ * The clean shutdown marker as a file in the runtime directory.
  *
- * <p>The next agent takes it away before it can promise anything, so that it never stands beside a promise. It counts for the same member only, and
- * until the machine starts anew, because a disk may then show again what was taken away a moment before; and until the server does, because
- * an agent that does not know of it, such as Patroni, may have run in between.
+ * <p>The next agent deletes the file before it can accept a failsafe request. The marker is valid only for the same member. A reboot
+ * invalidates it, because a deleted file can reappear after a crash. So does a start of PostgreSQL, because an agent that ignores the
+ * marker, such as Patroni, may have run in between.
  *
  * @param member the member's key in the DCS
- * @param runtimeDirectory where it is left; empty for the usual place
+ * @param runtimeDirectory empty for the default
  */
 public record CleanShutdownMarker(String member, Path dataDirectory, Optional<Path> runtimeDirectory)
         implements CleanShutdown {
 
     private static final Logger LOG = LoggerFactory.getLogger(CleanShutdownMarker.class);
-    private static final Path START_OF_THE_MACHINE = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     @Override
     public Memory take() {
         try {
-            Path place = place();
-            String found = Files.readString(place);
-            Files.delete(place);
-            return found.equals(word()) ? Memory.NEW_AND_FREE : Memory.NEW;
+            Path file = file();
+            String found = Files.readString(file);
+            Files.delete(file);
+            return found.equals(content()) ? Memory.NEW_AND_FREE : Memory.NEW;
         } catch (IOException e) {
             return Memory.NEW;
         }
     }
 
-    /** Not while the server goes on, as in a pause: another product's agent may then serve it without a trace. */
+    /** Writes no marker while PostgreSQL keeps running, as in a paused cluster: Patroni could then manage it undetected. */
     @Override
     public void leave() {
         if (Files.exists(dataDirectory.resolve("postmaster.pid"))) {
             return;
         }
         try {
-            Files.writeString(place(), word());
+            Files.writeString(file(), content());
         } catch (IOException e) {
-            LOG.debug("The next agent will not know that nothing was promised", e);
+            LOG.debug(
+                    "Cannot write the clean shutdown marker; in failsafe mode the next agent waits for ttl before it can be promoted",
+                    e);
         }
     }
 
-    private Path place() throws IOException {
-        return RuntimeDirectory.of(runtimeDirectory).cleanEnd(dataDirectory);
+    private Path file() throws IOException {
+        return RuntimeDirectory.of(runtimeDirectory).cleanShutdownMarker(dataDirectory);
     }
 
-    private String word() throws IOException {
+    private String content() throws IOException {
         Path writtenByEachStart = dataDirectory.resolve("global/pg_control");
-        return Files.readString(START_OF_THE_MACHINE) + member + " " + Files.getLastModifiedTime(writtenByEachStart);
+        return Files.readString(BOOT_ID) + member + " " + Files.getLastModifiedTime(writtenByEachStart);
     }
 }

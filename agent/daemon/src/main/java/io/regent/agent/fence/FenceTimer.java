@@ -15,32 +15,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The second line of fencing. Shares no lock with anybody and touches no disk: it reads one atomic
- * reference, the clock, and the kernel's process table.
+ * The second layer of fencing: stops PostgreSQL before the lease expires, even if the HA loop hangs. It shares no lock and does no disk
+ * I/O; it reads one atomic reference, the clock and the process table.
  *
- * <p>Fencing is over only when no process of the server lives: the timer goes on sending signals until then.
+ * <p>The timer keeps sending signals until all PostgreSQL processes are gone.
  */
 public final class FenceTimer implements Fence, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FenceTimer.class);
     private static final Deadline NEVER = new Deadline(Long.MAX_VALUE);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
-    /** How long a server that comes after its lease may be there before it is seen. Its recovery takes longer. */
-    private static final Duration UNTIL_IT_COMES = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    /** How often to check for a server that starts after the deadline. PostgreSQL's startup takes longer than this. */
+    private static final Duration LATE_START_POLL = Duration.ofMillis(100);
 
     private final MachineClock clock;
     private final Alarm alarm;
     private final Supplier<ServerProcess> server;
     private final Supplier<Duration> grace;
     private final Runnable whenFired;
-    private final AtomicReference<@Nullable Deadline> point = new AtomicReference<>();
+    private final AtomicReference<@Nullable Deadline> deadline = new AtomicReference<>();
     private final Thread thread;
     private volatile boolean closed;
 
     /**
-     * @param server the processes to end
-     * @param grace how long they have to obey SIGQUIT before SIGKILL
-     * @param whenFired called once the server is ended, on the fence's thread; must not block
+     * @param server the processes to stop
+     * @param grace the time between SIGQUIT and SIGKILL
+     * @param whenFired called on the timer's thread once PostgreSQL has stopped; must not block
      */
     public FenceTimer(
             MachineClock clock, Supplier<ServerProcess> server, Supplier<Duration> grace, Runnable whenFired) {
@@ -52,14 +52,14 @@ public final class FenceTimer implements Fence, AutoCloseable {
         this.thread = clock.thread("fence", this::watch);
     }
 
-    /** Begins to watch. */
+    /** Starts the timer's thread. */
     public void start() {
         thread.start();
     }
 
     @Override
     public void arm(Deadline until) {
-        Deadline before = point.getAndSet(until);
+        Deadline before = deadline.getAndSet(until);
         if (before == null || until.compareTo(before) < 0) {
             alarm.ring();
         }
@@ -67,46 +67,49 @@ public final class FenceTimer implements Fence, AutoCloseable {
 
     @Override
     public void disarm() {
-        point.set(null);
+        deadline.set(null);
     }
 
-    /** Ends the watch. The server is left as it is. */
+    /** Stops the timer without stopping PostgreSQL. */
     @Override
     public void close() {
         closed = true;
         alarm.ring();
     }
 
-    /** Nothing that fails may end the watch: the point stays, and the next round tries again. */
+    /** The thread must survive any failure: the deadline stays set, and the next iteration retries. */
     private void watch() {
         while (!closed) {
             try {
-                look();
+                checkDeadline();
             } catch (RuntimeException | Error e) {
-                LOG.error("The fence timer failed and tries again", e);
-                clock.park(BETWEEN_LOOKS);
+                LOG.error("Internal error in the fence timer; retrying", e);
+                clock.park(POLL_INTERVAL);
             }
         }
     }
 
-    private void look() {
-        Deadline until = point.get();
+    private void checkDeadline() {
+        Deadline until = deadline.get();
         if (until == null) {
             alarm.sleepUntil(NEVER);
         } else if (!until.passedAt(clock.nanos())) {
             alarm.sleepUntil(until);
-        } else if (until.equals(point.get())) {
+        } else if (until.equals(deadline.get())) {
             if (isAnythingAlive()) {
                 fire();
-                point.compareAndSet(until, null);
+                deadline.compareAndSet(until, null);
                 whenFired.run();
             } else {
-                alarm.sleepUntil(Deadline.after(clock.nanos(), UNTIL_IT_COMES));
+                alarm.sleepUntil(Deadline.after(clock.nanos(), LATE_START_POLL));
             }
         }
     }
 
-    /** Where nothing runs the fence stays on guard: a start that was allowed while the lease lasted may hang in a disk, and go on later. */
+    /**
+     * If nothing runs at the deadline, the timer stays armed: a start that began under the lease may be blocked on disk I/O and continue
+     * later.
+     */
     private boolean isAnythingAlive() {
         ServerProcess process = server.get();
         return process.pid().isPresent() || process.backendsAlive();
@@ -115,20 +118,21 @@ public final class FenceTimer implements Fence, AutoCloseable {
     private void fire() {
         ServerProcess process = server.get();
         OptionalLong postmaster = process.pid();
-        Deadline obeyed = Deadline.after(clock.nanos(), grace.get());
+        Deadline killAt = Deadline.after(clock.nanos(), grace.get());
         process.signal(Signal.QUIT);
         while (!closed && isAlive(process, postmaster)) {
-            clock.park(BETWEEN_LOOKS);
-            if (obeyed.passedAt(clock.nanos()) && isAlive(process, postmaster)) {
+            clock.park(POLL_INTERVAL);
+            if (killAt.passedAt(clock.nanos()) && isAlive(process, postmaster)) {
                 process.signal(Signal.KILL);
             }
         }
-        LOG.error("The lease was not renewed in time: PostgreSQL was ended by the fence timer");
+        LOG.error(
+                "The leader lease was not renewed in time: the fence timer stopped PostgreSQL to prevent split brain");
     }
 
     /**
-     * Whether anything of the server lives that had to be ended. A new postmaster is another server, which the agent has
-     * started read-only meanwhile; PostgreSQL starts none while processes of the old one live.
+     * Whether any process of the fenced server is left. A different postmaster is a standby that the agent has started since; PostgreSQL
+     * refuses to start while processes of the old server exist.
      */
     private static boolean isAlive(ServerProcess process, OptionalLong postmaster) {
         OptionalLong now = process.pid();

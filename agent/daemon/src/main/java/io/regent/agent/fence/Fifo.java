@@ -10,9 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * The writing end of a named pipe that never makes its writer wait, which Java's own files cannot promise (fifo(7), {@code O_NONBLOCK}).
- */
+/** The non-blocking write end of a named pipe (fifo(7), {@code O_NONBLOCK}), which Java's file API does not offer. */
 final class Fifo implements SupervisorProcess.Line {
 
     private static final int O_WRONLY = 1;
@@ -43,16 +41,16 @@ final class Fifo implements SupervisorProcess.Line {
     }
 
     /**
-     * Makes the pipe, unless it is there.
+     * Creates the pipe unless it exists.
      *
-     * @throws IOException when it cannot be made
+     * @throws IOException if it cannot be created
      */
     static void make(Path path) throws IOException {
         try {
             LIBC.mkfifo(path.toString(), OWNER_ONLY);
         } catch (LastErrorException e) {
             if (e.getErrorCode() != EEXIST) {
-                throw new IOException("%s cannot be made: %s".formatted(path, e.getMessage()), e);
+                throw new IOException("cannot create %s: %s".formatted(path, e.getMessage()), e);
             }
         }
     }
@@ -69,7 +67,7 @@ final class Fifo implements SupervisorProcess.Line {
             if (e.getErrorCode() == ENXIO) {
                 return Optional.empty();
             }
-            throw new IOException("%s cannot be opened: %s".formatted(path, e.getMessage()), e);
+            throw new IOException("cannot open %s: %s".formatted(path, e.getMessage()), e);
         }
     }
 

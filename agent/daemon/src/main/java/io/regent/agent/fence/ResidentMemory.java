@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the kernel from taking pages away from the agent while the cluster asks for a short lease. A host that is short of memory has a busy
- * disk, too, and to get a page back from there may take longer than the lease.
+ * Locks the agent's memory while a short lease is configured. A host under memory pressure also has a busy disk, so a page fault can take
+ * longer than the lease.
  *
- * <p>Only pages that are used are locked, so the agent takes no more than before. Its children do not inherit it (mlockall(2)).
+ * <p>Only pages in use are locked, so memory use does not grow. Child processes do not inherit the lock (mlockall(2)).
  */
 public final class ResidentMemory {
 
@@ -30,7 +30,7 @@ public final class ResidentMemory {
 
     private boolean wanted;
 
-    /** Says whether it is wanted from now on; costs nothing unless that is new. */
+    /** Locks or unlocks the memory; does nothing if the state is unchanged. */
     public void keep(boolean resident) {
         if (resident == wanted) {
             return;
@@ -43,26 +43,26 @@ public final class ResidentMemory {
                 Calls.munlockall();
             }
         } catch (LastErrorException e) {
-            LOG.warn("Whether the agent stays in memory is up to the kernel: {}", e.getMessage());
+            LOG.warn("Cannot lock or unlock the agent's memory: {}", e.getMessage());
         }
     }
 
-    /** Under any limit the JVM would fail at the moment at which it needs more than that. */
+    /** Locks only if no limit applies: under a finite RLIMIT_MEMLOCK the JVM would crash on growing beyond it. */
     private static void lock() {
         var limits = new long[2];
         Calls.getrlimit(RLIMIT_MEMLOCK, limits);
-        if (limits[0] == RLIM_INFINITY || isBeyondLimits()) {
+        if (limits[0] == RLIM_INFINITY || hasIpcLockCapability()) {
             Calls.mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
-            LOG.info("The agent is locked into memory");
+            LOG.info("Locked the agent's memory to prevent paging");
         } else {
             LOG.warn(
-                    "The agent may be paged out, and lose its short lease for that: it may lock {} bytes, and needs no limit"
-                            + " (LimitMEMLOCK=infinity, ulimit -l unlimited)",
+                    "Cannot lock the agent's memory: the limit is {} bytes. Paging can make a short leader lease expire."
+                            + " Set LimitMEMLOCK=infinity in the systemd unit, or ulimit -l unlimited",
                     limits[0]);
         }
     }
 
-    private static boolean isBeyondLimits() {
+    private static boolean hasIpcLockCapability() {
         try {
             return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
                     .filter(line -> line.startsWith(CAPABILITIES))
@@ -74,7 +74,7 @@ public final class ResidentMemory {
         }
     }
 
-    /** Bound only where it is needed. */
+    /** A holder class, so that the native functions are bound on first use. */
     private static final class Calls {
 
         static {

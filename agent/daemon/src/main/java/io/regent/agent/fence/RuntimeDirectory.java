@@ -12,17 +12,17 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Where agents and supervisors of one user meet: in memory where that is possible, and closed to everybody else. */
+/** The private directory shared by one user's agents and supervisors, on tmpfs if possible. */
 record RuntimeDirectory(Path path) {
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int NAME_LENGTH = 8;
 
     /**
-     * The directory, made if it is not there.
+     * Creates the directory unless it exists.
      *
-     * @param wanted as configured; empty for one of the agent's user in shared memory, else in the directory for temporary files
-     * @throws IOException when there is none that is this user's alone
+     * @param wanted the configured path; empty for a per-user directory in /dev/shm, or else in the temporary directory
+     * @throws IOException if it cannot be created or belongs to another user
      */
     static RuntimeDirectory of(Optional<Path> wanted) throws IOException {
         Object user = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
@@ -35,25 +35,25 @@ record RuntimeDirectory(Path path) {
                     && Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS)
                             .equals(user);
             if (!ours) {
-                throw new IOException(path + " is no directory of the agent's user", e);
+                throw new IOException(path + " is not a directory owned by the agent's user", e);
             }
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
         }
         return new RuntimeDirectory(path);
     }
 
-    /** The same pipe for every agent of one data directory. */
+    /** The pipe to the supervisor, which is the same for all agents of a data directory. */
     Path fifo(Path dataDirectory) {
         return path.resolve(digest(dataDirectory) + ".fifo");
     }
 
-    /** What a supervisor says at its end. */
-    Path word(Path dataDirectory) {
+    /** The file in which the supervisor reports that it has fenced PostgreSQL. */
+    Path fencingReport(Path dataDirectory) {
         return path.resolve(digest(dataDirectory) + ".word");
     }
 
-    /** What an agent leaves for the next one of the data directory. */
-    Path cleanEnd(Path dataDirectory) {
+    /** The file of the {@link CleanShutdownMarker}. */
+    Path cleanShutdownMarker(Path dataDirectory) {
         return path.resolve(digest(dataDirectory) + ".end");
     }
 

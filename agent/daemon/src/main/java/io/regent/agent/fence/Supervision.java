@@ -5,32 +5,30 @@ import io.regent.dcs.Deadline;
 import io.regent.settings.values.HostAddress;
 import java.util.Optional;
 
-/** The line of fencing outside the agent's process, as the agent sees it. Any thread may call it; calls do not block. */
+/** The agent's interface to the fencing layer outside its own process. Thread-safe and non-blocking. */
 public interface Supervision extends Fence {
 
-    /**
-     * A new process is about to become the postmaster of a primary. It is the one to end from now on, also if it hangs before it
-     * looks like a server.
-     */
+    /** Makes the process that is about to become a primary's postmaster the fencing target, even if it hangs before it executes postgres. */
     void serverStarts();
 
     /**
-     * The server was seen as a standby. What an earlier agent has armed stays: that agent may have asked for a promotion that
-     * is still to come.
+     * Disarms because PostgreSQL is a standby. A deadline set by a previous agent stays armed: that agent may have requested a promotion
+     * that has not taken effect yet.
      */
     void standbySeen();
 
     /**
-     * A virtual IP must be gone by then, whether or not there is a server to end. The kernel sees to that, unless the machine is suspended.
+     * Sets the deadline for removing a virtual IP, whether or not a server must be fenced. The kernel also expires the address, but does
+     * not count time in which the host is suspended.
      *
      * @param end empty when the address has been removed
      */
     default void addressEnds(String networkInterface, HostAddress address, Optional<Deadline> end) {}
 
-    /** The agent ends as it should, and its server is stopped or an operator's. */
+    /** Makes the supervisor exit on a clean shutdown of the agent, when PostgreSQL is stopped or the cluster is paused. */
     void dismiss();
 
-    /** Nobody watches when this process dies. */
+    /** No supervisor: no process stops PostgreSQL if the agent dies. */
     Supervision NONE = new Supervision() {
         @Override
         public void arm(Deadline until) {}

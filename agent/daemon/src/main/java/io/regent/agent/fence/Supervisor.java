@@ -3,6 +3,7 @@ package io.regent.agent.fence;
 import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.Deadline;
 import io.regent.postgres.ServerProcess;
+import io.regent.postgres.error.ErrorText;
 import io.regent.settings.VipSettings;
 import io.regent.settings.values.HostAddress;
 import java.io.IOException;
@@ -19,17 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The line of fencing that holds when this process dies or stands still: a small process that knows until when the lease is ours,
- * and ends the server when it is not told of a renewal. It outlives the agent, and the next agent finds it.
+ * The fencing layer for an agent that dies or freezes: a small separate process that stops PostgreSQL unless it is notified of a lease
+ * renewal in time. It outlives the agent, and the next agent reconnects to it.
  *
- * <p>Calls do not block: they write into a pipe that never makes its writer wait. A supervisor that is gone is started again by a
- * thread of its own.
+ * <p>Calls write to a non-blocking pipe. A background thread restarts a supervisor that has died.
  */
 public final class Supervisor implements Supervision {
 
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
     private static final long NANOS_PER_TICK = 10_000_000;
-    private static final ServerProcess.Identity WHATEVER_RUNS = new ServerProcess.Identity(0, 0);
+    private static final ServerProcess.Identity ANY_SERVER = new ServerProcess.Identity(0, 0);
 
     private final MachineClock clock;
     private final Supplier<ServerProcess> server;
@@ -39,21 +39,21 @@ public final class Supervisor implements Supervision {
     private final long uptimeAhead;
     private Optional<Deadline> armed = Optional.empty();
     private String lastLine = "";
-    private Duration graceTold = Duration.ZERO;
+    private Duration graceSent = Duration.ZERO;
     private boolean inherited = true;
     private boolean connecting;
     private boolean dismissed;
-    private boolean told;
+    private boolean failureLogged;
     private SupervisorProcess.@Nullable Line pipe;
 
     /**
-     * A supervisor that is told of a server. Nothing is started before {@link #start}.
+     * Nothing is started before {@link #start}.
      *
-     * @param clock counts as {@code CLOCK_BOOTTIME} does
-     * @param server whose processes it is about
-     * @param grace how long they have to obey SIGQUIT before SIGKILL
-     * @param address that clients know, with the settings of the moment; goes with the server
-     * @param uptimeAhead what the supervisor's clock is ahead of ours, in nanoseconds
+     * @param clock must follow {@code CLOCK_BOOTTIME}
+     * @param server the processes to stop
+     * @param grace the time between SIGQUIT and SIGKILL
+     * @param address the currently configured VIPs, which are removed on fencing
+     * @param uptimeAhead the offset of the supervisor's clock from {@code clock}, in nanoseconds
      */
     public Supervisor(
             MachineClock clock,
@@ -73,13 +73,13 @@ public final class Supervisor implements Supervision {
     /**
      * A supervisor for the server of a data directory. Nothing is started before {@link #start}.
      *
-     * @param clock counts as {@code CLOCK_BOOTTIME} does
-     * @param server whose processes it is about
-     * @param grace how long they have to obey SIGQUIT before SIGKILL
-     * @param program the name of the server program's file
-     * @param runtimeDirectory where agent and supervisor meet; empty for the usual place
-     * @param address that clients know, with the settings of the moment; goes with the server
-     * @throws IOException when this machine does not allow one
+     * @param clock must follow {@code CLOCK_BOOTTIME}
+     * @param server the processes to stop
+     * @param grace the time between SIGQUIT and SIGKILL
+     * @param program the file name of the postgres executable
+     * @param runtimeDirectory the directory of the pipe; empty for the default
+     * @param address the currently configured VIPs, which are removed on fencing
+     * @throws IOException if the runtime directory or /proc/uptime is unavailable
      */
     public static Supervisor of(
             MachineClock clock,
@@ -105,14 +105,14 @@ public final class Supervisor implements Supervision {
     public synchronized void arm(Deadline until) {
         armed = Optional.of(until);
         inherited = false;
-        tellGrace();
+        sendGrace();
         ServerProcess watched = server.get();
-        say(line(until, watched.starting().or(watched::postmaster).orElse(WHATEVER_RUNS)));
+        send(armCommand(until, watched.starting().or(watched::postmaster).orElse(ANY_SERVER)));
     }
 
     @Override
     public synchronized void serverStarts() {
-        armed.ifPresent(until -> say(line(until, server.get().starting().orElse(WHATEVER_RUNS))));
+        armed.ifPresent(until -> send(armCommand(until, server.get().starting().orElse(ANY_SERVER))));
     }
 
     @Override
@@ -121,7 +121,7 @@ public final class Supervisor implements Supervision {
         armed = Optional.empty();
         inherited = false;
         if (needed) {
-            say("disarm");
+            send("disarm");
         }
     }
 
@@ -132,7 +132,7 @@ public final class Supervisor implements Supervision {
         }
     }
 
-    /** The supervisor of an earlier version passes the line over. One that is lost is made up for by the next renewal. */
+    /** Supervisors of older releases ignore this command. If it is lost, the next renewal sends it again. */
     @Override
     public synchronized void addressEnds(String networkInterface, HostAddress virtualIp, Optional<Deadline> end) {
         String line = "address %d %s %s"
@@ -150,34 +150,34 @@ public final class Supervisor implements Supervision {
     @Override
     public synchronized void dismiss() {
         dismissed = true;
-        say("exit");
+        send("exit");
     }
 
-    /** On a line of its own, which the supervisor of an earlier version passes over. */
-    private void tellGrace() {
+    /** The grace period is a separate command, so that supervisors of older releases can ignore it. */
+    private void sendGrace() {
         Duration wanted = grace.get();
         if (pipe != null
-                && !wanted.equals(graceTold)
+                && !wanted.equals(graceSent)
                 && pipe.send("grace " + wanted.toNanos() / NANOS_PER_TICK) == SupervisorProcess.Sent.YES) {
-            graceTold = wanted;
+            graceSent = wanted;
         }
     }
 
-    private String line(Deadline until, ServerProcess.Identity postmaster) {
-        String goesToo = address.get()
+    private String armCommand(Deadline until, ServerProcess.Identity postmaster) {
+        String vipArguments = address.get()
                 .map(shared -> " " + shared.networkInterface() + " "
                         + shared.addresses().stream()
                                 .map(each -> each.address().getHostAddress())
                                 .collect(Collectors.joining(" ")))
                 .orElse("");
-        return "arm %d %d %d%s".formatted(uptime(until), postmaster.pid(), postmaster.startTicks(), goesToo);
+        return "arm %d %d %d%s".formatted(uptime(until), postmaster.pid(), postmaster.startTicks(), vipArguments);
     }
 
     private long uptime(Deadline point) {
         return Math.floorDiv(point.nanos() + uptimeAhead, NANOS_PER_TICK);
     }
 
-    private void say(String line) {
+    private void send(String line) {
         lastLine = line;
         if (pipe == null) {
             connect();
@@ -186,7 +186,9 @@ public final class Supervisor implements Supervision {
         SupervisorProcess.Sent sent = pipe.send(line);
         switch (sent) {
             case YES -> {}
-            case NO_ROOM -> LOG.warn("The supervisor does not read what it is told");
+            case NO_ROOM ->
+                LOG.warn(
+                        "The supervisor process is not reading lease updates (its pipe is full). Check whether it is stopped or hung");
             case NO_READER -> {
                 pipe.close();
                 pipe = null;
@@ -204,45 +206,46 @@ public final class Supervisor implements Supervision {
 
     private void findOrStart() {
         try {
-            process.lastWord().ifPresent(word -> LOG.error("The supervisor has acted. {}", word));
+            process.takeFencingReport()
+                    .ifPresent(report -> LOG.error("PostgreSQL was fenced by the supervisor. {}", report));
             connected(process.connect(), process.pid());
         } catch (IOException | RuntimeException e) {
             failed(e);
         }
     }
 
-    /** The process table is read before, without the lock: the loop would wait for whoever hangs in there. */
+    /** The caller looks up the pid without the lock: reading /proc can hang, and would then block the HA loop. */
     private synchronized void connected(SupervisorProcess.Line found, OptionalLong pid) {
         connecting = false;
-        told = false;
+        failureLogged = false;
         pipe = found;
         ServerProcess.Identity self = process.agent();
         LOG.info(
-                "The supervisor, process {}, ends PostgreSQL when this agent does not renew the lease in time",
+                "The supervisor (pid {}) is running; it stops a primary whose leader lease is not renewed in time",
                 pid.stream().mapToObj(Long::toString).findFirst().orElse("unknown"));
         found.send("agent %d %d".formatted(self.pid(), self.startTicks()));
-        graceTold = Duration.ZERO;
-        tellGrace();
+        graceSent = Duration.ZERO;
+        sendGrace();
         if (!lastLine.isEmpty()) {
-            say(lastLine);
+            send(lastLine);
         }
     }
 
     private synchronized void failed(Exception cause) {
         connecting = false;
-        if (!told) {
+        if (!failureLogged) {
             LOG.warn(unavailable(cause));
         }
-        told = true;
+        failureLogged = true;
     }
 
-    /** What an operator has to know when there is no supervisor. */
+    /** The warning to log when the supervisor cannot be started. */
     public static String unavailable(Exception cause) {
-        return "There is no supervisor, PostgreSQL would go on as a primary if this agent died or stood still (regent.supervisor,"
-                + " needs bash and setsid): " + cause.getMessage();
+        return "Cannot start the supervisor, which prevents split brain if this agent dies or hangs (regent.supervisor,"
+                + " needs bash and setsid): " + ErrorText.of(cause);
     }
 
-    /** What the supervisor's clock is ahead of ours; not zero where a container has an uptime of its own. */
+    /** The offset of /proc/uptime, the supervisor's clock, from the agent's clock. Non-zero in a container with a virtualized uptime. */
     private static long uptimeAhead(MachineClock clock) throws IOException {
         String uptime = Files.readString(Path.of("/proc/uptime"), StandardCharsets.US_ASCII);
         long ticks = Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", ""));

@@ -5,23 +5,23 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The process that ends the server when no agent does. It lives on when the agent dies. */
+/** The external process that fences PostgreSQL when the agent cannot. It survives the agent. */
 public interface SupervisorProcess {
 
-    /** What became of a line. */
+    /** The result of sending a command. */
     enum Sent {
-        /** The reader will have it. */
+        /** The command is in the pipe. */
         YES,
-        /** The reader has not read for so long that there is no room. */
+        /** The pipe is full, because the supervisor is not reading. */
         NO_ROOM,
-        /** There is no reader any more. */
+        /** The supervisor has exited. */
         NO_READER
     }
 
-    /** The way to it. */
+    /** The connection to the supervisor. */
     interface Line extends AutoCloseable {
 
-        /** Sends a line as a whole or not at all; never waits. */
+        /** Sends one command atomically, without blocking. */
         Sent send(String line);
 
         @Override
@@ -29,18 +29,18 @@ public interface SupervisorProcess {
     }
 
     /**
-     * The way to a living supervisor, which is started if there is none. For a thread that may wait.
+     * Connects to the supervisor, starting it if necessary. May block.
      *
-     * @throws IOException when there is none and none can be started
+     * @throws IOException if none is running and none can be started
      */
     Line connect() throws IOException;
 
-    /** The process of the living supervisor. */
+    /** The pid of the running supervisor. */
     OptionalLong pid();
 
-    /** What an earlier supervisor said at its end; it is told once. */
-    Optional<String> lastWord() throws IOException;
+    /** Returns and deletes the report of a previous supervisor that fenced PostgreSQL. */
+    Optional<String> takeFencingReport() throws IOException;
 
-    /** This agent, by which the supervisor knows that nobody needs it any more. */
+    /** The identity of the agent's process. A disarmed supervisor exits when that process is gone. */
     ServerProcess.Identity agent();
 }

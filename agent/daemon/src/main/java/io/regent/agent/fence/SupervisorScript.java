@@ -17,10 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * The supervisor's process of one data directory: finds a living one, or starts one in a session of its own, where no signal to the
- * agent's group reaches it.
+ * Finds or starts {@code supervisor.sh} for a data directory. The script runs in its own session, so signals to the agent's process group
+ * do not reach it.
  *
- * @param program the name of the server program's file
+ * @param program the file name of the postgres executable
  */
 record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String program) implements SupervisorProcess {
 
@@ -28,9 +28,9 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
     private static final String PROTOCOL = "1";
     private static final int LONGEST_NAME = 15;
     private static final Duration START_LIMIT = Duration.ofSeconds(5);
-    private static final long BETWEEN_LOOKS_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** Starts a process and touches files. */
+    /** May block on process creation and file I/O. */
     @Override
     public Fifo connect() throws IOException {
         Fifo.make(fifo());
@@ -38,11 +38,11 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
         if (living.isPresent()) {
             return living.orElseThrow();
         }
-        endUnreachable();
-        return reading(start());
+        killDisconnected();
+        return awaitReader(start());
     }
 
-    private Fifo reading(Process bash) throws IOException {
+    private Fifo awaitReader(Process bash) throws IOException {
         long limit = System.nanoTime() + START_LIMIT.toNanos();
         while (System.nanoTime() < limit) {
             boolean living = bash.isAlive();
@@ -51,11 +51,12 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
                 return started.orElseThrow();
             }
             if (!living) {
-                throw new IOException("bash ended with %d before it read %s".formatted(bash.exitValue(), fifo()));
+                throw new IOException(
+                        "bash exited with code %d before it opened %s".formatted(bash.exitValue(), fifo()));
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
-        throw new IOException("bash was started and does not read " + fifo());
+        throw new IOException("timed out waiting for bash to open " + fifo());
     }
 
     @Override
@@ -64,13 +65,13 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
     }
 
     @Override
-    public Optional<String> lastWord() throws IOException {
-        Path word = directory.word(dataDirectory);
-        if (!Files.exists(word)) {
+    public Optional<String> takeFencingReport() throws IOException {
+        Path report = directory.fencingReport(dataDirectory);
+        if (!Files.exists(report)) {
             return Optional.empty();
         }
-        String text = Files.readString(word).strip();
-        Files.delete(word);
+        String text = Files.readString(report).strip();
+        Files.delete(report);
         return Optional.of(text);
     }
 
@@ -89,14 +90,14 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
         }
     }
 
-    /** One whose pipe was taken away from it hears nobody, and would end the server at the point that it last heard. */
-    private void endUnreachable() {
+    /** Kills supervisors whose pipe was deleted: they receive no renewals, and would fence PostgreSQL at their last deadline. */
+    private void killDisconnected() {
         processes().forEach(ProcessHandle::destroyForcibly);
     }
 
     private Process start() throws IOException {
         Path script = directory.path().resolve(NAME);
-        // agents that share the folder may have the same pid, each in a container of its own
+        // Not named by pid: agents in different containers can share this directory and have the same pid.
         Path fresh = Files.createTempFile(directory.path(), NAME + ".", "");
         try (InputStream text =
                 Objects.requireNonNull(SupervisorScript.class.getResourceAsStream(NAME), "the jar lacks " + NAME)) {
@@ -119,7 +120,7 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
         return List.of(PROTOCOL, dataDirectory.toString(), command, fifo().toString());
     }
 
-    /** By what only they have in their command line. {@code ProcessHandle} shows it for processes of the same user. */
+    /** The supervisors of this data directory, identified by their command line. */
     private Stream<ProcessHandle> processes() {
         return ProcessHandle.allProcesses().filter(process -> isSupervisor(commandLine(process.pid())));
     }

@@ -1,4 +1,4 @@
-/** The fence timer, on its own thread: ends the server when the lease ends and nobody has renewed it. */
+/** Fencing: the fence timer and the supervisor stop PostgreSQL before a leader lease expires without renewal. */
 @NullMarked
 package io.regent.agent.fence;
 

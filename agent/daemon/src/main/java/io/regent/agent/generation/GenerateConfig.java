@@ -1,6 +1,7 @@
 package io.regent.agent.generation;
 
 import io.regent.agent.startup.CannotStart;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.files.Conninfo;
 import io.regent.postgres.sql.ServerDescription;
 import io.regent.settings.validation.InstalledServer;
@@ -40,7 +41,7 @@ public final class GenerateConfig {
                 out.print(Yaml.write(draft));
             }
         } catch (IOException e) {
-            throw new CannotStart("no configuration was written: " + e);
+            throw new CannotStart("cannot generate the configuration: " + ErrorText.of(e));
         }
     }
 
@@ -64,7 +65,7 @@ public final class GenerateConfig {
         } catch (ServerDescription.Refused e) {
             Optional<Conninfo> complete = e.wantsPassword() ? withPassword(connection) : Optional.empty();
             if (complete.isEmpty()) {
-                throw new CannotStart("PostgreSQL cannot be asked: " + e.getMessage());
+                throw new CannotStart("cannot query PostgreSQL: " + e.getMessage());
             }
             return ofServer(complete.get(), environment, host);
         }
@@ -82,7 +83,7 @@ public final class GenerateConfig {
     /** A file that holds something already is somebody's configuration. */
     private static void write(Path file, String yaml) throws IOException {
         if (Files.exists(file) && Files.size(file) > 0) {
-            throw new CannotStart("%s is not allowed, it must be a new file: this one is not empty".formatted(file));
+            throw new CannotStart("%s already exists and is not empty. Specify a new file".formatted(file));
         }
         if (!Files.exists(file)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

@@ -74,7 +74,7 @@ final class BackgroundQueue implements AutoCloseable {
             task.run();
         } catch (RuntimeException e) {
             dropped.incrementAndGet();
-            LOG.warn("A decision could not be recorded", e);
+            LOG.warn("Cannot record an HA cycle in the decision journal", e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.agent.journal;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.restapi.history.ClusterHistory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,11 +36,11 @@ record HistoryFile(Path path) {
         try (InputStream file = new GZIPInputStream(Files.newInputStream(path))) {
             Optional<ClusterHistory> history = ClusterHistory.read(file.readNBytes(LARGEST));
             if (history.isEmpty()) {
-                LOG.warn("The curves of the console begin anew: {} holds something else", path);
+                LOG.warn("Resetting the console's chart history: {} has an unknown format", path);
             }
             return history;
         } catch (IOException e) {
-            LOG.warn("The curves of the console begin anew: {} cannot be read: {}", path, e.toString());
+            LOG.warn("Resetting the console's chart history: cannot read {}: {}", path, ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -53,7 +54,7 @@ record HistoryFile(Path path) {
             }
             Files.move(fresh, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            LOG.debug("The curves of the console cannot be kept in {}", path, e);
+            LOG.debug("Cannot save the console's chart history in {}", path, e);
         }
     }
 }

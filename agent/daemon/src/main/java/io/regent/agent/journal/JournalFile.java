@@ -1,5 +1,6 @@
 package io.regent.agent.journal;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.restapi.DecisionEntry;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -68,7 +69,7 @@ final class JournalFile {
             troubled = false;
         } catch (IOException e) {
             if (!troubled) {
-                LOG.warn("Decisions cannot be recorded in {}: {}", path, e.toString());
+                LOG.warn("Cannot write the decision journal {}: {}", path, ErrorText.of(e));
             }
             troubled = true;
         }
@@ -95,7 +96,7 @@ final class JournalFile {
                 }
             });
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("Earlier decisions cannot be read from {}: {}", file, e.toString());
+            LOG.warn("Cannot read the decision journal {}: {}", file, ErrorText.of(e));
         }
     }
 

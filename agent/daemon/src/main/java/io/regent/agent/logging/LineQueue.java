@@ -54,7 +54,7 @@ final class LineQueue extends AsyncAppender {
                     LineQueue.class.getName(),
                     own,
                     Level.WARN,
-                    "{} lines are missing here: the log was not written fast enough",
+                    "Dropped {} log messages: the agent log could not be written fast enough",
                     null,
                     new Object[] {missing}));
         }

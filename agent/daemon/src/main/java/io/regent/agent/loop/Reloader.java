@@ -39,7 +39,7 @@ public final class Reloader {
      * the server follows at the end of the next turn, whether anything has changed or not.
      */
     public synchronized void reload(RestApiServer api) {
-        LOG.info("Reading the configuration again");
+        LOG.info("Reloading the configuration");
         if (settings.reload()) {
             Logging.configure(settings.file().log());
             handOver(api);
@@ -68,7 +68,7 @@ public final class Reloader {
                     }
                     if (settings.file().awaitsReplicationPassword()
                             && agentComponents.postgres().passwords().areOutdated()) {
-                        LOG.info("The standby gets another password to stream with");
+                        LOG.info("Updating the replication password of this standby");
                         server.adopt();
                         agentComponents.turnTimer().wake();
                     }
@@ -93,13 +93,13 @@ public final class Reloader {
         try {
             api.reload(settings.file().restapi());
         } catch (ListenFailed | InvalidTls e) {
-            LOG.error("The REST API goes on as before: {}", e.getMessage());
+            LOG.error("Cannot reload the REST API, keeping its previous settings: {}", e.getMessage());
         }
         try {
             agentComponents.store().credentials(settings.file().dcs().settings());
             citus.credentials(settings.file().dcs().settings());
         } catch (InvalidDcsSettings e) {
-            LOG.error("The DCS is asked with the credentials of before: {}", e.getMessage());
+            LOG.error("Cannot reload the DCS credentials, keeping the previous ones: {}", e.getMessage());
         }
     }
 

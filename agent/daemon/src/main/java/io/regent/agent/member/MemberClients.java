@@ -57,7 +57,9 @@ public final class MemberClients {
         try {
             clients = read(settings.file().ctl());
         } catch (InvalidTls e) {
-            LOG.error("Other members are asked with the certificates that were read before: {}", e.getMessage());
+            LOG.error(
+                    "Cannot reload the TLS certificates for requests to other members, keeping the previous ones: {}",
+                    e.getMessage());
         }
     }
 

@@ -158,7 +158,7 @@ public final class ConnectionProbe implements AutoCloseable {
         tell();
         if (!hung && hungFor.isPresent()) {
             LOG.warn(
-                    "The postmaster hangs: it has not run for {} ms, and a new session waits for it",
+                    "The postmaster hangs: it has not run for {} ms while a new connection is waiting",
                     hungFor.orElseThrow().toMillis());
             wakeLoop.run();
         }
@@ -171,7 +171,7 @@ public final class ConnectionProbe implements AutoCloseable {
         }
         if (serverRuns) {
             failures = failures + 1;
-            LOG.warn("PostgreSQL does not answer a new session, {} in a row", failures);
+            LOG.warn("PostgreSQL does not respond to new connections (consecutive failed checks: {})", failures);
             tell();
         }
         return serverRuns;

@@ -82,7 +82,7 @@ public record LocalDataDisk(Supplier<Path> dataDirectory) implements DataDisk {
             channel.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
             channel.force(true);
         } catch (IOException e) {
-            LOG.debug("The probe of {} was answered with an error", directory, e);
+            LOG.debug("The disk probe of {} failed", directory, e);
         }
     }
 }

@@ -29,12 +29,12 @@ final class ServerWatcher {
     /** What a look has found that has not come back. */
     private static final Sight NOTHING = new Sight(new UnreadableData(""), Optional.empty());
 
-    private static final String TOO_SLOW = "the look at it did not come back in time";
+    private static final String TOO_SLOW = "the status check timed out";
 
     private final MachineClock clock;
     private final Postgres postgres;
     private Optional<TimeLimitedCall<Sight>> lastLook = Optional.empty();
-    private Sight last = new Sight(new UnreadableData("PostgreSQL was not looked at yet"), Optional.empty());
+    private Sight last = new Sight(new UnreadableData("PostgreSQL has not been checked yet"), Optional.empty());
 
     ServerWatcher(MachineClock clock, Postgres postgres) {
         this.clock = clock;
@@ -87,7 +87,8 @@ final class ServerWatcher {
     private Sight assumed(TimeLimitedCall<Sight> look) {
         if (hasEndedUnseen(look)) {
             return new Sight(
-                    new UnreadableData("PostgreSQL has ended, and its data directory does not answer"), last.control());
+                    new UnreadableData("PostgreSQL has exited, and reading its data directory timed out"),
+                    last.control());
         }
         return switch (last.state()) {
             case Running(var facts)
@@ -109,7 +110,7 @@ final class ServerWatcher {
                         last.control());
             // a copy that was under way may be whole by now
             case NoData _, HalfDone _ ->
-                new Sight(new UnreadableData("the data directory does not answer"), Optional.empty());
+                new Sight(new UnreadableData("reading the data directory timed out"), Optional.empty());
             // it was started since; the log of a former primary may become one again
             case Stopped(ControlData control)
             when processesLive() ->

@@ -61,7 +61,7 @@ final class ConfigDocument {
     private ConfigAnswer patch(Versioned<DynamicConfig> current, Map<String, Object> patch) {
         if (current.value().excess().isPresent()) {
             return new ConfigAnswer.Refused(
-                    "Nothing can be merged into the stored configuration, only a whole one can take its place: "
+                    "Cannot patch the stored dynamic configuration; replace it with regentctl edit-config --replace: "
                             + current.value().excess().orElseThrow());
         }
         var wanted = new DynamicConfig(DocumentPatch.apply(current.value().document(), patch));
@@ -78,13 +78,14 @@ final class ConfigDocument {
         Optional<String> excess =
                 ConfigText.excess(text).or(() -> Misplaced.refusal(before.document(), config.document()));
         if (excess.isPresent()) {
-            return new ConfigAnswer.Refused("Not stored: " + excess.orElseThrow());
+            return new ConfigAnswer.Refused("The dynamic configuration was not saved: " + excess.orElseThrow());
         }
         ConfigReview review = ConfigReview.of(before, config);
         ParameterReview parameters = review(review.parameters());
         List<String> faults = joined(review.faults(), parameters.faults());
         if (!faults.isEmpty()) {
-            return new ConfigAnswer.Refused("Not stored, because no member could use it: " + String.join("; ", faults));
+            return new ConfigAnswer.Refused(
+                    "The dynamic configuration is invalid and was not saved: " + String.join("; ", faults));
         }
         WriteAnswer answer = store.write(ClusterKey.CONFIG, text, precondition);
         wakeLoop.run();

@@ -68,16 +68,16 @@ final class Errands {
 
     ErrandAnswer run(Errand errand) {
         if (!Files.isExecutable(regentctl)) {
-            return new Failed("regentctl is not installed beside this agent: there is no " + regentctl);
+            return new Failed("regentctl is not installed with this agent: cannot execute " + regentctl);
         }
         if (!underWay.add(errand)) {
-            return new Failed(name(errand) + " runs already, for somebody else");
+            return new Failed(name(errand) + " is already running for another request. Try again later");
         }
         try {
             return finish(errand, program(errand).within(LIMIT));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Failed("this member is being stopped");
+            return new Failed("the agent is shutting down");
         }
     }
 
@@ -119,6 +119,6 @@ final class Errands {
         }
         return Json.parseObject(result.output())
                 .<ErrandAnswer>map(Report::new)
-                .orElseGet(() -> new Failed(name(errand) + " said nothing that can be read"));
+                .orElseGet(() -> new Failed(name(errand) + " returned no valid output"));
     }
 }

@@ -81,7 +81,7 @@ public final class HostedOperations implements AutoCloseable {
         admitting.incrementAndGet();
         try {
             engine.submit(submission).ifPresent(execution -> {
-                LOG.info("Operation {}: order {} of {} is accepted", kind.word(), submission.id(), submission.by());
+                LOG.info("Operation {}: accepted request {} from {}", kind.word(), submission.id(), submission.by());
                 start(kind, execution, () -> Optional.of(execution));
             });
         } finally {
@@ -143,9 +143,9 @@ public final class HostedOperations implements AutoCloseable {
                     kind.word(),
                     failure.getMessage());
         } catch (InterruptedException e) {
-            LOG.info("Operation {} is left to the next agent", kind.word());
+            LOG.info("Operation {} is interrupted on this member; the next agent resumes it", kind.word());
         } catch (RuntimeException e) {
-            LOG.error("Operation {} has a fault, and is retried after the next HA cycle", kind.word(), e);
+            LOG.error("Internal error in operation {}; retrying after the next HA cycle", kind.word(), e);
         }
     }
 

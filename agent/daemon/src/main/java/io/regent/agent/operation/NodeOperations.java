@@ -150,7 +150,7 @@ public final class NodeOperations implements Operations {
         wakeLoop.run();
         return switch (answer) {
             case WriteAnswer.Done _ -> new FailoverAnswer.Requested();
-            case WriteAnswer.Conflict _ -> new FailoverAnswer.NotWritten("the key was changed by somebody else");
+            case WriteAnswer.Conflict _ -> new FailoverAnswer.NotWritten("the failover key was changed concurrently");
             case WriteAnswer.Rejected(String cause) -> new FailoverAnswer.NotWritten(cause);
             case WriteAnswer.Unreachable(String cause) -> new FailoverAnswer.NotWritten(cause);
         };
@@ -217,7 +217,9 @@ public final class NodeOperations implements Operations {
         return switch (voter.answer(leader)) {
             case Vote.Accepted(Duration holds) -> {
                 if (!known) {
-                    LOG.info("Promised {} not to lead while it goes on without the DCS", caller.name());
+                    LOG.info(
+                            "Failsafe mode: accepted {} as the leader while it cannot reach the DCS; this member will not promote meanwhile",
+                            caller.name());
                     wakeLoop.run();
                 }
                 yield new FailsafeReply.Accepted(position(), holds);

@@ -73,7 +73,7 @@ record HoldingBack(
             throws InterruptedException {
         Deadline end = Deadline.after(access.clock().nanos(), atMost);
         if (!isNoted(poolers, before, end)) {
-            return List.of("the DCS has taken no note of it, so no PgBouncer was paused");
+            return List.of("no PgBouncer was paused, because the pause could not be recorded in the DCS");
         }
         Map<HostPort, Answer> answers = consoles.each(poolers.keySet(), (_, processes) -> pause(processes));
         var ours = new LinkedHashMap<>(poolers);
@@ -96,10 +96,11 @@ record HoldingBack(
 
     private String result(Answer answer, boolean ours) {
         return switch (answer) {
-            case Said _ when ours -> "lets its clients wait";
-            case Said said -> "is left as it is (%s)".formatted(said.complaint().orElse(""));
+            case Said _ when ours -> "is paused";
+            case Said said ->
+                "was not paused by Regent (%s)".formatted(said.complaint().orElse(""));
             case Silent _ ->
-                "still has transactions after %d s, which PostgreSQL ends"
+                "still has open transactions after %d s; the shutdown aborts them"
                         .formatted(own.timeout().toSeconds());
         };
     }

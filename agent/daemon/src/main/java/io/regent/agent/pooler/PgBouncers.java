@@ -164,7 +164,7 @@ final class PgBouncers implements Poolers {
     }
 
     private void pauseIsOver(Versioned<String> note) {
-        LOG.warn("No primary has resumed the poolers in time; resuming them from this member");
+        LOG.warn("No primary has resumed PgBouncer in time; resuming it from this member");
         resume(note);
     }
 
@@ -205,7 +205,7 @@ final class PgBouncers implements Poolers {
                 .map(member -> member.name().value())
                 .collect(Collectors.joining(", "));
         if (!unaware.isEmpty()) {
-            return told("no PgBouncer is paused, because %s would not let its clients go on".formatted(unaware));
+            return told("no PgBouncer is paused, because the section pgbouncer is missing on %s".formatted(unaware));
         }
         endRelease();
         var before = new LinkedHashMap<>(reconciler.owedResume());
@@ -218,7 +218,7 @@ final class PgBouncers implements Poolers {
         } catch (InterruptedException e) {
             return new Outcome.Cancelled();
         } catch (RuntimeException e) {
-            LOG.error("The poolers could not be asked to wait", e);
+            LOG.error("Internal error while pausing PgBouncer", e);
             return new Outcome.Done();
         }
     }
@@ -288,13 +288,13 @@ final class PgBouncers implements Poolers {
         Optional<PgbouncerSettings> own =
                 own().filter(settings -> settings.databasesFile().isPresent());
         if (own.isEmpty()) {
-            return Optional.of("pgbouncer.databases_file is not set here");
+            return Optional.of("pgbouncer.databases_file is not set on this member");
         }
         Cluster now = access.store().read() instanceof ReadAnswer.Seen(Cluster seen) ? seen : Cluster.EMPTY;
         Optional<HostPort> primary =
                 now.leaderMember().filter(_ -> now.isLedBy(leader)).flatMap(Member::address);
         if (primary.isEmpty()) {
-            return Optional.of("the DCS does not say that %s leads, or does not answer".formatted(leader));
+            return Optional.of("the DCS is unreachable or does not show %s as the leader".formatted(leader));
         }
         wakeAt.accept(Deadline.after(access.clock().nanos(), AFTER_PROMOTION));
         return reconciler.pointFileTo(own.get(), primary.get(), now);
@@ -314,7 +314,7 @@ final class PgBouncers implements Poolers {
             return failures.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", failures));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of("the poolers were not asked");
+            return Optional.of("the PgBouncer update was interrupted");
         }
     }
 

@@ -23,7 +23,7 @@ final class PoolerConsole implements AutoCloseable {
         default Optional<String> failure(String command) {
             return switch (this) {
                 case Said said -> said.complaint().map(error -> "rejects %s (%s)".formatted(command, error));
-                case Silent(String cause) -> Optional.of("does not answer (%s)".formatted(cause));
+                case Silent(String cause) -> Optional.of("is unavailable (%s)".formatted(cause));
             };
         }
 
@@ -130,7 +130,7 @@ final class PoolerConsole implements AutoCloseable {
             try {
                 line = session.nextLine(end.leftAt(clock.nanos()));
             } catch (TimeoutException e) {
-                timedOut = Optional.of(new Answer.Silent("no answer within %d s".formatted(limit.toSeconds())));
+                timedOut = Optional.of(new Answer.Silent("timed out after %d s".formatted(limit.toSeconds())));
                 return timedOut.get();
             }
             if (line.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.regent.agent.pooler;
 
 import io.regent.dcs.HostPort;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.files.Conninfo;
 import io.regent.postgres.server.ServerEnvironment;
 import io.regent.settings.PgbouncerSettings;
@@ -75,7 +76,7 @@ final class PsqlSession implements PoolerConnector.Session {
         try (var output = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             output.lines().forEach(line -> lines.add(Optional.of(line)));
         } catch (IOException | RuntimeException e) {
-            lines.add(Optional.of(e.toString()));
+            lines.add(Optional.of(ErrorText.of(e)));
         }
         lines.add(Optional.empty());
     }

@@ -7,6 +7,7 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
+import io.regent.postgres.error.ErrorText;
 import io.regent.settings.PgbouncerSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -117,7 +118,7 @@ final class Reconciler {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            report(List.of("The poolers cannot be checked: " + e));
+            report(List.of("Cannot check PgBouncer: " + ErrorText.of(e)));
         } finally {
             running.set(false);
         }
@@ -135,7 +136,7 @@ final class Reconciler {
         Optional<String> now = Optional.of(String.join("; ", problems)).filter(_ -> differed);
         if (!now.equals(problem)) {
             now.ifPresentOrElse(
-                    LOG::warn, () -> LOG.info("The poolers that this member checks have no problem any more"));
+                    LOG::warn, () -> LOG.info("All PgBouncer instances that this member checks are healthy again"));
             problem = now;
             wakeAt.accept(Deadline.after(access.clock().nanos(), SECOND_CHECK));
         }
@@ -297,8 +298,8 @@ final class Reconciler {
     }
 
     private static String unwritable(PgbouncerSettings own, IOException cause) {
-        return "pgbouncer.databases_file cannot be written: %s. Let the agent's user write %s"
-                .formatted(cause, own.databasesFile().orElseThrow());
+        return "pgbouncer.databases_file cannot be written: %s. Give the agent's user write access to %s"
+                .formatted(ErrorText.of(cause), own.databasesFile().orElseThrow());
     }
 
     /**

@@ -72,9 +72,9 @@ final class Release {
                     whenDone.run();
                 }
             } catch (InterruptedException e) {
-                LOG.debug("The poolers are left to somebody else");
+                LOG.debug("Interrupted while resuming PgBouncer");
             } catch (RuntimeException e) {
-                LOG.error("The poolers are not looked after", e);
+                LOG.error("Internal error while resuming PgBouncer", e);
             }
         });
     }
@@ -162,7 +162,7 @@ final class Release {
                 boolean last = !paused || end.passedAt(access.clock().nanos());
                 Optional<String> failure = attempt(pooler, processes, pointed);
                 if (failure.isEmpty()) {
-                    LOG.info("PgBouncer at {} goes on", pooler.console());
+                    LOG.info("Resumed PgBouncer at {}", pooler.console());
                     return;
                 }
                 if (last) {
@@ -199,7 +199,7 @@ final class Release {
     private Optional<String> attempt(Pooler pooler, PoolerProcesses processes, boolean pointed)
             throws InterruptedException {
         if (!pointed && !places(processes).allMatch(Set.of(primary.text())::equals)) {
-            return Optional.of("has no new databases_file, because the agent beside it did not write one");
+            return Optional.of("has an outdated databases_file, because the agent on its host did not update the file");
         }
         Optional<String> failure = pointed && reads() ? processes.reload() : Optional.empty();
         // RELOAD also fails for a fault in another part of the configuration, and the databases have moved then
@@ -250,7 +250,7 @@ final class Release {
             case RestAnswer.Replied(int status, String body, var _) -> {
                 if (status != OK) {
                     LOG.warn(
-                            "The agent at {} does not point its PgBouncer to this primary: {} {}",
+                            "The agent at {} could not point its PgBouncer to this primary: HTTP {} {}",
                             apiUrl,
                             status,
                             body);

@@ -14,6 +14,7 @@ import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.HalfDoneMarker;
 import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.RestoreFailure;
 import io.regent.postgres.restore.StandaloneRestore;
@@ -72,7 +73,8 @@ public final class HostRecovery {
         } catch (RestoreFailure | BackupFailure e) {
             throw new CannotStart(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw new CannotStart("The restore has failed: %s. Fix the cause and repeat the command".formatted(e));
+            throw new CannotStart(
+                    "The restore has failed: %s. Fix the cause and repeat the command".formatted(ErrorText.of(e)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CannotStart("The restore was interrupted. Repeat the command");
@@ -139,7 +141,7 @@ public final class HostRecovery {
         restore.install(request.options());
         if (request.isClone()) {
             out.println(
-                    "The clone archives no WAL and takes no backups. Make sure that vip, pgbouncer and scripts in its files are not its source's");
+                    "The clone archives no WAL and takes no backups. Check that its vip, pgbouncer and script settings do not refer to the source cluster");
         }
         out.printf(
                 "Success: %s is restored. Start the agent of %s, then the other agents%n",

@@ -1,12 +1,14 @@
 package io.regent.agent.restore;
 
 import io.regent.agent.execution.AgentComponents;
+import io.regent.agent.execution.OutcomeText;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.View;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.StopMode;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.restore.RestoreFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +48,7 @@ final class GuardedExchange {
             components.postgres().endSessions();
             Outcome stopped = components.postgres().stop(StopMode.FAST, NO_LIMIT, _ -> {});
             if (!(stopped instanceof Outcome.Done)) {
-                throw new RestoreFailure("PostgreSQL cannot be stopped: " + stopped);
+                throw new RestoreFailure("PostgreSQL cannot be stopped: " + OutcomeText.of(stopped));
             }
             files.setAside(id);
         } finally {
@@ -120,14 +122,19 @@ final class GuardedExchange {
             concerned = (files.isSwapped(id) || files.keeps(id))
                     && !components.postgres().process().isAlive();
             if (concerned) {
-                LOG.warn("Restore {} was aborted while this member was away; putting its old data back", id);
+                LOG.warn(
+                        "Restore {} was aborted while this member was unreachable; moving its previous data directory back",
+                        id);
                 if (!putFilesBack(id)) {
                     reportTooLate(id);
                 }
             }
             undone = id;
         } catch (IOException | RestoreFailure e) {
-            LOG.error("Cannot put back the old data of the aborted restore {}: {}", id, e.toString());
+            LOG.error(
+                    "Cannot move the previous data directory back after the aborted restore {}: {}",
+                    id,
+                    ErrorText.of(e));
             return;
         } finally {
             reservation.complete(concerned);
@@ -147,7 +154,9 @@ final class GuardedExchange {
     }
 
     private static void reportTooLate(String id) {
-        LOG.error("PostgreSQL has run on the data of the aborted restore {}. Replace them with regentctl reinit", id);
+        LOG.error(
+                "PostgreSQL has already run on the data of the aborted restore {}. Reinitialize this member with regentctl reinit",
+                id);
     }
 
     private CompletableFuture<Boolean> reserve(Runnable whileBusy) throws InterruptedException {

@@ -8,6 +8,7 @@ import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.BackupPrefetch;
 import io.regent.postgres.restore.DataExchange;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalRestoreFiles implements RestoreFiles {
 
     private static final String NO_TOOL =
-            "No backup tool is known: there is no section backup, and none follows from bootstrap or create_replica_methods";
+            "No backup tool is configured, and none was found in bootstrap or create_replica_methods. Add the section backup to the configuration file";
 
     private interface Work<T> {
         T run() throws IOException, InterruptedException, RestoreFailure, BackupFailure;
@@ -151,8 +152,9 @@ public final class LocalRestoreFiles implements RestoreFiles {
             }
             Thread.interrupted();
             makeRoom.run();
-            throw new RestoreFailure("The volume of %s was about to be full, so the copy is removed; %s are free now"
-                    .formatted(live().dataDir(), ByteCount.words(data.room())));
+            throw new RestoreFailure(
+                    "The volume of %s was almost full, so the restored copy was removed; %s are free now"
+                            .formatted(live().dataDir(), ByteCount.words(data.room())));
         }
     }
 
@@ -182,7 +184,7 @@ public final class LocalRestoreFiles implements RestoreFiles {
                         clock.park(BETWEEN_LOOKS);
                     }
                 } catch (IOException e) {
-                    LOG.warn("Restore: how much room is left cannot be told: {}", e.toString());
+                    LOG.warn("Restore: cannot check the free disk space: {}", ErrorText.of(e));
                 }
             });
         }

@@ -1,6 +1,7 @@
 package io.regent.agent.restore;
 
 import io.regent.postgres.backup.BackupFailure;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.restore.RestoreFailure;
 import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
@@ -31,29 +32,29 @@ final class RestoreJob {
     }
 
     void start() {
-        LOG.info("Restore: {} begins", what);
+        LOG.info("Restore: {} started", what);
         thread.start();
     }
 
     private RestoreAnswer carryOut(Work work) {
         try {
             var done = new RestoreAnswer.Done(work.run());
-            LOG.info("Restore: {} is done", what);
+            LOG.info("Restore: {} completed", what);
             return done;
         } catch (InterruptedException e) {
-            return failed("Another order has taken its place");
+            return failed("Cancelled by a newer restore request");
         } catch (RestoreFailure | BackupFailure e) {
             return failed(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            return failed(e.toString());
+            return failed(ErrorText.of(e));
         } catch (RuntimeException | Error e) {
-            LOG.error("Restore: {} has a fault", what, e);
-            return new RestoreAnswer.Failed(e.toString());
+            LOG.error("Restore: internal error in {}", what, e);
+            return new RestoreAnswer.Failed(ErrorText.of(e));
         }
     }
 
     private RestoreAnswer failed(String reason) {
-        LOG.warn("Restore: {} has failed: {}", what, reason);
+        LOG.warn("Restore: {} failed: {}", what, reason);
         return new RestoreAnswer.Failed(reason);
     }
 

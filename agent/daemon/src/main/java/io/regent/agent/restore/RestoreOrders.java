@@ -9,6 +9,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RestoreRecord.Step;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestoreTarget;
@@ -66,14 +67,14 @@ public final class RestoreOrders {
             try {
                 return new RestoreAnswer.Done(work.survey());
             } catch (IOException e) {
-                return new RestoreAnswer.Failed(e.toString());
+                return new RestoreAnswer.Failed(ErrorText.of(e));
             }
         }
         return unlessKnown(ticket, cluster -> {
             RestoreRecord record = RestoreRecord.in(cluster);
             if (!isAskedFor(order, record)) {
                 return new RestoreAnswer.Refused(
-                        "The record of the restore in the DCS does not ask this member to " + order.word());
+                        "The restore state in the DCS does not allow this step on this member: " + order.word());
             }
             Optional<FailsafeNotice> promise = components.voter().notice();
             if (promise.isPresent() && record.keepsWritersOut() && WITHOUT_WRITER.contains(order)) {
@@ -106,11 +107,11 @@ public final class RestoreOrders {
 
     /** The same for the test of the newest backup, which gives way to a real restore. */
     public RestoreAnswer test(String ticket) {
-        String what = "the test of the newest backup";
+        String what = "the test of the newest base backup";
         return unlessKnown(
                 ticket,
                 cluster -> RestoreRecord.in(cluster).isOpen()
-                        ? new RestoreAnswer.Refused("A restore is under way")
+                        ? new RestoreAnswer.Refused("A restore is in progress")
                         : begin(
                                 new Present(new RestoreJob(what, () -> work.rehearse(cluster)), ticket, true),
                                 what,
@@ -120,14 +121,14 @@ public final class RestoreOrders {
     /** The same for a check of another target. Like an order, it needs an open restore, so that a caller without access to the DCS causes no work at other times. */
     public RestoreAnswer check(RestoreTarget target, Optional<Timeline> timeline, String ticket) {
         return checks.known(ticket)
-                .orElseGet(() ->
-                        withCluster(cluster -> RestoreRecord.in(cluster).isOpen()
-                                ? checks.begin(
-                                        ticket,
-                                        new RestoreJob(
-                                                "separate check of " + target.text(),
-                                                () -> work.checkSeparately(target, timeline, cluster)))
-                                : new RestoreAnswer.Refused("No restore is open any more. Repeat the command")));
+                .orElseGet(() -> withCluster(cluster -> RestoreRecord.in(cluster)
+                                .isOpen()
+                        ? checks.begin(
+                                ticket,
+                                new RestoreJob(
+                                        "separate check of " + target.text(),
+                                        () -> work.checkSeparately(target, timeline, cluster)))
+                        : new RestoreAnswer.Refused("The restore is no longer in progress. Repeat the command")));
     }
 
     /** Fields of the member's record, with how far the work is that runs. Returns at once. */
@@ -144,7 +145,7 @@ public final class RestoreOrders {
     private RestoreAnswer withCluster(Function<Cluster, RestoreAnswer> decide) {
         return switch (components.store().read()) {
             case ReadAnswer.Seen(Cluster cluster) -> decide.apply(cluster);
-            case ReadAnswer.Unreachable(String cause) -> new RestoreAnswer.Refused("The DCS does not answer: " + cause);
+            case ReadAnswer.Unreachable(String cause) -> new RestoreAnswer.Refused("The DCS is unreachable: " + cause);
         };
     }
 

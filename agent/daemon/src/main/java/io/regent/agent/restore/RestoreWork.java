@@ -68,7 +68,7 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
     /** It becomes part of a path. */
     private static String id(String text) throws RestoreFailure {
         if (!text.matches("[0-9]{8}-[0-9]{6}")) {
-            throw new RestoreFailure("'%s' is not the name of a restore, like 20270103-140500".formatted(text));
+            throw new RestoreFailure("'%s' is not a restore ID such as 20270103-140500".formatted(text));
         }
         return text;
     }
@@ -76,7 +76,8 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
     private Map<String, Object> onTheCopy(RestoreOrder order, RestoreRecord record, Cluster cluster)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         RestoreTarget target = RestoreTarget.parse(record.target())
-                .orElseThrow(() -> new RestoreFailure("'%s' is no target".formatted(record.target())));
+                .orElseThrow(
+                        () -> new RestoreFailure("'%s' is not a valid recovery target".formatted(record.target())));
         RestoreWish wish = wish(target, record.timeline(), cluster);
         try (var run = meter.begin(WorkProgress.Work.RESTORE, Optional.empty())) {
             String id = id(record.id());

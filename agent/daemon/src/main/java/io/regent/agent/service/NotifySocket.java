@@ -52,7 +52,9 @@ final class NotifySocket implements AutoCloseable {
         boolean isAbstract = name.startsWith("@");
         byte[] path = (isAbstract ? "\0" + name.substring(1) : name + "\0").getBytes(StandardCharsets.UTF_8);
         if (!(isAbstract || name.startsWith("/")) || path.length > LONGEST_ADDRESS || path.length < 2) {
-            LOG.warn("NOTIFY_SOCKET: '{}' is not allowed, it must be a path or begin with @; nobody is notified", name);
+            LOG.warn(
+                    "NOTIFY_SOCKET: '{}' is not allowed, it must be a path or begin with @; systemd notifications are disabled",
+                    name);
             return Optional.empty();
         }
         try {
@@ -62,7 +64,7 @@ final class NotifySocket implements AutoCloseable {
                     .put(path)
                     .array()));
         } catch (LastErrorException e) {
-            LOG.warn("Nobody is notified, there is no socket for it: {}", e.getMessage());
+            LOG.warn("Cannot create a socket for systemd notifications: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -82,7 +84,7 @@ final class NotifySocket implements AutoCloseable {
                 return false;
             }
             if (!refusalTold) {
-                LOG.warn("NOTIFY_SOCKET does not take what it is told: {}", e.getMessage());
+                LOG.warn("Cannot notify systemd through NOTIFY_SOCKET: {}", e.getMessage());
             }
             refusalTold = true;
             return true;

@@ -25,7 +25,7 @@ public final class StatusLine {
     public static String of(StatusSnapshot status, long now) {
         Optional<String> pause = status.settings().paused() ? Optional.of("the cluster is paused") : Optional.empty();
         Optional<String> silence =
-                status.dcs().viewAt(now).isEmpty() ? Optional.of("the store is silent") : Optional.empty();
+                status.dcs().viewAt(now).isEmpty() ? Optional.of("the DCS is unreachable") : Optional.empty();
         Optional<String> problem = status.problem()
                 .or(() -> status.stuck().map(Stuck::reason))
                 .filter(_ -> !isBusy(status.server()))
@@ -61,10 +61,10 @@ public final class StatusLine {
     private static String server(StatusSnapshot status, long now) {
         ServerStatus server = status.server();
         if (server.state().isEmpty() || server.hangs()) {
-            return "PostgreSQL does not answer";
+            return "PostgreSQL is not responding";
         }
         return server.isRunning()
-                ? server.facts().map(facts -> running(status, facts, now)).orElse("PostgreSQL runs")
+                ? server.facts().map(facts -> running(status, facts, now)).orElse("PostgreSQL is running")
                 : status.progress()
                         .flatMap(StatusLine::work)
                         .orElseGet(() -> down(server.state().orElseThrow()));
@@ -76,7 +76,7 @@ public final class StatusLine {
             case PRIMARY, PROMOTED ->
                 "%s, timeline %d, %s"
                         .formatted(
-                                status.heartbeat().leadsAt(now) ? "leader" : "primary without the leader lock",
+                                status.heartbeat().leadsAt(now) ? "leader" : "primary without the leader lease",
                                 facts.timeline().number(),
                                 standbys(facts));
             case STANDBY_LEADER ->
@@ -90,9 +90,9 @@ public final class StatusLine {
     private static String standbys(ServerFacts facts) {
         long streaming = facts.senders().stream().filter(WalSender::isStreaming).count();
         if (streaming == 0) {
-            return "no standby streams";
+            return "no standby streaming";
         }
-        return streaming == 1 ? "1 standby streams" : streaming + " standbys stream";
+        return streaming == 1 ? "1 standby streaming" : streaming + " standbys streaming";
     }
 
     private static String follows(StatusSnapshot status, ServerFacts facts) {
@@ -100,8 +100,8 @@ public final class StatusLine {
                 .map(server -> "standby of " + name(server, status.dcs().lastRead()))
                 .orElse("standby without a leader");
         String way = facts.replicationState()
-                .map(state -> state.equals("streaming") ? "streams" : "replays the archive")
-                .orElse("does not stream");
+                .map(state -> state.equals("streaming") ? "streaming" : "in archive recovery")
+                .orElse("not streaming");
         return upstream + ", " + way;
     }
 
@@ -118,27 +118,27 @@ public final class StatusLine {
     }
 
     private static Optional<String> work(WorkProgress progress) {
-        String source = progress.source().map(name -> " of " + name).orElse("");
+        String source = progress.source().map(name -> " from " + name).orElse("");
         return switch (progress.work()) {
-            case CLONE -> Optional.of("copies the data" + source);
-            case REWIND -> Optional.of("rewinds its data to those" + source);
+            case CLONE -> Optional.of("cloning" + source);
+            case REWIND -> Optional.of("running pg_rewind" + source);
             case RECOVERY, BACKUP, RESTORE -> Optional.empty();
         };
     }
 
     private static String down(MemberState state) {
         return switch (state) {
-            case INITDB -> "makes a new cluster";
-            case CUSTOM_BOOTSTRAP -> "runs the bootstrap script";
-            case CREATING_REPLICA -> "copies the data";
-            case STARTING, BOOTSTRAP_STARTING -> "starts PostgreSQL";
-            case RESTARTING -> "restarts PostgreSQL";
-            case STOPPING -> "stops PostgreSQL";
+            case INITDB -> "running initdb";
+            case CUSTOM_BOOTSTRAP -> "running the bootstrap script";
+            case CREATING_REPLICA -> "cloning";
+            case STARTING, BOOTSTRAP_STARTING -> "starting PostgreSQL";
+            case RESTARTING -> "restarting PostgreSQL";
+            case STOPPING -> "stopping PostgreSQL";
             case STOPPED -> "PostgreSQL is stopped";
-            case RUNNING -> "PostgreSQL runs";
+            case RUNNING -> "PostgreSQL is running";
             case CRASHED -> "PostgreSQL crashed";
             case INITDB_FAILED, CUSTOM_BOOTSTRAP_FAILED, START_FAILED, RESTART_FAILED, STOP_FAILED ->
-                "PostgreSQL does not run: " + state.words();
+                "PostgreSQL is not running: " + state.words();
         };
     }
 }

@@ -51,7 +51,7 @@ public final class SystemdReport implements ServiceReport {
     private final Deadline upAtLast;
     private final Deque<String> events = new ArrayDeque<>();
     private Phase phase = Phase.STARTS;
-    private Supplier<Condition> condition = () -> new Condition("waits for its store", true);
+    private Supplier<Condition> condition = () -> new Condition("waiting for the DCS", true);
     private String told = "";
     private int reloads;
     private boolean closed;
@@ -205,7 +205,7 @@ public final class SystemdReport implements ServiceReport {
         try {
             return condition.get();
         } catch (RuntimeException e) {
-            LOG.error("What this process does cannot be put into words", e);
+            LOG.error("Internal error while building the systemd status line", e);
             return new Condition(told, true);
         }
     }

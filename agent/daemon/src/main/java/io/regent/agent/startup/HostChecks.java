@@ -3,6 +3,7 @@ package io.regent.agent.startup;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.sync.SyncTarget;
 import io.regent.postgres.Authentication;
+import io.regent.postgres.error.ErrorText;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Fault;
 import io.regent.settings.LogFile;
@@ -70,7 +71,7 @@ public final class HostChecks {
         if (file.name().value().equals(SyncTarget.PLACEHOLDER)) {
             faults.add(fault(
                     "name",
-                    "%s is not allowed, it stands for the synchronous standby that is not there"
+                    "%s is not allowed, it is reserved as a placeholder in synchronous_standby_names"
                             .formatted(SyncTarget.PLACEHOLDER)));
         }
         return faults;
@@ -110,7 +111,7 @@ public final class HostChecks {
                     : notAllowed(
                             directory, "it belongs to %s and must belong to the agent's user %s".formatted(owner, me));
         } catch (IOException e) {
-            return notAllowed(directory, "it must be readable: " + e);
+            return notAllowed(directory, "it must be readable: " + ErrorText.of(e));
         }
     }
 
@@ -121,7 +122,7 @@ public final class HostChecks {
                 ? Optional.empty()
                 : Optional.of(fault(
                         "postgresql.config_dir",
-                        directory + " is not allowed, it must be a directory that can be written, or made"));
+                        directory + " is not allowed, it must be a directory that the agent can write to or create"));
     }
 
     private static Path nearestThatExists(Path path) {

@@ -73,7 +73,7 @@ public final class MemberNameCheck {
     private void refuse(MemberName rival) {
         MemberName me = agentComponents.settings().file().name();
         String refusal =
-                "Can't start; name: '%s' is not allowed, its replication slot %s is that of the running member '%s'"
+                "Can't start; name: '%s' is not allowed, its replication slot %s is already used by the running member '%s'"
                         .formatted(me, SlotName.of(me.value()), rival);
         LOG.error(Logging.CRITICAL, refusal);
         throw new CannotStart(refusal);

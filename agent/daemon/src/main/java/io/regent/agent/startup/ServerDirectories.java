@@ -3,6 +3,7 @@ package io.regent.agent.startup;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.SocketDirectories;
+import io.regent.postgres.error.ErrorText;
 import io.regent.settings.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,8 @@ public final class ServerDirectories {
         } catch (IOException e) {
             return Optional.of(new Fault(
                     "postgresql.parameters." + parameter,
-                    "%s is not allowed, it must be a directory that exists or can be made: %s".formatted(directory, e),
+                    "%s is not allowed, it must be a directory that exists or can be created: %s"
+                            .formatted(directory, ErrorText.of(e)),
                     Optional.empty()));
         }
     }

@@ -37,7 +37,7 @@ final class LoginCheck {
                 LiveSettings.atStart(Optional.empty(), environment, file, new DynamicConfigFile(data).load()));
         SessionFailure.ofLogin(settings).ifPresent(failure -> {
             if (failure.login().isEmpty()) {
-                problems.warn(SETTING, "the login could not be tried: " + failure.reason());
+                problems.warn(SETTING, "cannot test the connection to PostgreSQL: " + failure.reason());
             } else if (isOwner(data)) {
                 problems.fault(SETTING, failure.words());
             } else {

@@ -118,7 +118,7 @@ public final class ValidateConfig {
                     && Backends.look(settings, PATIENCE) instanceof ReadAnswer.Unreachable(String cause)) {
                 problems.fault(
                         section,
-                        "does not let this member read %s: %s"
+                        "cannot read %s from the DCS: %s"
                                 .formatted(settings.storePath().prefix(), cause));
             }
         } catch (InvalidDcsSettings e) {

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * How the loop waits for its server and for other members. They may take longer than a short lease lasts, and are no reason to lose it: so
- * what the loop renewed last is renewed in between, when that is due. Ordinary leases outlast every wait, and are left alone.
+ * Renews a short lease while the HA loop waits for PostgreSQL or other members, since such a wait can exceed the ttl. An ordinary lease
+ * outlasts every wait and is not renewed here.
  *
- * <p>Only the loop's thread calls, so that it is still the only one that renews.
+ * <p>Called only on the HA loop's thread, which thus remains the only thread that renews.
  */
 public final class LeaseKeeper {
 
-    /** What ends in the store unless it is renewed; the more urgent first. */
+    /** The DCS keys that expire unless renewed, most urgent first. */
     public enum Kept {
         LEADER_KEY,
         MEMBER_RECORD
@@ -34,28 +34,28 @@ public final class LeaseKeeper {
     }
 
     /**
-     * A turn has renewed something.
+     * Schedules further renewals of a key that the HA cycle has just renewed.
      *
-     * @param sent when, in nanoseconds of the clock
-     * @param again renews it once more, and says whether the store has confirmed that
+     * @param sent when that renewal was sent, in monotonic nanoseconds
+     * @param again renews the key, and returns whether the DCS confirmed it
      */
     public void keep(Kept what, long sent, LeaseTiming timing, BooleanSupplier again) {
-        // a little later than the next turn, which does it itself unless it has to wait
+        // Slightly longer than loop_wait: the next HA cycle renews the key itself unless it is blocked.
         Duration interval = timing.loopWait().plus(timing.loopWait().dividedBy(10));
         if (timing.isShort()) {
             renewals.put(what, new Renewal(what, Deadline.after(sent, interval), interval, again));
         } else {
-            letGo(what);
+            stopRenewing(what);
         }
     }
 
-    /** It is not renewed any more until a turn has done so again. */
-    public void letGo(Kept what) {
+    /** Stops renewing the key until an HA cycle calls {@link #keep} again. */
+    public void stopRenewing(Kept what) {
         renewals.remove(what);
     }
 
     /**
-     * As {@link TimeLimitedCall#within}. The wait ends early when the leader key could not be renewed: what to do about that cannot wait.
+     * Like {@link TimeLimitedCall#within}, but returns early if the leader key cannot be renewed, so that the HA cycle can react in time.
      *
      * @param limit counted from now
      */
@@ -63,31 +63,31 @@ public final class LeaseKeeper {
         return call.within(waitFor(call, limit), otherwise);
     }
 
-    /** Waits for as long as renewals fall due meanwhile; says how much longer the call may be waited for. */
+    /** Waits for the call while performing the renewals that fall due. Returns the remaining time to wait. */
     public Duration waitFor(TimeLimitedCall<?> call, Duration limit) {
         Deadline end = Deadline.after(clock.nanos(), limit);
-        for (Optional<Renewal> next = before(end); next.isPresent(); next = before(end)) {
+        for (Optional<Renewal> next = nextDueBefore(end); next.isPresent(); next = nextDueBefore(end)) {
             Renewal renewal = next.orElseThrow();
             if (call.endsWithin(renewal.due().leftAt(clock.nanos()))) {
                 break;
             }
-            if (!renewed(renewal) && renewal.what() == Kept.LEADER_KEY) {
-                letGo(Kept.MEMBER_RECORD);
+            if (!tryRenew(renewal) && renewal.what() == Kept.LEADER_KEY) {
+                stopRenewing(Kept.MEMBER_RECORD);
                 return Duration.ZERO;
             }
         }
         return end.leftAt(clock.nanos());
     }
 
-    private Optional<Renewal> before(Deadline end) {
+    private Optional<Renewal> nextDueBefore(Deadline end) {
         return renewals.values().stream()
                 .filter(renewal -> renewal.due().compareTo(end) < 0)
                 .min(Comparator.comparing(Renewal::due));
     }
 
-    private boolean renewed(Renewal renewal) {
+    private boolean tryRenew(Renewal renewal) {
         Deadline next = Deadline.after(clock.nanos(), renewal.interval());
-        letGo(renewal.what());
+        stopRenewing(renewal.what());
         boolean confirmed = renewal.confirmed().getAsBoolean();
         if (confirmed) {
             renewals.put(renewal.what(), new Renewal(renewal.what(), next, renewal.interval(), renewal.confirmed()));

@@ -10,6 +10,7 @@ import io.regent.dcs.Precondition;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.WriteAnswer;
+import io.regent.postgres.error.ErrorText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -20,24 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store as the loop asks it: as patient as the lease allows, and never throwing.
+ * Wraps the DCS for the HA loop: limits each request to the time that the lease allows, and never throws.
  *
- * <p>Each call may take {@code retry_timeout}, and a turn makes several: it reads, renews, publishes a position and a record,
- * and the next turn begins with a reading again. If each of them waited in full, a store that falls silent right after a
- * renewal would be noticed when the lease has ended. So while a lease is held, no call waits beyond the point
- * {@code loop_wait + retry_timeout} after the last confirmed renewal was sent, where the demotion has to begin. The
- * settings keep {@code loop_wait + 2 * retry_timeout <= ttl}, so that at least {@code retry_timeout} of the lease is left
- * then for stopping the server; the fence timer acts only after that, a tenth of the ttl before the end.
+ * <p>Each request may take {@code retry_timeout}, and an HA cycle makes several. If each used its full timeout, a DCS outage right after a
+ * renewal would be noticed only after the lease had expired. So while the lease is held, no request waits beyond {@code loop_wait +
+ * retry_timeout} after the last confirmed renewal was sent, which is when the demotion must begin. The settings keep {@code loop_wait + 2
+ * * retry_timeout <= ttl}, so that at least {@code retry_timeout} is left for stopping PostgreSQL. The fence timer fires later, a tenth of
+ * the ttl before expiry.
  *
- * <p>The consent of all members counts like a renewal.
+ * <p>A failsafe round that all members accept counts as a renewal.
  *
- * <p>An exception of a backend is a fault, but no reason not to demote in time: it counts as silence.
+ * <p>An exception from a backend is a bug, but must not delay the demotion: it counts as an unreachable DCS.
  */
 public final class PatientStore implements DcsStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(PatientStore.class);
-    /** Time for one answer of a store in good health, even when the demotion is due. */
-    private static final Duration LEAST = Duration.ofMillis(500);
+    /** The minimum timeout, even when the demotion is due: enough for one response from a healthy DCS. */
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(500);
 
     private final DcsStore store;
     private final MonotonicClock clock;
@@ -45,12 +45,12 @@ public final class PatientStore implements DcsStore {
     private final WriteAlarm alarm = new WriteAlarm();
     private volatile Duration retryTimeout;
     private volatile Optional<Deadline> demotionDue = Optional.empty();
-    private volatile boolean wasSilent;
+    private volatile boolean wasUnreachable;
     private volatile boolean isLeaving;
 
     /**
-     * @param loopWait as it is in force
-     * @param retryTimeout until {@link #deadline} says else
+     * @param loopWait the current {@code loop_wait}
+     * @param retryTimeout the initial timeout, until {@link #deadline} changes it
      */
     public PatientStore(DcsStore store, MonotonicClock clock, Supplier<Duration> loopWait, Duration retryTimeout) {
         this.store = store;
@@ -65,15 +65,15 @@ public final class PatientStore implements DcsStore {
     }
 
     /**
-     * All members consented that this node leads on.
+     * Postpones the demotion after a failsafe round that all members accepted.
      *
-     * @param asked when they were asked, in nanoseconds of the clock
+     * @param asked when the round began, in monotonic nanoseconds
      */
     public void consented(long asked) {
         demotionDue = Optional.of(Deadline.after(asked, loopWait.get().plus(retryTimeout)));
     }
 
-    /** The agent was told to stop: a store that says nothing is not waited for any more than it needs to show that it is back. */
+    /** The agent is shutting down: from now on an unreachable DCS gets only the minimum timeout. */
     public void leaving() {
         isLeaving = true;
     }
@@ -148,42 +148,42 @@ public final class PatientStore implements DcsStore {
         return answer;
     }
 
-    /** The answer to what need not be a new value in the store. */
+    /** For requests whose success does not prove that the DCS accepts new values, so that only a rejection is logged. */
     private WriteAnswer written(ClusterKey key, Supplier<WriteAnswer> call) {
         WriteAnswer answer = asked(call, WriteAnswer.Unreachable::new);
         alarm.refused(key, answer);
         return answer;
     }
 
-    private <T> T asked(Supplier<T> call, Function<String, T> silence) {
-        store.deadline(patience());
+    private <T> T asked(Supplier<T> call, Function<String, T> unreachable) {
+        store.deadline(timeout());
         T answer;
         try {
             answer = call.get();
         } catch (RuntimeException e) {
-            LOG.error("A call to the DCS failed", e);
-            answer = silence.apply(e.toString());
+            LOG.error("Internal error in a DCS request", e);
+            answer = unreachable.apply(ErrorText.of(e));
         }
-        wasSilent = isSilence(answer);
+        wasUnreachable = isUnreachable(answer);
         return answer;
     }
 
-    private static boolean isSilence(Object answer) {
+    private static boolean isUnreachable(Object answer) {
         return answer instanceof LeaseAnswer.Unanswered
                 || answer instanceof ReadAnswer.Unreachable
                 || answer instanceof WriteAnswer.Unreachable;
     }
 
-    /** A lease that has ended hurries nobody: what had to be done about it was due long ago. */
-    private Duration patience() {
-        if (isLeaving && wasSilent) {
-            return LEAST;
+    /** The timeout for the next request. A demotion deadline that is more than {@code retry_timeout} in the past no longer shortens it. */
+    private Duration timeout() {
+        if (isLeaving && wasUnreachable) {
+            return MIN_TIMEOUT;
         }
         Duration left = demotionDue
                 .map(due -> due.leftAt(clock.nanos()))
                 .filter(time -> time.plus(retryTimeout).isPositive())
                 .orElse(retryTimeout);
         Duration fitting = left.compareTo(retryTimeout) < 0 ? left : retryTimeout;
-        return fitting.compareTo(LEAST) < 0 ? LEAST : fitting;
+        return fitting.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : fitting;
     }
 }

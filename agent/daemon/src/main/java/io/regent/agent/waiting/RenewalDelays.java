@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Measures {@link RenewalDelay} at the turns that there are anyway: a timer of its own would cost an idle agent more than all else. So a
- * single pause may fall between two turns; those that come again are seen.
+ * Measures {@link RenewalDelay} in the regular HA cycles, because a dedicated timer would dominate an idle agent's CPU use. A single stall
+ * between two cycles can be missed; recurring stalls are detected.
  *
- * <p>The loop's thread tells; any thread may ask.
+ * <p>Updated by the HA loop; any thread may read.
  */
 public final class RenewalDelays {
 
-    /** The first turns load the agent's code, under an ordinary lease. */
+    /** The first HA cycles are ignored: they load classes, and run under an ordinary lease. */
     private static final Duration WARMING_UP = Duration.ofSeconds(5);
 
     private static final Duration KEPT = Duration.ofDays(1);
@@ -26,10 +26,10 @@ public final class RenewalDelays {
     private volatile RenewalDelay known = RenewalDelay.UNKNOWN;
 
     /**
-     * The store has answered the reading of a turn.
+     * Records that an HA cycle has read the DCS.
      *
-     * @param due when the turn was to begin
-     * @param now in nanoseconds of the clock
+     * @param due when the cycle was scheduled to begin
+     * @param now in monotonic nanoseconds
      */
     public void answered(Deadline due, long now) {
         if (from.isEmpty()) {
@@ -47,7 +47,7 @@ public final class RenewalDelays {
         known = new RenewalDelay(Collections.max(longestByHour.values()), Collections.min(List.of(watched, KEPT)));
     }
 
-    /** The worst of the last day. */
+    /** The longest delay in the last 24 hours. */
     public RenewalDelay known() {
         return known;
     }

@@ -29,7 +29,7 @@ public final class TimeLimitedCall<T> {
             try {
                 answer.complete(question.get());
             } catch (RuntimeException | Error e) {
-                LOG.error("A look at the world failed", e);
+                LOG.error("Internal error in a call made by the HA cycle", e);
                 answer.completeExceptionally(e);
             }
         });

@@ -17,7 +17,7 @@ final class WriteAlarm {
     /** The answer to a request that writes, or finds what it would write. */
     void refused(ClusterKey key, WriteAnswer answer) {
         if (answer instanceof WriteAnswer.Rejected(String cause) && refused.add(key)) {
-            LOG.warn("The DCS does not write {}, and what it holds goes on holding: {}", key, cause);
+            LOG.warn("Cannot write {} to the DCS; the stored value remains in effect: {}", key, cause);
         }
     }
 
@@ -26,7 +26,7 @@ final class WriteAlarm {
         refused(key, answer);
         if (answer instanceof WriteAnswer.Done && refused.contains(key)) {
             refused.clear();
-            LOG.info("The DCS writes {} again", key);
+            LOG.info("The DCS accepts writes of {} again", key);
         }
     }
 }

@@ -43,7 +43,7 @@ class LinuxAddressesTest {
                         "ABSENT",
                         "there 10.0.0.9: here",
                         "there fd00::9: here",
-                        "this process has no CAP_NET_ADMIN; the unit of the service needs AmbientCapabilities=CAP_NET_ADMIN",
+                        "this process lacks CAP_NET_ADMIN. Set AmbientCapabilities=CAP_NET_ADMIN in the systemd unit",
                         "supervisor: 10.0.0.1/24 10.0.0.7/24 fd00::1/64 ",
                         "no own address: 10.0.0.9/32 | 10.0.0.0/24 ",
                         "source: src 10.0.0.1",

@@ -154,7 +154,8 @@ class BackupDutyTest {
 
         cluster.newTimeline(3, "0/1000000");
         cluster.untilBackupOn("pg-2");
-        assertThat(cluster.catalogue().flatMap(Catalogue::lack)).contains("no backup is on the history of timeline 3");
+        assertThat(cluster.catalogue().flatMap(Catalogue::lack))
+                .contains("no base backup is in the history of timeline 3");
     }
 
     @Test

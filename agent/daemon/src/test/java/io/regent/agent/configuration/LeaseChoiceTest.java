@@ -60,7 +60,7 @@ class LeaseChoiceTest {
         ttlAfter(Duration.ZERO);
         ttlAfter(WARM);
 
-        node.settings.leaseChoice().successorComes();
+        node.settings.leaseChoice().prepareForReplacement();
 
         assertThat(ttlAfter(Duration.ZERO)).isEqualTo(20);
         assertThat(ttlAfter(Duration.ofSeconds(59))).isEqualTo(20);
@@ -72,13 +72,13 @@ class LeaseChoiceTest {
         try (var log = new LogLines(LeaseChoice.class, Level.INFO)) {
             ttlAfter(Duration.ZERO);
             ttlAfter(WARM);
-            node.settings.leaseChoice().successorComes();
+            node.settings.leaseChoice().prepareForReplacement();
             ttlAfter(Duration.ZERO);
 
             assertThat(log.texts())
                     .containsSubsequence(
-                            "The lease lasts 20 s while this agent starts",
-                            "The lease lasts 20 s while this agent is being replaced");
+                            "Leader lease ttl is 20 s while this agent starts",
+                            "Leader lease ttl is 20 s while this agent is being replaced");
         }
     }
 

@@ -105,7 +105,7 @@ class LiveSettingsTest {
         assertThat(settings.cluster().timing().ttl()).isEqualTo(Duration.ofSeconds(40));
         assertThat(settings.dynamic()).isEqualTo(Samples.config("{\"ttl\":40}"));
         assertThat(settings.refusal())
-                .hasValueSatisfying(reason -> assertThat(reason).contains("is not used: ", "is not allowed"));
+                .hasValueSatisfying(reason -> assertThat(reason).contains("was not applied: ", "is not allowed"));
         assertThat(adopt("{\"ttl\":50}", 7)).isTrue();
         assertThat(settings.cluster().timing().ttl()).isEqualTo(Duration.ofSeconds(50));
         assertThat(settings.refusal()).isEmpty();
@@ -135,7 +135,7 @@ class LiveSettingsTest {
 
         assertThat(told(settings::reload))
                 .containsExactly(
-                        "Changed in the configuration, for the next start of the agent:"
+                        "Changed in the configuration (takes effect after an agent restart):"
                                 + " etcd3.host: 127.0.0.1:2380 (before: 127.0.0.1:2379)",
                         "Changed in the configuration: tags.nofailover: true (before: not set)");
         assertThat(told(settings::reload)).containsExactly("Nothing has changed in the configuration");

@@ -285,7 +285,7 @@ class ActionExecutorTest extends PerformerUnderTest {
                 .isInstanceOfSatisfying(
                         Peers.Asked.class,
                         asked -> assertThat(asked.answers())
-                                .containsEntry(OTHER, new PeerAnswer.Unreached("its address is not known")));
+                                .containsEntry(OTHER, new PeerAnswer.Unreached("its REST API address is unknown")));
     }
 
     @Test

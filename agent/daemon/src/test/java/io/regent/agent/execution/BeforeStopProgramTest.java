@@ -97,7 +97,7 @@ class BeforeStopProgramTest {
         fixture.performer.carryOut(new Action.Demote(Demotion.GRACEFUL), view);
         Await.until(() -> Files.exists(ran()));
 
-        fixture.node.leadership.forget();
+        fixture.node.leadership.lostToAnotherMember();
         demote(fixture, view, Demotion.IMMEDIATE_NOLOCK);
 
         assertThat(fixture.node.postgres.calls()).containsExactly("stop IMMEDIATE");

@@ -99,7 +99,7 @@ class CommitWaitTimeoutTest {
 
             assertThat(queue.commits).containsExactly(OF_ANOTHER);
             assertThat(log.texts())
-                    .containsExactly("Ended 1 session whose commit had waited 1 s for synchronous standbys"
+                    .containsExactly("Terminated 1 session whose commit had waited 1 s for synchronous standbys"
                             + " (regent.commit_wait_timeout)");
         } finally {
             stopped.complete(new Outcome.Done());

@@ -22,7 +22,7 @@ class DemotionIsToldTest extends PerformerUnderTest {
         node.postgres.is(Samples.primary(1));
         View leader = given.leading();
         assertThat(leads()).isTrue();
-        node.leadership.stepDown();
+        node.leadership.failLeaderChecks();
 
         View stopping = leader.with(new BackgroundWork.Running(Task.DEMOTE, Duration.ZERO, false, Optional.empty()));
         given.performer.ask(new Action.RenewLease(), stopping);

@@ -188,7 +188,7 @@ class EndOfTurnWritesTest extends PerformerUnderTest {
         node.member("node-1", "{\"api_url\":\"http://10.0.0.11:8008/patroni\",\"state\":\"running\"}");
         View view = given.leading();
         assertThat(EndOfTurnTasks.of(view).failsafe()).isPresent();
-        node.leadership.forget();
+        node.leadership.lostToAnotherMember();
 
         given.finish(view);
         choresAreDone();

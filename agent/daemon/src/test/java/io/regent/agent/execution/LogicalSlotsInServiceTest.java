@@ -110,7 +110,7 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         Await.until(() -> node.postgres.calls().contains("soundSlots node_1"));
 
         promote();
-        assertThat(warnings.texts()).anyMatch(line -> line.contains("[app] may lack changes"));
+        assertThat(warnings.texts()).anyMatch(line -> line.contains("[app] may miss changes"));
     }
 
     @Test
@@ -124,7 +124,7 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         Await.until(() -> learned.getCount() == 0);
 
         promote();
-        assertThat(warnings.texts()).noneMatch(line -> line.contains("may lack changes"));
+        assertThat(warnings.texts()).noneMatch(line -> line.contains("may miss changes"));
     }
 
     @Test
@@ -136,7 +136,7 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         given.finish(node.view());
 
         assertThat(warnings.texts())
-                .filteredOn(line -> line.contains("before 11"))
+                .filteredOn(line -> line.contains("needs PostgreSQL 11"))
                 .hasSize(1);
     }
 
@@ -146,7 +146,7 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         given.finish(node.view());
 
         promote();
-        assertThat(warnings.texts()).anyMatch(line -> line.contains("[app] may lack changes"));
+        assertThat(warnings.texts()).anyMatch(line -> line.contains("[app] may miss changes"));
     }
 
     private void promote() {

@@ -84,8 +84,8 @@ class PeerPollTest {
                                                         ? PeerAnswer.Unreached.class
                                                         : PeerAnswer.Reached.class)));
         assertThat(log.texts())
-                .allMatch(line -> line.contains("does not answer"))
-                .extracting(line -> line.substring(0, "node-20".length()))
+                .allMatch(line -> line.startsWith("Request to the REST API of "))
+                .extracting(line -> line.replaceFirst(".* of (\\S+) failed: .*", "$1"))
                 .containsExactlyElementsOf(hanging);
     }
 

@@ -62,7 +62,7 @@ class PromotionCheckpointTest {
         node.idle();
 
         assertThat(wanted).containsExactly(due, due);
-        assertThat(checkpoint.isOwed()).isTrue();
+        assertThat(checkpoint.isPending()).isTrue();
         assertThat(node.postgres.calls()).isEmpty();
 
         node.clock.advance(Duration.ofNanos(1));
@@ -80,12 +80,12 @@ class PromotionCheckpointTest {
         begin();
         Await.until(() -> node.postgres.calls().contains("checkpoint"));
         checkpoint.settle(node.view());
-        assertThat(checkpoint.isOwed()).isTrue();
+        assertThat(checkpoint.isPending()).isTrue();
         slow.countDown();
         Await.until(() -> woken.get() == 1);
         checkpoint.settle(node.view());
 
-        assertThat(checkpoint.isOwed()).isFalse();
+        assertThat(checkpoint.isPending()).isFalse();
     }
 
     @Test
@@ -102,7 +102,7 @@ class PromotionCheckpointTest {
 
         checkpoint.settle(node.view());
 
-        assertThat(checkpoint.isOwed()).isTrue();
+        assertThat(checkpoint.isPending()).isTrue();
     }
 
     @Test
@@ -111,7 +111,7 @@ class PromotionCheckpointTest {
 
         checkpoint.settle(node.view());
 
-        assertThat(checkpoint.isOwed()).isFalse();
+        assertThat(checkpoint.isPending()).isFalse();
         assertThat(node.postgres.calls()).isEmpty();
     }
 
@@ -124,7 +124,7 @@ class PromotionCheckpointTest {
         Await.until(() -> woken.get() == 1);
         checkpoint.settle(node.view());
 
-        assertThat(checkpoint.isOwed()).isFalse();
+        assertThat(checkpoint.isPending()).isFalse();
         assertThat(node.postgres.calls()).isEmpty();
     }
 
@@ -152,15 +152,15 @@ class PromotionCheckpointTest {
         Await.until(() -> woken.get() == 1);
         node.postgres.is(Samples.standby(2));
         checkpoint.settle(node.view());
-        assertThat(checkpoint.isOwed()).isFalse();
+        assertThat(checkpoint.isPending()).isFalse();
 
         node.postgres.is(Samples.primary(3));
         begin();
-        assertThat(checkpoint.isOwed()).isTrue();
+        assertThat(checkpoint.isPending()).isTrue();
         Await.until(() -> woken.get() == 2);
         checkpoint.settle(node.view());
 
-        assertThat(checkpoint.isOwed()).isFalse();
+        assertThat(checkpoint.isPending()).isFalse();
         assertThat(node.postgres.calls()).containsExactly("checkpoint", "checkpoint");
     }
 }

@@ -48,8 +48,8 @@ class ServerCommandsTest extends PerformerUnderTest {
 
         assertThat(node.postgres.calls()).isEmpty();
         assertThat(node.slot.look())
-                .isEqualTo(
-                        new BackgroundWork.Failed(Task.PROMOTE, "the lease ends before the server could be a primary"));
+                .isEqualTo(new BackgroundWork.Failed(
+                        Task.PROMOTE, "the leader lease expires too soon to run PostgreSQL as a primary"));
     }
 
     @Spec("LES-028")
@@ -193,8 +193,8 @@ class ServerCommandsTest extends PerformerUnderTest {
         node.idle();
 
         assertThat(node.slot.look())
-                .isEqualTo(new BackgroundWork.Failed(
-                        Task.DEMOTE, "processes of the server are still alive after SIGKILL"));
+                .isEqualTo(
+                        new BackgroundWork.Failed(Task.DEMOTE, "PostgreSQL processes are still running after SIGKILL"));
     }
 
     @Spec("LES-041")

@@ -111,9 +111,8 @@ class ServerReloadTest {
         reload.ask();
         reload.run();
         assertThat(settings.refusal())
-                .contains(
-                        "PostgreSQL does not load its configuration files, and would not start: invalid IP mask \"md5\""
-                                + " (line 4 of \"pg_hba.conf\")");
+                .contains("PostgreSQL rejects its configuration files and would fail to start: invalid IP mask \"md5\""
+                        + " (line 4 of \"pg_hba.conf\")");
 
         postgres.ends("checkFiles", new Outcome.Done());
         reload.ask();

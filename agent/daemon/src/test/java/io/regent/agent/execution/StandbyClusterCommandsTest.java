@@ -185,7 +185,7 @@ class StandbyClusterCommandsTest extends PerformerUnderTest {
         assertThat(wait.beforeRestart()).isEmpty();
         node.clock.advance(Duration.ofSeconds(2));
 
-        assertThat(wait.beforeRestart()).contains("a restart waits 10 s for progress");
+        assertThat(wait.beforeRestart()).contains("the shutdown for a restart made no progress for 10 s");
     }
 
     @Test
@@ -198,7 +198,7 @@ class StandbyClusterCommandsTest extends PerformerUnderTest {
         }
         node.postgres.hasBacklog(93);
 
-        assertThat(wait.beforeRestart()).contains("pg_ctl_timeout of 60 s is over");
+        assertThat(wait.beforeRestart()).contains("pg_ctl_timeout (60 s) has expired");
     }
 
     @Test

@@ -25,7 +25,7 @@ class StoreAlarmTest extends PerformerUnderTest {
 
         assertThat(log.texts())
                 .containsExactly(
-                        "The DCS answers reads, but has not granted the leader lease: database space exceeded");
+                        "The DCS serves reads, but has not confirmed the leader lease: database space exceeded");
     }
 
     @Test
@@ -40,8 +40,8 @@ class StoreAlarmTest extends PerformerUnderTest {
 
         assertThat(log.texts())
                 .containsExactly(
-                        "The DCS does not answer: 10.0.0.21:2379: Connection refused",
-                        "The DCS answers again, after 0 s",
-                        "The DCS does not answer: 10.0.0.21:2379: Connection refused");
+                        "The DCS is unreachable: 10.0.0.21:2379: Connection refused",
+                        "The DCS is reachable again after 0 s",
+                        "The DCS is unreachable: 10.0.0.21:2379: Connection refused");
     }
 }

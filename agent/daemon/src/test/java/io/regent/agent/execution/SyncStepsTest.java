@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,11 +54,11 @@ class SyncStepsTest {
     @Test
     @Spec("HA-019")
     void a_promise_is_written_and_is_part_of_the_next_view_with_its_revision() {
-        View view = steps.promise(node.view(), Optional.of(PROMISE));
+        View view = steps.writeSyncKey(node.view(), Optional.of(PROMISE));
 
         assertThat(node.key("sync")).contains(WRITTEN);
         assertThat(view.cluster().sync().map(Versioned::value)).contains(PROMISE);
-        View again = steps.promise(view, Optional.empty());
+        View again = steps.writeSyncKey(view, Optional.empty());
         assertThat(node.key("sync")).isEmpty();
         assertThat(again.answers().sync().failed()).isFalse();
     }
@@ -68,7 +69,7 @@ class SyncStepsTest {
         View view = node.view();
         node.dcs.put(FakeNode.PREFIX + "sync", "{\"leader\":\"node-2\",\"sync_standby\":null}");
 
-        View after = steps.promise(view, Optional.of(PROMISE));
+        View after = steps.writeSyncKey(view, Optional.of(PROMISE));
 
         assertThat(after.answers().sync().failed()).isTrue();
         assertThat(after.cluster().sync().map(made -> made.value().leader())).contains(new MemberName("node-2"));
@@ -78,10 +79,10 @@ class SyncStepsTest {
     @Spec({"HA-135", "LES-099"})
     void a_promise_that_the_store_refuses_leaves_the_lease_and_what_was_promised() {
         var lease = new Lease.Mine(Deadline.after(0, Duration.ofDays(1)));
-        View view = steps.promise(node.view(), Optional.of(PROMISE)).with(lease);
+        View view = steps.writeSyncKey(node.view(), Optional.of(PROMISE)).with(lease);
         node.dcs.full(true);
 
-        View after = steps.promise(view, Optional.of(new SyncState(new MemberName("node-1"), new TreeSet<>(), 0)));
+        View after = steps.writeSyncKey(view, Optional.of(new SyncState(new MemberName("node-1"), new TreeSet<>(), 0)));
 
         assertThat(after.lease()).isEqualTo(lease);
         assertThat(after.cluster().sync().map(Versioned::value)).contains(PROMISE);
@@ -93,7 +94,7 @@ class SyncStepsTest {
     void what_nobody_can_read_is_written_over() {
         node.dcs.put(FakeNode.PREFIX + "sync", "?");
 
-        View after = steps.promise(node.view(), Optional.of(PROMISE));
+        View after = steps.writeSyncKey(node.view(), Optional.of(PROMISE));
 
         assertThat(after.answers().sync().failed()).isFalse();
         assertThat(node.key("sync")).contains(WRITTEN);
@@ -102,7 +103,7 @@ class SyncStepsTest {
     @Test
     @Spec("LES-093")
     void names_are_answered_by_what_the_server_says() {
-        View view = steps.waitFor(node.view(), Optional.of(SyncNames.parse("a")));
+        View view = steps.setStandbyNames(node.view(), Optional.of(SyncNames.parse("a")));
 
         assertThat(view.postgres())
                 .isInstanceOfSatisfying(
@@ -115,7 +116,7 @@ class SyncStepsTest {
     void a_server_that_does_not_take_the_names_ends_the_change_for_this_cycle() {
         node.postgres.ends("commitsWaitFor", new Outcome.Failed("no"));
 
-        View view = steps.waitFor(node.view(), Optional.empty());
+        View view = steps.setStandbyNames(node.view(), Optional.empty());
 
         assertThat(view.answers().sync().failed()).isTrue();
     }
@@ -131,7 +132,21 @@ class SyncStepsTest {
             steps.settle(view, new Decision(new Action.Wait(), Rule.LEAD));
             steps.settle(view, new Decision(new Action.Wait(), Rule.LEAD));
 
-            assertThat(lines.texts()).singleElement().asString().contains("[Node-2, node-2]");
+            assertThat(lines.texts()).singleElement().asString().contains("Members Node-2, node-2 cannot");
         }
+    }
+
+    @Test
+    void the_log_lists_synchronous_standbys_by_name() {
+        var leader = new MemberName("h1");
+        var standbys = new TreeSet<>(Set.of(new MemberName("h2"), new MemberName("h3")));
+
+        assertThat(SyncSteps.describe(Optional.of(new SyncState(leader, standbys, 0))))
+                .isEqualTo("h2, h3");
+        assertThat(SyncSteps.describe(Optional.of(new SyncState(leader, standbys, 1))))
+                .isEqualTo("h2, h3 (quorum: 1)");
+        assertThat(SyncSteps.describe(Optional.of(new SyncState(leader, new TreeSet<>(), 0))))
+                .isEqualTo("none");
+        assertThat(SyncSteps.describe(Optional.empty())).isEqualTo("none");
     }
 }

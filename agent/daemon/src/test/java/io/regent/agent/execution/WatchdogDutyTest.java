@@ -71,7 +71,7 @@ class WatchdogDutyTest extends PerformerUnderTest {
         armed();
         node.clock.advance(Duration.ofSeconds(3));
 
-        node.leadership.consented(
+        node.leadership.extendByFailsafe(
                 Deadline.after(node.clock.nanos(), Duration.ofSeconds(27)), node.view(), node.clock.nanos());
 
         assertThat(node.watchdog.look()).containsExactly("feed 27");

@@ -22,7 +22,8 @@ class ResidentMemoryTest {
             memory.keep(false);
 
             assertThat(log.texts()).hasSize(1);
-            assertThat(log.texts().getFirst().contains("is locked into memory")).isEqualTo(locked);
+            assertThat(log.texts().getFirst().contains("Locked the agent's memory"))
+                    .isEqualTo(locked);
             assertThat(isLocked()).isFalse();
         }
     }

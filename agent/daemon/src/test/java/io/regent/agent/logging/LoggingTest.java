@@ -302,7 +302,7 @@ class LoggingTest {
         assertThat(Files.readString(read)).endsWith("again\n");
         long written = count(read, "ERROR: line ()");
         assertThat(written).isLessThan(LINES);
-        assertThat(written + count(read, "WARNING: ([0-9]+) lines are missing here"))
+        assertThat(written + count(read, "WARNING: Dropped ([0-9]+) log messages"))
                 .as("lines that are written, and lines that are told to be missing")
                 .isEqualTo(LINES);
     }

@@ -135,7 +135,8 @@ class MemberRecordTest {
         node.dcs.put(FakeNode.PREFIX + "config", "{\"ttl\":\"soon\"}");
 
         assertThat(record())
-                .contains("\"problem\":\"the dynamic configuration is not used: ttl: 'soon' is not allowed");
+                .contains(
+                        "\"problem\":\"the dynamic configuration is invalid and was not applied: ttl: 'soon' is not allowed");
     }
 
     @Spec("CFG-088")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ServerWatcherTest {
 
     private static final ControlData CONTROL = Samples.control(State.IN_PRODUCTION, 1);
-    private static final String HANGS = "the look at it did not come back in time";
+    private static final String HANGS = "the status check timed out";
     private static final Duration LONG = Duration.ofSeconds(20);
 
     private final FakePostgres postgres = new FakePostgres();

@@ -75,7 +75,7 @@ class ViewObserverTest {
     @Test
     void a_lease_that_nobody_has_is_vacant_and_what_was_confirmed_before_is_forgotten() {
         View view = node.view();
-        node.leadership.forget();
+        node.leadership.lostToAnotherMember();
         assertThat(view.lease()).isEqualTo(new Lease.Vacant());
     }
 

@@ -35,11 +35,10 @@ class ErrandsTest {
         assertThat(errands("echo no DCS section; exit 1").run(Errand.DOCTOR))
                 .isEqualTo(new Failed("regentctl doctor failed: exit code 1: no DCS section"));
         Errands errands = errands("echo nonsense");
-        assertThat(errands.run(Errand.CLUSTERS))
-                .isEqualTo(new Failed("regentctl clusters said nothing that can be read"));
+        assertThat(errands.run(Errand.CLUSTERS)).isEqualTo(new Failed("regentctl clusters returned no valid output"));
         Files.delete(program());
         assertThat(errands.run(Errand.DOCTOR))
-                .isEqualTo(new Failed("regentctl is not installed beside this agent: there is no " + program()));
+                .isEqualTo(new Failed("regentctl is not installed with this agent: cannot execute " + program()));
     }
 
     @Test

@@ -118,7 +118,7 @@ class NodeOperationsTest {
         node.dcs.put(FakeNode.PREFIX + "config", before);
 
         assertThat(operations.patchConfig(parameter("wal_level", "logicall")))
-                .isEqualTo(new ConfigAnswer.Refused("Not stored, because no member could use it:"
+                .isEqualTo(new ConfigAnswer.Refused("The dynamic configuration is invalid and was not saved:"
                         + " postgresql.parameters.wal_level: logicall is not allowed, it must be replica or logical"));
         assertThat(node.key("config")).contains(before);
         assertThat(operations.patchConfig(parameter("nosuch", "1")))
@@ -149,7 +149,7 @@ class NodeOperationsTest {
                     .asInstanceOf(InstanceOfAssertFactories.type(ConfigAnswer.Refused.class))
                     .extracting(ConfigAnswer.Refused::reason)
                     .asString()
-                    .startsWith("Not stored: ")
+                    .startsWith("The dynamic configuration was not saved: ")
                     .endsWith("name, postgresql.authentication");
         }
         assertThat(node.key("config")).contains("{\"ttl\":30}");
@@ -180,8 +180,9 @@ class NodeOperationsTest {
         ConfigAnswer answer = operations.patchConfig(Map.of("b", "x".repeat(400_000)));
 
         assertThat(answer)
-                .isEqualTo(new ConfigAnswer.Refused(
-                        "Not stored: the configuration has 800015 characters, at most 524288 are allowed"));
+                .isEqualTo(
+                        new ConfigAnswer.Refused(
+                                "The dynamic configuration was not saved: the configuration has 800015 characters, at most 524288 are allowed"));
         assertThat(node.key("config")).contains(before);
     }
 
@@ -258,7 +259,8 @@ class NodeOperationsTest {
                 .isInstanceOfSatisfying(
                         ConfigAnswer.Refused.class,
                         refused -> assertThat(refused.reason())
-                                .startsWith("Not stored, because no member could use it: ttl: 'soon' is not allowed"));
+                                .startsWith(
+                                        "The dynamic configuration is invalid and was not saved: ttl: 'soon' is not allowed"));
         assertThat(operations.replaceConfig(Samples.config("{\"ttl\":40,\"postgresql\":{\"parameters\":null}}")
                         .document()))
                 .isInstanceOf(ConfigAnswer.Refused.class);
@@ -291,7 +293,7 @@ class NodeOperationsTest {
         var unknown = new Member(new MemberName("node-2"), Map.of());
 
         assertThat(operations.askCandidates(List.of(unknown)))
-                .containsEntry(new MemberName("node-2"), new CandidateAnswer.Silent("its address is not known"));
+                .containsEntry(new MemberName("node-2"), new CandidateAnswer.Silent("its REST API address is unknown"));
     }
 
     @Test

@@ -202,9 +202,9 @@ class PgBouncersTest {
         assertThat(told()).containsExactlyInAnyOrder("6432 PAUSE;", "6667 PAUSE;");
         assertThat(node.key("poolers")).contains("{\"paused\":[\"127.0.0.1:6432\"],\"seconds\":40}");
         assertThat(poolers.report().orElseThrow())
-                .contains("PgBouncer at 127.0.0.1:6432 lets its clients wait")
-                .contains("127.0.0.1:6667 is left as it is (ERROR:  already suspended/paused)")
-                .contains("127.0.0.1:6666 does not answer (psql: error: Connection refused)");
+                .contains("PgBouncer at 127.0.0.1:6432 is paused")
+                .contains("127.0.0.1:6667 was not paused by Regent (ERROR:  already suspended/paused)")
+                .contains("127.0.0.1:6666 is unavailable (psql: error: Connection refused)");
     }
 
     /** A member of Patroni, or one without the section, could be the next primary. */
@@ -217,7 +217,8 @@ class PgBouncersTest {
 
         assertThat(told()).isEmpty();
         assertThat(node.key("poolers")).isEmpty();
-        assertThat(poolers.report()).contains("no PgBouncer is paused, because node-3 would not let its clients go on");
+        assertThat(poolers.report())
+                .contains("no PgBouncer is paused, because the section pgbouncer is missing on node-3");
     }
 
     @Test
@@ -328,7 +329,7 @@ class PgBouncersTest {
         seen();
 
         assertThat(poolers.objection())
-                .contains("PgBouncer at 127.0.0.1:6666 does not answer (psql: error: Connection refused)");
+                .contains("PgBouncer at 127.0.0.1:6666 is unavailable (psql: error: Connection refused)");
     }
 
     @Test

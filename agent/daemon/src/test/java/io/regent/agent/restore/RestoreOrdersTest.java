@@ -73,7 +73,7 @@ class RestoreOrdersTest {
 
         assertThat(orders.give(RestoreOrder.SWAP, "a"))
                 .isEqualTo(new RestoreAnswer.Refused(
-                        "The record of the restore in the DCS does not ask this member to swap"));
+                        "The restore state in the DCS does not allow this step on this member: swap"));
     }
 
     @Test
@@ -93,7 +93,7 @@ class RestoreOrdersTest {
         record(RestoreRecord.NONE.removing("../data", List.of()));
 
         assertThat(end(RestoreOrder.REMOVE, "a"))
-                .isEqualTo(new RestoreAnswer.Failed("'../data' is not the name of a restore, like 20270103-140500"));
+                .isEqualTo(new RestoreAnswer.Failed("'../data' is not a restore ID such as 20270103-140500"));
     }
 
     @Test
@@ -103,7 +103,7 @@ class RestoreOrdersTest {
         assertThat(end(RestoreOrder.CHECK, "a"))
                 .isInstanceOfSatisfying(
                         RestoreAnswer.Failed.class,
-                        failed -> assertThat(failed.reason()).startsWith("No backup tool is known"));
-        assertThat(orders.test("b")).isEqualTo(new RestoreAnswer.Refused("A restore is under way"));
+                        failed -> assertThat(failed.reason()).startsWith("No backup tool is configured"));
+        assertThat(orders.test("b")).isEqualTo(new RestoreAnswer.Refused("A restore is in progress"));
     }
 }

@@ -41,7 +41,7 @@ class StatusLineTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"0 | no standby streams", "1 | 1 standby streams", "2 | 2 standbys stream"})
+            value = {"0 | no standby streaming", "1 | 1 standby streaming", "2 | 2 standbys streaming"})
     void a_leader_tells_its_timeline_and_who_streams(int standbys, String words) {
         node.publishes(primaryWith(standbys));
         node.board.leading(Deadline.after(0, Duration.ofSeconds(30)));
@@ -53,25 +53,25 @@ class StatusLineTest {
     void a_primary_without_the_lock_does_not_call_itself_leader() {
         node.publishes(Samples.primary(7));
 
-        assertThat(line()).isEqualTo("primary without the leader lock, timeline 7, no standby streams");
+        assertThat(line()).isEqualTo("primary without the leader lease, timeline 7, no standby streaming");
     }
 
     @Test
     void a_standby_names_whom_it_follows_and_whether_it_streams() {
         node.publishes(Samples.standby(1));
-        assertThat(line()).isEqualTo("standby of pg-2, streams");
+        assertThat(line()).isEqualTo("standby of pg-2, streaming");
 
         node.publishes(Samples.standbyWithoutStream());
-        assertThat(line()).isEqualTo("standby of pg-2, does not stream");
+        assertThat(line()).isEqualTo("standby of pg-2, not streaming");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "START_STANDBY, starts PostgreSQL",
-        "DEMOTE, stops PostgreSQL",
-        "RESTART, restarts PostgreSQL",
-        "CLONE, copies the data",
-        "BOOTSTRAP, makes a new cluster"
+        "START_STANDBY, starting PostgreSQL",
+        "DEMOTE, stopping PostgreSQL",
+        "RESTART, restarting PostgreSQL",
+        "CLONE, cloning",
+        "BOOTSTRAP, running initdb"
     })
     void work_on_the_server_is_told_while_it_lasts(Task task, String words) {
         var end = new CompletableFuture<Outcome>();
@@ -89,7 +89,7 @@ class StatusLineTest {
         assertThat(line()).isEqualTo("PostgreSQL is stopped, the cluster is paused");
 
         node.clock.advance(Duration.ofSeconds(31));
-        assertThat(line()).isEqualTo("PostgreSQL is stopped, the cluster is paused, the store is silent");
+        assertThat(line()).isEqualTo("PostgreSQL is stopped, the cluster is paused, the DCS is unreachable");
     }
 
     private String line() {

@@ -31,7 +31,7 @@ class SystemdReportTest {
     void it_hears_of_the_whole_life_in_its_order() {
         try (var systemd = new Listener(path())) {
             try (var report = report(Map.of())) {
-                Await.until(() -> systemd.heard().equals(List.of("STATUS=waits for its store\n" + PATIENCE)));
+                Await.until(() -> systemd.heard().equals(List.of("STATUS=waiting for the DCS\n" + PATIENCE)));
 
                 report.describe(() -> new Condition("leader", true));
                 report.isUp();
@@ -41,7 +41,7 @@ class SystemdReportTest {
             }
 
             assertThat(systemd.lines())
-                    .containsSubsequence("STATUS=waits for its store", "READY=1", "STOPPING=1", PATIENCE, "STATUS=")
+                    .containsSubsequence("STATUS=waiting for the DCS", "READY=1", "STOPPING=1", PATIENCE, "STATUS=")
                     .containsOnlyOnce("READY=1", "STOPPING=1", "STATUS=leader")
                     .endsWith("STATUS=");
         }

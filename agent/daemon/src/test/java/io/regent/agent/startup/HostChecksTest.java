@@ -125,7 +125,7 @@ class HostChecksTest {
         Path inTheWay = Files.createFile(folder.resolve("etc"));
         assertThat(faultsOf(outside, Optional.empty()))
                 .containsExactly("postgresql.config_dir: " + etc
-                        + " is not allowed, it must be a directory that can be written, or made");
+                        + " is not allowed, it must be a directory that the agent can write to or create");
 
         Files.delete(inTheWay);
         Files.createDirectories(data);
@@ -182,8 +182,8 @@ class HostChecksTest {
                 + "  bin_dir: '%s'\n".formatted(programs);
 
         assertThat(faultsOf(yaml, Optional.empty()))
-                .containsExactly("name: __patroni_strict_sync_replica_placeholder__ is not allowed, it stands for the"
-                        + " synchronous standby that is not there");
+                .containsExactly("name: __patroni_strict_sync_replica_placeholder__ is not allowed, it is reserved as a"
+                        + " placeholder in synchronous_standby_names");
     }
 
     private List<String> faults(String postgresql, Optional<String> searchPath) {

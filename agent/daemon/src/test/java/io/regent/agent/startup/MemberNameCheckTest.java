@@ -49,7 +49,7 @@ class MemberNameCheckTest {
         assertThatThrownBy(() -> new MemberNameCheck(node.agentComponents, MY_URL::equals).await())
                 .isInstanceOf(CannotStart.class)
                 .hasMessage(
-                        "Can't start; name: 'node-1' is not allowed, its replication slot node_1 is that of the running"
+                        "Can't start; name: 'node-1' is not allowed, its replication slot node_1 is already used by the running"
                                 + " member 'Node.1'");
         assertThat(new MemberNameCheck(node.agentComponents, url -> false).await())
                 .as("a record of which nobody answers")

@@ -71,7 +71,7 @@ class LeaseKeeperTest {
     @Test
     void what_was_let_go_is_not_renewed() {
         keep(Kept.LEADER_KEY, SHORT, true);
-        keeper.letGo(Kept.LEADER_KEY);
+        keeper.stopRenewing(Kept.LEADER_KEY);
 
         waitedFor(Duration.ofSeconds(3));
 

@@ -31,12 +31,12 @@ class WriteAlarmTest {
         alarm.written(ClusterKey.SYNC, DONE);
         alarm.refused(ClusterKey.LEADER, FULL);
 
-        String leader = "The DCS does not write leader, and what it holds goes on holding: no space";
+        String leader = "Cannot write leader to the DCS; the stored value remains in effect: no space";
         assertThat(log.texts())
                 .containsExactly(
-                        "The DCS does not write sync, and what it holds goes on holding: no space",
+                        "Cannot write sync to the DCS; the stored value remains in effect: no space",
                         leader,
-                        "The DCS writes sync again",
+                        "The DCS accepts writes of sync again",
                         leader);
     }
 }

@@ -73,8 +73,8 @@ final class PerformingMutants {
                     NO_FENCE.under(ISOLATE, CUT_FROM_STORE, FREEZE_POSTMASTER)
                             .patched(Patch.daemon(
                                     "execution/ServerStop",
-                                    "? postgres.stop(StopMode.FAST, left, resting(end -> {}))",
-                                    "? postgres.stop(StopMode.FAST, UNLIMITED, resting(end -> {}))"))),
+                                    "? postgres.stop(StopMode.FAST, left, stopListener(end -> {}))",
+                                    "? postgres.stop(StopMode.FAST, UNLIMITED, stopListener(end -> {}))"))),
             new Mutant(
                     "WAITS_FOR_THE_STORE_TOO_LONG",
                     "waits for an answer of the store, however much of the lease is left",
@@ -125,7 +125,7 @@ final class PerformingMutants {
                                             "if (view.me().value().isEmpty()) {"),
                                     Patch.daemon(
                                             "execution/Leadership",
-                                            "lease.until().ifPresent(until -> endsAt(until, view));",
+                                            "lease.until().ifPresent(until -> shortenTo(until, view));",
                                             "lease.until().ifPresent(until -> fenceAt(until, view));"))),
             new Mutant(
                     "TAKES_A_DEAD_SERVER_FOR_A_SILENT_ONE",
@@ -199,7 +199,7 @@ final class PerformingMutants {
                     WHOLE.under(KILL_SERVER, FULL_DISK)
                             .patched(Patch.daemon(
                                     "execution/ServerCommands",
-                                    "progress -> underTheLease(() -> upToDate(this::startedAsPrimary)),",
+                                    "progress -> underTheLease(() -> withConfig(this::startedAsPrimary)),",
                                     "progress -> new Outcome.Done(),"))),
             new Mutant(
                     "RELEASES_NOTHING",

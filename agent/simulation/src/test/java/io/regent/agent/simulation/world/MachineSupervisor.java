@@ -48,7 +48,7 @@ final class MachineSupervisor implements SupervisorProcess {
     }
 
     @Override
-    public Optional<String> lastWord() {
+    public Optional<String> takeFencingReport() {
         return Optional.empty();
     }
 

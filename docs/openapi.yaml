@@ -2,11 +2,11 @@ openapi: 3.1.1
 info:
   title: Regent REST API
   version: 1.0.0
-  summary: What a member says over HTTP, and what it can be told.
+  summary: Health checks, status and administration of a cluster member.
   description: >-
     The interface of Patroni 4.1. Only the first segment of a path counts, and a GET whose path is not described here is a health check
-    that no member passes. Answers to HEAD and OPTIONS are a status line and nothing else. Whatever is no health check may be answered with 503 and a sentence when other
-    requests take all the memory that there is for them.
+    that no member passes. Answers to HEAD and OPTIONS are a status line and nothing else. Any request except a health check may get 503
+    when the memory limit for concurrent requests is reached.
   license:
     name: MIT
     identifier: MIT
@@ -23,7 +23,7 @@ tags:
   - name: leadership
   - name: server
   - name: members
-    description: What members ask each other.
+    description: Requests between members.
 security:
   - {}
 paths:
@@ -48,24 +48,24 @@ paths:
   /liveness:
     get:
       tags: [health]
-      summary: Whether the agent's loop runs
+      summary: Whether the agent runs its HA cycle
       responses:
-        '200': {description: It does, or the cluster is paused.}
-        '503': {description: It has not for ttl seconds (a primary) or twice that.}
+        '200': {description: The HA cycle runs or the cluster is paused.}
+        '503': {description: No HA cycle for ttl seconds on a primary or twice as long on other members.}
   /readiness:
     get:
       tags: [health]
-      summary: Whether the member leads, or streams and is close enough to the leader
+      summary: Whether the member is the leader, or streams within the replication lag limit
       parameters:
-        - {name: lag, in: query, description: 'Largest lag, maximum_lag_on_failover by default', schema: {type: string}, example: 16MB}
-        - {name: mode, in: query, description: What the lag is measured by, schema: {type: string, enum: [apply, write], default: apply}}
+        - {name: lag, in: query, description: 'Maximum replication lag, maximum_lag_on_failover by default', schema: {type: string}, example: 16MB}
+        - {name: mode, in: query, description: Whether replay lag or receive lag counts, schema: {type: string, enum: [apply, write], default: apply}}
       responses:
-        '200': {description: It is ready.}
-        '503': {description: It is not.}
+        '200': {description: Ready.}
+        '503': {description: Not ready.}
   /patroni:
     get:
       tags: [status]
-      summary: What the member says of itself, with the positions of this moment
+      summary: Status of this member, with its current LSNs
       responses:
         '200': {$ref: '#/components/responses/Status'}
   /metrics:
@@ -81,7 +81,7 @@ paths:
       tags: [status]
       summary: All members, as the DCS has them now
       parameters:
-        - {name: last, in: query, description: As the member last read them, allowEmptyValue: true, schema: {type: string}}
+        - {name: last, in: query, description: Use the last cached DCS state, allowEmptyValue: true, schema: {type: string}}
       responses:
         '200':
           description: The cluster.
@@ -90,19 +90,19 @@ paths:
   /history:
     get:
       tags: [status]
-      summary: How each timeline ended
+      summary: Timeline history
       responses:
         '200':
-          description: Timeline, position, reason, and where known the time and the new leader.
+          description: Timeline, LSN, reason, and if known the time and the new leader.
           content: {application/json: {schema: {type: array, items: {type: array, minItems: 3, maxItems: 5}}}}
         '503': {$ref: '#/components/responses/ErrorPage'}
   /decisions:
     get:
       tags: [status]
-      summary: What the agent decided lately, and why
+      summary: Recent decisions of the agent, with their reasons
       parameters:
         - {name: since, in: query, description: A time or a duration, schema: {type: string}, example: 2h}
-        - {name: last, in: query, description: The last cycle alone with all that it saw, allowEmptyValue: true, schema: {type: string}}
+        - {name: last, in: query, description: Only the last HA cycle with all its inputs, allowEmptyValue: true, schema: {type: string}}
       responses:
         '200':
           description: Newest last.
@@ -111,15 +111,15 @@ paths:
   /console:
     get:
       tags: [status]
-      summary: A page for people that shows the cluster
-      description: The page asks for more below this path; what it gets there is made for it alone and may change with it.
+      summary: The web console
+      description: The resources below this path are internal to the console and may change in any release.
       responses:
         '200': {description: The page., content: {text/html: {schema: {type: string}}}}
         '404': {$ref: '#/components/responses/Refusal'}
     post:
       tags: [server]
-      summary: Have this member look at the cluster or at all clusters, roll out, or pass an order to another one
-      description: Browsers let the console talk to nobody but the member that it comes from.
+      summary: Run doctor, list all clusters, control a rolling restart, or forward a request to another member
+      description: The console can send requests only to the member that serves it.
       security: [{basic: []}]
       requestBody:
         required: true
@@ -132,7 +132,7 @@ paths:
                 member: {type: string}
                 order: {type: string, enum: [examine, restart, forget restart, reload, reinitialize, clusters, plan rollout, run rollout, resume rollout, abort rollout]}
                 plan: {type: string, description: 'For run rollout: the answer to plan rollout.'}
-                options: {type: object, description: The body that the other member gets.}
+                options: {type: object, description: The request body to forward.}
             example: {member: pg-2, order: restart}
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -157,7 +157,7 @@ paths:
         '503': {$ref: '#/components/responses/ErrorPage'}
     patch:
       tags: [configuration]
-      summary: Change a part of it; null removes a key
+      summary: Change part of the dynamic configuration; null removes a key
       security: [{basic: []}]
       requestBody: {$ref: '#/components/requestBodies/Configuration'}
       responses:
@@ -172,7 +172,7 @@ paths:
         '503': {$ref: '#/components/responses/ErrorPage'}
     put:
       tags: [configuration]
-      summary: Replace it whole
+      summary: Replace the dynamic configuration
       security: [{basic: []}]
       requestBody: {$ref: '#/components/requestBodies/Configuration'}
       responses:
@@ -187,7 +187,7 @@ paths:
   /switchover:
     post:
       tags: [leadership]
-      summary: Have the leader hand over, now or at a given time
+      summary: Perform or schedule a switchover
       description: Answers when the new leader accepts writes, or three seconds after it got the leader key.
       security: [{basic: []}]
       requestBody:
@@ -200,7 +200,7 @@ paths:
               properties:
                 leader: {type: string}
                 candidate: {type: string, description: Any healthy member when absent}
-                scheduled_at: {type: string, description: A time with its zone, examples: ['2026-09-12T04:00+02:00', '12 Sep 2026 04:00 UTC']}
+                scheduled_at: {type: string, description: A timestamp with time zone, examples: ['2026-09-12T04:00+02:00', '12 Sep 2026 04:00 UTC']}
             example: {leader: pg-1, candidate: pg-2}
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -215,7 +215,7 @@ paths:
         '503': {$ref: '#/components/responses/Refusal'}
     delete:
       tags: [leadership]
-      summary: Forget a scheduled switchover
+      summary: Cancel a scheduled switchover
       security: [{basic: []}]
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -227,7 +227,7 @@ paths:
   /failover:
     post:
       tags: [leadership]
-      summary: Have a member take over although the cluster may not be healthy
+      summary: Manual failover, also in an unhealthy cluster
       security: [{basic: []}]
       requestBody:
         required: true
@@ -251,7 +251,7 @@ paths:
   /restart:
     post:
       tags: [server]
-      summary: Restart PostgreSQL here, now or at a given time, if the conditions hold
+      summary: Restart PostgreSQL on this member, now or at a given time, if the conditions hold
       security: [{basic: []}]
       requestBody:
         content:
@@ -262,9 +262,9 @@ paths:
               properties:
                 role: {type: string, enum: [primary, replica, standby_leader]}
                 postgres_version: {type: string, description: Only when the server is older}
-                restart_pending: {type: boolean, description: Only when a setting waits for it; the key alone counts}
+                restart_pending: {type: boolean, description: Only if a restart is pending; the value is ignored}
                 timeout: {type: [integer, string], description: 'Seconds, or with a unit'}
-                schedule: {type: string, description: A time with its zone}
+                schedule: {type: string, description: A timestamp with time zone}
             example: {role: primary}
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -279,7 +279,7 @@ paths:
         '503': {$ref: '#/components/responses/Refusal'}
     delete:
       tags: [server]
-      summary: Forget a scheduled restart
+      summary: Cancel a scheduled restart
       security: [{basic: []}]
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -289,7 +289,7 @@ paths:
   /reload:
     post:
       tags: [server]
-      summary: Read the configuration file again, as on SIGHUP
+      summary: Reload the configuration file, as on SIGHUP
       security: [{basic: []}]
       responses:
         '202': {$ref: '#/components/responses/Done'}
@@ -298,7 +298,7 @@ paths:
   /reinitialize:
     post:
       tags: [server]
-      summary: Throw this member's data away and copy them anew
+      summary: Reinitialize this replica by deleting its data directory and cloning it again
       security: [{basic: []}]
       requestBody:
         content:
@@ -306,9 +306,9 @@ paths:
             schema:
               type: object
               properties:
-                force: {type: boolean, description: Cancel another long action first}
-                from_leader: {type: boolean, description: Copy from the leader and nobody else}
-                keep_newer_data: {type: boolean, description: 'With force: throw nothing away that the leader does not have'}
+                force: {type: boolean, description: Cancel a running task first}
+                from_leader: {type: boolean, description: Clone only from the leader}
+                keep_newer_data: {type: boolean, description: 'With force: do not delete data that the leader does not have'}
             example: {from_leader: true}
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -320,7 +320,7 @@ paths:
   /password-check:
     post:
       tags: [server]
-      summary: Whether this member has a new password of a role, and its server, too
+      summary: Check whether this member and its PostgreSQL server have the new password of a role
       security: [{basic: []}]
       requestBody: {$ref: '#/components/requestBodies/NewPassword'}
       responses:
@@ -340,10 +340,10 @@ paths:
                       properties:
                         role: {type: string}
                         username: {type: string}
-                        password: {type: boolean, description: It is the one in use}
-                        next_password: {type: boolean, description: It is the next one; absent when there is none}
-                        at_server: {type: boolean, description: The server here has it}
-                        trouble: {type: string, description: Why the role does not get in somewhere}
+                        password: {type: boolean, description: It matches the configured password}
+                        next_password: {type: boolean, description: It matches next_password; absent if that is not set}
+                        at_server: {type: boolean, description: The local server has this password}
+                        trouble: {type: string, description: Why a login with this role fails}
         '400': {$ref: '#/components/responses/Refusal'}
         '401': {$ref: '#/components/responses/NotAuthenticated'}
         '403': {$ref: '#/components/responses/Refusal'}
@@ -352,7 +352,7 @@ paths:
   /password-change:
     post:
       tags: [server]
-      summary: Give a role its next password at the server, which must be the primary
+      summary: Set the password of a role to its next_password; only on the primary
       security: [{basic: []}]
       requestBody: {$ref: '#/components/requestBodies/NewPassword'}
       responses:
@@ -366,7 +366,7 @@ paths:
   /restore:
     post:
       tags: [server]
-      summary: Do the step of a restore that its record in the DCS asks for
+      summary: Run the restore step that is recorded in the DCS
       security: [{basic: []}]
       requestBody:
         required: true
@@ -377,14 +377,14 @@ paths:
               required: [order, ticket]
               properties:
                 order: {type: string, enum: [survey, check, restore, seal, set-aside, swap, finish, put-back, discard, remove]}
-                ticket: {type: string, description: 'The caller''s own, of 64 characters at the most; the same until the work has ended'}
+                ticket: {type: string, description: 'A request id of at most 64 characters; repeat it until the task has finished'}
             example: {order: survey, ticket: a1}
       responses:
         '200':
-          description: The work has ended, with a result or with a failure.
+          description: The task has finished, with a result or an error.
           content: {application/json: {schema: {type: object, properties: {result: {type: object, additionalProperties: {}}, failure: {type: string}}}}}
         '202':
-          description: It is under way; ask again.
+          description: In progress; repeat the request.
           content: {application/json: {schema: {type: object, properties: {progress: {type: object, additionalProperties: {}}}}}}
         '400': {$ref: '#/components/responses/Refusal'}
         '401': {$ref: '#/components/responses/NotAuthenticated'}
@@ -424,7 +424,7 @@ paths:
           description: The answer to plan or probe.
           content: {application/json: {schema: {type: object, properties: {text: {type: string}, steps: {type: array, items: {type: string}}, accessible: {type: array, items: {type: string}}}}}}
         '202':
-          description: The order is recorded, and the agents carry it out.
+          description: The request is recorded, and the agents carry it out.
           content: {application/json: {schema: {type: object, properties: {order: {type: string}}}}}
         '400': {$ref: '#/components/responses/Refusal'}
         '401': {$ref: '#/components/responses/NotAuthenticated'}
@@ -448,14 +448,14 @@ paths:
               properties:
                 target: {type: string}
                 timeline: {type: string}
-                ticket: {type: string, description: 'The caller''s own, of 64 characters at the most; the same until the work has ended'}
+                ticket: {type: string, description: 'A request id of at most 64 characters; repeat it until the task has finished'}
             example: {ticket: a1, target: latest}
       responses:
         '200':
-          description: The work has ended, with a result or with a failure.
+          description: The task has finished, with a result or an error.
           content: {application/json: {schema: {type: object, properties: {result: {type: object, additionalProperties: {}}, failure: {type: string}}}}}
         '202':
-          description: It is under way; ask again.
+          description: In progress; repeat the request.
           content: {application/json: {schema: {type: object, properties: {progress: {type: object, additionalProperties: {}}}}}}
         '400': {$ref: '#/components/responses/Refusal'}
         '401': {$ref: '#/components/responses/NotAuthenticated'}
@@ -466,7 +466,7 @@ paths:
   /restore-test:
     post:
       tags: [server]
-      summary: Restore the newest backup into a scratch folder, count what is in it, and remove it
+      summary: Test the newest base backup by restoring it into a temporary directory and counting its contents
       security: [{basic: []}]
       requestBody:
         required: true
@@ -476,14 +476,14 @@ paths:
               type: object
               required: [ticket]
               properties:
-                ticket: {type: string, description: 'The caller''s own, of 64 characters at the most; the same until the work has ended'}
+                ticket: {type: string, description: 'A request id of at most 64 characters; repeat it until the task has finished'}
             example: {ticket: a1}
       responses:
         '200':
-          description: The work has ended, with a result or with a failure.
+          description: The task has finished, with a result or an error.
           content: {application/json: {schema: {type: object, properties: {result: {type: object, additionalProperties: {}}, failure: {type: string}}}}}
         '202':
-          description: It is under way; ask again.
+          description: In progress; repeat the request.
           content: {application/json: {schema: {type: object, properties: {progress: {type: object, additionalProperties: {}}}}}}
         '400': {$ref: '#/components/responses/Refusal'}
         '401': {$ref: '#/components/responses/NotAuthenticated'}
@@ -494,7 +494,7 @@ paths:
   /failsafe:
     get:
       tags: [members]
-      summary: Whose consent the leader needs while the DCS is gone
+      summary: The members that the leader must reach in failsafe mode
       responses:
         '200':
           description: The api_url of each member by its name.
@@ -502,7 +502,7 @@ paths:
         '502': {$ref: '#/components/responses/ErrorPage'}
     post:
       tags: [members]
-      summary: A leader asks for this member's consent to lead on without the DCS
+      summary: Failsafe check from a leader that cannot reach the DCS
       security: [{basic: []}]
       requestBody:
         required: true
@@ -521,8 +521,8 @@ paths:
         '200':
           description: Accepted.
           headers:
-            lsn: {description: What this member has received or replayed, schema: {type: integer}}
-            failsafe-ttl: {description: For how many seconds it will not lead, schema: {type: integer}}
+            lsn: {description: The LSN that this member has received or replayed, schema: {type: integer}}
+            failsafe-ttl: {description: Seconds during which this member will not promote itself, schema: {type: integer}}
           content: {text/html: {schema: {type: string, const: Accepted}}}
         '400': {$ref: '#/components/responses/ErrorPage'}
         '401': {$ref: '#/components/responses/NotAuthenticated'}
@@ -534,8 +534,8 @@ paths:
   /pgbouncer:
     post:
       tags: [members]
-      summary: A new leader asks for the PgBouncer beside this member to be pointed to it
-      description: Where the leader is, and whether it leads, is read in the DCS. The pooler connects there when it is told to read its configuration.
+      summary: Point the PgBouncer of this member to the new leader
+      description: The leader and its address are verified in the DCS. PgBouncer connects there after its next RELOAD.
       security: [{basic: []}]
       requestBody:
         required: true
@@ -602,30 +602,30 @@ components:
         tags: [health]
         summary: Whether the member passes the check that its path names
         parameters:
-          - {name: lag, in: query, description: Largest lag of a replica, schema: {type: string}, example: 1MB}
+          - {name: lag, in: query, description: Maximum replication lag of a replica, schema: {type: string}, example: 1MB}
           - {name: replication_state, in: query, schema: {type: string, enum: [streaming, in archive recovery]}}
         responses:
           '200': {$ref: '#/components/responses/Status'}
           '503': {$ref: '#/components/responses/Status'}
       head:
         tags: [health]
-        summary: The same as a status line
+        summary: The same check without a response body
         responses:
           '200': {description: It passes.}
-          '503': {description: It does not.}
+          '503': {description: The check fails.}
       options:
         tags: [health]
-        summary: The same as a status line
+        summary: The same check without a response body
         responses:
           '200': {description: It passes.}
-          '503': {description: It does not.}
+          '503': {description: The check fails.}
     CitusEvent:
       post:
         tags: [members]
-        summary: The leader of a worker group tells the coordinator's what becomes of its primary
+        summary: The leader of a Citus worker group notifies the coordinator of a switchover or failover
         description: >-
-          Whoever leads the coordinator's group lets statements for that group wait, and answers `before_demote` when they do. Everybody else answers at once
-          and does nothing, and so it is with a sender who does not lead the group.
+          The coordinator's leader pauses statements for that group, and responds to `before_demote` once they are paused. Other members ignore
+          the request. A request from a member that is not the leader of its group is ignored too.
         security: [{basic: []}]
         requestBody:
           required: true
@@ -638,7 +638,7 @@ components:
                   group: {type: integer}
                   leader: {description: The sender, type: string}
                   timeout: {description: For how many seconds statements may wait for the next event, type: number}
-                  cooldown: {description: After how many seconds statements in the way are ended, type: number}
+                  cooldown: {description: Seconds after which blocking statements are terminated, type: number}
               example: {type: before_demote, group: 1, leader: worker-1-1, timeout: 30, cooldown: 10}
         responses:
           '200': {$ref: '#/components/responses/Done'}
@@ -672,13 +672,13 @@ components:
       description: The member.
       content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
     Configuration:
-      description: The whole configuration as it is now.
+      description: The complete current dynamic configuration.
       content: {application/json: {schema: {type: object}}}
     Done:
       description: One sentence.
       content: {text/html: {schema: {type: string}}}
     Refusal:
-      description: One sentence that says why not; a page when the body cannot be read.
+      description: The reason as plain text; an HTML page if the request body is malformed.
       content:
         text/html: {schema: {type: string}}
     NotAuthenticated:
@@ -687,7 +687,7 @@ components:
         WWW-Authenticate: {schema: {type: string}}
       content: {text/html: {schema: {type: string}}}
     ErrorPage:
-      description: A page with the code and its meaning.
+      description: An HTML page with the status code and its meaning.
       content: {text/html: {schema: {type: string}}}
   schemas:
     Status:
@@ -705,7 +705,7 @@ components:
           additionalProperties: false
           properties:
             location: {type: integer}
-            received_location: {type: integer, description: "Where the log of a standby ends, replayed or not"}
+            received_location: {type: integer, description: "The end of WAL on a standby, replayed or not"}
             replayed_location: {type: integer}
             replayed_timestamp: {type: [string, 'null']}
             paused: {type: boolean}
@@ -728,8 +728,8 @@ components:
         cluster_unlocked: {const: true}
         failsafe_mode_is_active: {const: true}
         watchdog_failed: {const: true}
-        logger_queue_size: {type: integer, description: Lines of the log that wait to be written; only when there are many}
-        logger_records_lost: {type: integer, description: Lines that found no place any more}
+        logger_queue_size: {type: integer, description: Queued agent log records; present only if there are many}
+        logger_records_lost: {type: integer, description: Log records dropped because the queue was full}
         dcs_last_seen: {type: integer, description: Seconds since 1970}
         tags: {type: object}
         database_system_identifier: {type: string}
@@ -748,7 +748,7 @@ components:
           description: The DCS has answered this member in every HA cycle within regent.crash_window. Absent otherwise
         renewal_delay:
           type: object
-          description: In GET /patroni only. How long a turn has taken at the worst from when it was due to the answer of the DCS, within the last day
+          description: In GET /patroni only. The longest delay in the last day between the scheduled start of an HA cycle and the response of the DCS
           required: [longest_ms, watched_s]
           properties:
             longest_ms: {type: integer}
@@ -772,17 +772,17 @@ components:
           properties:
             cause: {enum: [no_leader, dcs_unreachable, primary_unreachable, primary_stopped, not_promoted, disk_full, disk_hung, postmaster_hung, sync_standby, read_only, write_hold]}
             detail: {type: string}
-        stuck: {type: string, description: Why a standby does not get on}
+        stuck: {type: string, description: Why replication on this standby is stuck}
         problem: {type: string, description: What went wrong with the server or its settings}
-        progress: {type: object, description: Of a copy, a rewind or a recovery}
+        progress: {type: object, description: 'Progress of a clone, rewind or recovery'}
         patroni:
           type: object
           required: [version, scope, name]
           properties:
-            version: {type: string, description: Of Patroni whose behaviour the member has}
+            version: {type: string, description: The Patroni version that this member is compatible with}
             scope: {type: string}
             name: {type: string}
-            regent: {type: string, description: The version of Regent; members of Patroni have none}
+            regent: {type: string, description: The Regent version; absent on Patroni members}
     Cluster:
       type: object
       required: [members, scope]
@@ -826,7 +826,7 @@ components:
       properties:
         member: {type: string}
         scope: {type: string}
-        dropped: {type: integer, description: Cycles that came faster than they could be kept}
+        dropped: {type: integer, description: HA cycles dropped because the journal could not be written fast enough}
         decisions:
           type: array
           items:

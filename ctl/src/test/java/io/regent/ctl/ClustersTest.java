@@ -30,9 +30,9 @@ class ClustersTest {
                 | members       | m1     |       1 |           | warning  |
                 | demo          | pg-1   |       3 |        10 | well     |
                 +---------------+--------+---------+-----------+----------+
-                 shop: Writes are blocked (no_leader): no member holds the leader lease. A member takes over as soon as one may.
-                 wide, group 1: No agent of this cluster is heard of.
-                 members: There is no standby: nobody can take over when m1 fails.
+                 shop: Writes are blocked (no_leader): no member holds the leader lease. A standby is promoted as soon as one is eligible.
+                 wide, group 1: No member of this cluster is registered in the DCS.
+                 members: There is no standby: failover is impossible if m1 fails.
                 """);
         assertThat(cli.run("clusters", "-f", "json").output())
                 .startsWith("{\"clusters\": [{\"name\": \"shop\", \"members\": 1, \"troubles\": [{\"severity\": ")

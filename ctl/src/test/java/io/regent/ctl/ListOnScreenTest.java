@@ -47,7 +47,7 @@ class ListOnScreenTest {
                         " Scheduled restart of pg-2: 2030-01-01T10:00:00+00:00 if version < 15.4")
                 .endsWith(
                         " Settings wait for a restart of pg-1.",
-                        "   Next: Restart one after the other:",
+                        "   Next: Apply them with a rolling restart:",
                         "     regentctl rollout run demo");
     }
 
@@ -127,11 +127,11 @@ class ListOnScreenTest {
                    Next: See what the members decided, and why:
                      regentctl explain --cluster demo
                  WARNING: it's 3 is stuck: its log is gone
-                   Next: If the cause cannot be mended, have it copied anew:
+                   Next: If the cause cannot be fixed, reinitialize the replica:
                      regentctl reinit demo 'it'\\''s 3'
                  WARNING: Nothing is heard any more of the member with the slot pg_1: its agent
                    or its host is down.
-                   Next: Start its host or its agent; it joins by itself.
+                   Next: Start its host or its agent. The member rejoins automatically.
                 """);
     }
 
@@ -142,7 +142,7 @@ class ListOnScreenTest {
         cli.put("members/a", "{\"state\":\"running\",\"role\":\"primary\"}");
         cli.put("members/b", "{\"state\":\"running\",\"xlog_location\":67108864}");
 
-        assertThat(cli.run("list", "demo").output()).contains("No standby can take over when a fails.");
+        assertThat(cli.run("list", "demo").output()).contains("No standby is eligible for promotion if a fails.");
         assertThat(cli.put("config", "{\"maximum_lag_on_failover\":\"1GB\"}")
                         .run("list", "demo")
                         .linesBesideTables())

@@ -25,13 +25,13 @@ public record RestartConditions(
     /** Why the restart must not happen now, in words for the operator; empty when nothing speaks against it. */
     public Optional<String> unmetBy(ServerStatus server) {
         if (onlyIfPending && server.pendingRestart().isEmpty()) {
-            return Optional.of("no setting waits for a restart");
+            return Optional.of("no restart is pending");
         }
         if (role.filter(wanted -> !server.hasRole(wanted)).isPresent()) {
             return Optional.of("this node is " + server.role().word());
         }
         if (olderThan.isPresent() && server.facts().isEmpty()) {
-            return Optional.of("the version of the server is not known now");
+            return Optional.of("the PostgreSQL version is currently unknown");
         }
         return olderThan
                 .filter(limit -> server.facts().orElseThrow().version() >= limit.number())

@@ -203,7 +203,7 @@ public final class AlertDrill {
         assertThat(cluster.ctl("explain").orFail())
                 .as("what the alert sends people to works without the store")
                 .containsPattern(
-                        second + " lost the lead at [0-9: -]+ because the DCS did not answer for .+ s; nobody");
+                        second + " lost the lead at [0-9: -]+ because the DCS was unreachable for .+ s; nobody");
         cluster.etcd().resume();
         cluster.startAgents();
 

@@ -27,7 +27,7 @@ final class Explanations {
     static void assertSwitchover(ProcessCluster processCluster, Node from, Node to) {
         assertHeadline(
                 processCluster,
-                "%1$s handed over the lead at [0-9: -]+ because of a switchover from %1$s to %2$s; %2$s took over after .+ s\\."
+                "%1$s was demoted at [0-9: -]+ because of a switchover from %1$s to %2$s; %2$s took over after .+ s\\."
                         .formatted(from, to));
     }
 

@@ -71,7 +71,7 @@ public final class AccessControl {
                 : CommandSettings.changed(body, configuration)
                         .map(setting -> new Sentence(
                                 FORBIDDEN,
-                                "%s: can only be changed from the host of a member, or with the password of restapi.authentication, which is not set"
+                                "%s: can only be changed from a member's own host, because restapi.authentication is not set"
                                         .formatted(setting)));
     }
 
@@ -82,7 +82,7 @@ public final class AccessControl {
                 : Optional.of(
                         new Sentence(
                                 FORBIDDEN,
-                                "only answered on the host of the member, or with the password of restapi.authentication, which is not set"));
+                                "only allowed from the member's own host, because restapi.authentication is not set"));
     }
 
     /** Whoever came as far as this with a password that is asked for has it. */

@@ -69,7 +69,7 @@ final class AllowList {
         if (!usable) {
             LOG.warn(
                     "restapi.allowlist: '{}' is not allowed, it must be a host name, an address or a network such as"
-                            + " 10.0.0.0/8; it lets nobody in",
+                            + " 10.0.0.0/8; this entry matches no client",
                     entry);
         }
         return usable;

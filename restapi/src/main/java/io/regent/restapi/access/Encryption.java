@@ -1,5 +1,6 @@
 package io.regent.restapi.access;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.restapi.RestApiSettings.Tls;
 import io.regent.restapi.RestApiSettings.VerifyClient;
 import io.regent.transport.tls.Authorities;
@@ -49,8 +50,8 @@ public record Encryption(
         if (settings.verifyClient() != VerifyClient.NONE && settings.cafile().isEmpty()) {
             throw new InvalidTls(
                     "restapi.cafile",
-                    "must be given beside restapi.verify_client, the certificates of clients are"
-                            + " checked against it");
+                    "is required with restapi.verify_client: client certificates are"
+                            + " verified against it");
         }
         return new Encryption(
                 Identity.read(certificate, key, settings.keyfilePassword()),
@@ -79,7 +80,7 @@ public record Encryption(
             context.getServerSessionContext().setSessionCacheSize(SESSIONS_KEPT);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new InvalidTls("restapi.certfile", "the files cannot be used: " + e);
+            throw new InvalidTls("restapi.certfile", "cannot load the certificate and key: " + ErrorText.of(e));
         }
     }
 
@@ -91,7 +92,7 @@ public record Encryption(
                     .map(list -> CipherList.select("restapi.ciphers", list, available))
                     .orElse(available);
         } catch (GeneralSecurityException e) {
-            throw new InvalidTls("restapi.certfile", "Java has no TLS here: " + e);
+            throw new InvalidTls("restapi.certfile", "TLS is unavailable in this Java runtime: " + ErrorText.of(e));
         }
     }
 }

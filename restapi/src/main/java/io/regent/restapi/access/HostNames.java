@@ -57,7 +57,7 @@ final class HostNames {
         Thread.ofVirtual().name("restapi-resolver").start(() -> {
             Set<InetAddress> addresses = resolver.addresses(name);
             if (addresses.isEmpty()) {
-                LOG.warn("The host {} that may use the REST API is not known to the resolver", name);
+                LOG.warn("Cannot resolve the host name {} for the REST API allowlist", name);
             }
             var newest = new Found(addresses, Deadline.after(clock.nanos(), FRESH));
             found.merge(

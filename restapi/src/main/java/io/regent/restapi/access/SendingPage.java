@@ -31,7 +31,7 @@ public record SendingPage(Optional<String> site, Optional<String> origin, Option
                 ? Optional.empty()
                 : Optional.of(new Sentence(
                         FORBIDDEN,
-                        "A page of %s may not change anything here".formatted(origin.orElse("somebody else"))));
+                        "Cross-origin request from %s is not allowed".formatted(origin.orElse("another site"))));
     }
 
     /** As browsers read it: who lets every page in does not mean those that send a password. */

@@ -1,5 +1,6 @@
 package io.regent.restapi.client;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.transport.tls.Identity;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
@@ -40,7 +41,7 @@ public record ClientTls(
         try {
             return TlsContexts.client(own, !insecure, authorities.map(file -> new PemFile("ctl.cacert", file)));
         } catch (GeneralSecurityException | IOException e) {
-            throw new InvalidTls("ctl.certfile", "the files cannot be used: " + e);
+            throw new InvalidTls("ctl.certfile", "cannot load the certificate and key: " + ErrorText.of(e));
         }
     }
 

@@ -112,10 +112,10 @@ public final class MemberClient implements MemberApi {
 
     private static String cause(HttpFailure failure, Duration timeout) {
         if (failure.isTimeout()) {
-            return "no answer within " + seconds(timeout) + " seconds";
+            return "timed out after " + seconds(timeout) + " seconds";
         }
         return isOfUnknownAuthority(failure)
-                ? "its certificate is of no authority that is known here (ctl.cacert, restapi.cafile)"
+                ? "TLS verification failed: unknown certificate authority (check ctl.cacert or restapi.cafile)"
                 : String.valueOf(failure.getMessage());
     }
 

@@ -86,13 +86,13 @@ public sealed interface PeerStatus {
                         .map(document -> positions(document).isPresent()
                                 ? (PeerStatus) new Told(document)
                                 : new Silent(withoutServer(document)))
-                        .orElseGet(() -> new Silent("its answer is no JSON object"));
+                        .orElseGet(() -> new Silent("its response is not a JSON object"));
         };
     }
 
     /** A member of ours knows what is wrong, such as a full disk. */
     private static String withoutServer(Map<String, Object> document) {
-        String silence = "its PostgreSQL server does not run or does not answer";
+        String silence = "its PostgreSQL server is down or not responding";
         return document.get("problem") instanceof String problem ? silence + ": " + problem : silence;
     }
 

@@ -31,28 +31,28 @@ final class BackupMetrics {
         Optional<Catalogue> catalogue = backups.catalogue();
         text.gauge(
                 "regent_backup_newest_time_seconds",
-                "Epoch seconds at which the newest backup of the present history was finished, 0 if none is known.",
+                "Epoch timestamp when the newest base backup of the current timeline history finished, 0 if none is known.",
                 epoch(catalogue.flatMap(Catalogue::newest)));
         text.gauge(
                 "regent_backup_earliest_time_seconds",
-                "Epoch seconds from which on every moment can be restored, 0 if none is known.",
+                "Epoch timestamp of the earliest possible target for point-in-time recovery, 0 if none is known.",
                 epoch(catalogue.flatMap(Catalogue::backTo)));
         text.gauge(
                 "regent_backup_too_old",
-                "Value is 1 if the newest backup is older than backup.maximum_age, 0 otherwise.",
+                "Value is 1 if the newest base backup is older than backup.maximum_age, 0 otherwise.",
                 catalogue.filter(Catalogue::tooOld).isPresent());
         text.gauge(
                 "regent_backup_restore_impossible",
-                "Value is 1 if a restore to the present would not find what it needs, 0 otherwise.",
+                "Value is 1 if a base backup or WAL needed to restore the latest state is missing, 0 otherwise.",
                 catalogue.flatMap(Catalogue::lack).isPresent());
         text.gauge(
                 "regent_backup_failing",
-                "Value is 1 if the last backup failed or nobody can tell which backups there are, 0 otherwise.",
+                "Value is 1 if the last base backup failed or the backups cannot be listed, 0 otherwise.",
                 !backups.failures().isEmpty()
                         || catalogue.filter(known -> known.error().isEmpty()).isEmpty());
         text.gauge(
                 "regent_archive_stuck_since",
-                "Epoch seconds since the archive takes no segments of the primary, 0 while it does.",
+                "Epoch timestamp since when WAL archiving on the primary has been failing, 0 while it works.",
                 epoch(backups.archive().flatMap(BackupNote.Archiving::stuckSince)));
     }
 
@@ -60,17 +60,17 @@ final class BackupMetrics {
         Map<String, Object> progress = own.map(BackupNote::progress).orElse(Map.of());
         text.gauge(
                 "regent_backup_role",
-                "Value is 1 if this node looks after the backups, 0 otherwise.",
+                "Value is 1 if this node is responsible for base backups, 0 otherwise.",
                 own.filter(BackupNote::claims).isPresent());
         text.gauge(
-                "regent_backup_running", "Value is 1 if this node takes a backup, 0 otherwise.", !progress.isEmpty());
+                "regent_backup_running", "Value is 1 if this node is taking a base backup, 0 otherwise.", !progress.isEmpty());
         text.gauge(
                 "regent_backup_bytes",
-                "How many bytes of that backup are done, 0 if unknown.",
+                "Bytes copied by the running base backup, 0 if unknown.",
                 number(progress, "bytes"));
         text.gauge(
                 "regent_backup_total_bytes",
-                "How many bytes that backup has in all, 0 if unknown.",
+                "Total size in bytes of the running base backup, 0 if unknown.",
                 number(progress, "total_bytes"));
     }
 

@@ -246,16 +246,16 @@ public final class Metrics {
         }
         text.counters(
                 "regent_takeovers_total",
-                "How often this node took over from another leader since its agent started: switchover (the leader handed over),"
-                        + " failover (it was lost), forced (by an operator).",
+                "Times this node replaced another leader since its agent started: switchover (planned),"
+                        + " failover (the leader failed), forced (manual failover).",
                 counted);
         text.gauge(
                 "regent_takeover_without_writes_seconds",
-                "How long nobody could write when this node took over last, 0 if it has not.",
+                "Seconds without a writable primary before the last promotion of this node, 0 if there was none.",
                 takeovers.withoutWrites().orElse(Duration.ZERO));
         text.gauge(
                 "regent_last_promotion_time_seconds",
-                "Epoch seconds since the last promotion in this cluster, 0 if there is none on record.",
+                "Epoch timestamp of the last promotion in this cluster, 0 if none is recorded.",
                 epoch(lastPromotion()));
     }
 
@@ -268,14 +268,14 @@ public final class Metrics {
     }
 
     private void agent(AgentFacts agent) {
-        text.gauge("process_start_time_seconds", "Epoch seconds since the agent started.", epoch(agent.startedAt()));
+        text.gauge("process_start_time_seconds", "Epoch timestamp when the agent started.", epoch(agent.startedAt()));
         text.gauge(
                 "regent_certificate_end_time_seconds",
-                "Epoch seconds at which the certificate of the REST API ends, 0 without TLS.",
+                "Epoch timestamp when the REST API certificate expires, 0 without TLS.",
                 agent.certificateEnds().map(Metrics::epoch).orElse("0"));
         text.gauge(
                 "regent_watchdog_missing",
-                "Value is 1 if a watchdog is wanted and cannot be used, 0 otherwise.",
+                "Value is 1 if a watchdog is configured but unusable, 0 otherwise.",
                 status.safeguards().watchdog() != Watchdog.IN_ORDER);
     }
 
@@ -288,7 +288,7 @@ public final class Metrics {
                                 slot.name(), oldest.bytesBehind(known.position().lsn())))));
         text.gauges(
                 "regent_slot_retained_bytes",
-                "How much of the log each replication slot of this node keeps from being removed.",
+                "Bytes of WAL retained by each replication slot on this node.",
                 "slot",
                 retained);
     }
@@ -299,7 +299,7 @@ public final class Metrics {
                         history.secondsBehind(progress.replayed(), status.dcs().lastContact()))
                 .ifPresent(behind -> behind.ifPresent(seconds -> text.gauge(
                         "regent_lag_seconds",
-                        "Seconds since this standby had all that the leader had, 0 when it has it now.",
+                        "Replication lag of this standby in seconds, 0 if it has caught up with the leader.",
                         seconds)));
     }
 
@@ -307,7 +307,7 @@ public final class Metrics {
     private void archive() {
         text.gauge(
                 "regent_archive_failing",
-                "Value is 1 if the log of this node could not be archived when that was last tried, 0 otherwise.",
+                "Value is 1 if the last WAL archiving attempt on this node failed, 0 otherwise.",
                 facts.filter(ServerFacts::archiveFails).isPresent());
     }
 
@@ -320,7 +320,7 @@ public final class Metrics {
                 queue.map(SyncFacts.Queue::sessions).orElse(0));
         text.gauge(
                 "regent_waiting_commits_since",
-                "Epoch seconds since the first of these commits waits, 0 if none does.",
+                "Epoch timestamp since when the oldest commit has been waiting for synchronous standbys, 0 if none is waiting.",
                 epoch(queue.map(SyncFacts.Queue::since)));
     }
 
@@ -363,20 +363,20 @@ public final class Metrics {
         }
         text.gauges(
                 "regent_volume_free_bytes", "Free space on the volumes for data, WAL and tablespaces.", "volume", free);
-        text.gauges("regent_volume_size_bytes", "Size of these volumes.", "volume", size);
+        text.gauges("regent_volume_size_bytes", "Size of the volumes for data, WAL and tablespaces.", "volume", size);
         text.gauges(
                 "regent_volume_full_in_seconds",
                 "Time until a volume is full at the rate of the last 15 minutes; no sample while its free space does not shrink.",
                 "volume",
                 fullIn);
         text.gauges("regent_volume_free_inodes", "Free inodes on the volumes that count them.", "volume", freeInodes);
-        text.gauges("regent_volume_inodes", "All inodes of these volumes.", "volume", inodes);
+        text.gauges("regent_volume_inodes", "Total inodes on the volumes that count them.", "volume", inodes);
     }
 
     private void addresses(Map<String, String> held) {
         var samples = new LinkedHashMap<Map<String, String>, Long>();
         held.forEach((address, role) -> samples.put(new TreeMap<>(Map.of("address", address, "role", role)), 1L));
-        text.gauges("regent_vip_info", "The addresses for clients that this host has: leader or replica.", samples);
+        text.gauges("regent_vip_info", "Virtual IPs assigned to this host: leader or replica.", samples);
     }
 
     private void addressProblem() {
@@ -398,7 +398,7 @@ public final class Metrics {
                 .filter(member -> member.pgbouncer().isPresent())
                 .ifPresent(member -> text.gauge(
                         "regent_pgbouncer_problem",
-                        "Value is 1 if a PgBouncer that this node looks after is unreachable or does not lead to the primary, 0 otherwise.",
+                        "Value is 1 if a PgBouncer managed by this node is unreachable or does not point to the primary, 0 otherwise.",
                         member.pgbouncerProblem().isPresent()));
     }
 
@@ -407,39 +407,39 @@ public final class Metrics {
         Optional<Amount> amount = status.progress().flatMap(WorkProgress::amount);
         text.gauge(
                 "regent_stuck",
-                "Value is 1 if this standby does not get on by itself, 0 otherwise.",
+                "Value is 1 if replication on this standby is stuck and needs intervention, 0 otherwise.",
                 status.stuck().isPresent());
         text.info(
                 "regent_work_info",
-                "The work that keeps PostgreSQL away: clone, rewind or recovery.",
+                "The running task during which PostgreSQL is unavailable: clone, rewind or recovery.",
                 "work",
                 status.progress().map(progress -> progress.work().word()));
         text.gauge(
                 "regent_work_bytes",
-                "How many bytes of that work are done, 0 if unknown.",
+                "Bytes processed by the running clone, rewind or recovery, 0 if unknown.",
                 amount.map(Amount::bytes).orElse(0L));
         text.gauge(
                 "regent_work_total_bytes",
-                "How many bytes that work has in all, 0 if unknown.",
+                "Total bytes of the running clone, rewind or recovery, 0 if unknown.",
                 amount.map(Amount::totalBytes).orElse(OptionalLong.empty()).orElse(0));
         text.gauge(
                 "regent_work_bytes_per_second",
-                "How fast that work is.",
+                "Throughput of the running clone, rewind or recovery.",
                 amount.map(Amount::bytesPerSecond).orElse(0L));
     }
 
     private void decisions(DecisionTrail decisions, long dropped) {
         text.counters(
                 "regent_decisions_total",
-                "How often each rule of the decision table spoke since the start.",
+                "Times each decision rule has applied since the agent started.",
                 labelled(decisions.spoken()));
         text.gauges(
                 "regent_last_decision_info",
-                "The rule that ended the last turn of the loop.",
+                "The decision rule that ended the last HA cycle.",
                 labelled(decisions.lastRule().map(rule -> Map.of(rule, 1L)).orElse(Map.of())));
         text.counter(
                 "regent_journal_dropped_total",
-                "Decisions that were not recorded, because they came faster than they could be kept.",
+                "Decisions dropped because the journal could not be written fast enough.",
                 dropped);
     }
 
@@ -481,15 +481,15 @@ public final class Metrics {
         Heartbeat heartbeat = status.heartbeat();
         text.gauge(
                 "regent_leader",
-                "Value is 1 if this node holds a lease that is still valid, 0 otherwise.",
+                "Value is 1 if this node holds a valid leader lease, 0 otherwise.",
                 heartbeat.leadsAt(nowNanos));
         text.gauge(
                 "regent_lease_remaining_seconds",
-                "Seconds until the lease of this node ends unless it is renewed, 0 if it holds none.",
+                "Seconds until the leader lease of this node expires unless it is renewed, 0 if it holds none.",
                 heartbeat.leaderUntil().map(until -> until.leftAt(nowNanos)).orElse(Duration.ZERO));
         text.gauge(
                 "regent_heartbeat_remaining_seconds",
-                "Seconds until /liveness fails unless the loop runs again, 0 if it fails already.",
+                "Seconds until /liveness fails unless another HA cycle runs, 0 if it already fails.",
                 heartbeat.aliveUntil().leftAt(nowNanos));
         return text.toString();
     }

@@ -97,7 +97,7 @@ public final class ClusterEvents {
 
     private static String cause(RestAnswer answer) {
         return switch (answer) {
-            case RestAnswer.Replied _ -> "it has no console, or it is off";
+            case RestAnswer.Replied _ -> "its console is disabled, or it runs Patroni";
             case RestAnswer.Unreachable(String cause) -> cause;
             case RestAnswer.Unanswered(String cause) -> cause;
         };

@@ -32,7 +32,7 @@ public final class ConfigOperation {
         return cluster.config()
                 .map(config -> config.value()
                         .excess()
-                        .<ApiReply>map(reason -> new Sentence(502, "The configuration is not read: " + reason))
+                        .<ApiReply>map(reason -> new Sentence(502, "Cannot read the dynamic configuration: " + reason))
                         .orElseGet(() -> new Document(200, config.value().document())))
                 .orElseGet(() -> new ErrorPage(502));
     }

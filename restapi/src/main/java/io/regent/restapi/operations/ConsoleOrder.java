@@ -83,7 +83,7 @@ public final class ConsoleOrder {
                         name,
                         operations.send(
                                 MemberRequest.to(method, address, endpoint).with(options(body)), PATIENCE)))
-                .orElseGet(() -> new Sentence(404, "member: '%s' is not known here".formatted(name)));
+                .orElseGet(() -> new Sentence(404, "member: '%s' is not a member of this cluster".formatted(name)));
     }
 
     private static Map<String, Object> options(Map<String, Object> body) {
@@ -98,12 +98,12 @@ public final class ConsoleOrder {
         return switch (answer) {
             case RestAnswer.Replied(int code, String _, var _)
             when code == UNAUTHORIZED ->
-                new Sentence(502, name + " does not take the credentials that this member has (ctl.authentication)");
+                new Sentence(502, name + " rejected the credentials of this member. Check ctl.authentication");
             case RestAnswer.Replied(int code, String text, Optional<String> reason) -> new Sentence(code, text, reason);
             case RestAnswer.Unreachable(String cause) ->
-                new Sentence(502, "%s cannot be reached, nothing was done: %s".formatted(name, cause));
+                new Sentence(502, "%s is unreachable, nothing was done: %s".formatted(name, cause));
             case RestAnswer.Unanswered(String cause) ->
-                new Sentence(504, "%s has not answered, it may still do it: %s".formatted(name, cause));
+                new Sentence(504, "%s did not respond, but may still carry out the request: %s".formatted(name, cause));
         };
     }
 

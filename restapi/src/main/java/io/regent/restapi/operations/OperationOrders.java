@@ -25,14 +25,14 @@ public record OperationOrders(Operations operations) {
     /** Starts the plan whose text the body has. */
     ApiReply startRollout(Map<String, Object> body) {
         if (!(body.get("plan") instanceof String shown)) {
-            return new ApiReply.Sentence(400, "plan: is missing, it must be the answer to the order plan rollout");
+            return new ApiReply.Sentence(400, "plan: is missing, it must be the response to the order 'plan rollout'");
         }
         OperationAnswer answer = operations.operate(Map.of("operation", "rollout", "order", "plan"));
         if (!(answer instanceof OperationAnswer.Plan plan)) {
             return asText(answer);
         }
         if (!plan.text().equals(shown)) {
-            return new ApiReply.Sentence(409, "the plan has changed meanwhile, look at it again");
+            return new ApiReply.Sentence(409, "the plan has changed in the meantime, review it again");
         }
         return asText(
                 plan.steps().isEmpty()
@@ -45,7 +45,7 @@ public record OperationOrders(Operations operations) {
             case OperationAnswer.Plan plan -> new ApiReply.Sentence(200, plan.text());
             case OperationAnswer.Rejected rejected -> new ApiReply.Sentence(503, rejected.reason());
             case OperationAnswer.Accepted _, OperationAnswer.Accessible _ ->
-                new ApiReply.Sentence(200, "The agents carry out the order.");
+                new ApiReply.Sentence(200, "Request accepted. The agents carry it out.");
         };
     }
 }

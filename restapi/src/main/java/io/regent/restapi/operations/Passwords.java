@@ -46,7 +46,7 @@ public final class Passwords {
             case Outcome.Failed(String reason) -> refused(reason);
             case Outcome.Impossible(String reason) -> refused(reason);
             case Outcome.NotReady(String reason) -> refused(reason);
-            case Outcome.StillUnderWay _, Outcome.Cancelled _ -> refused("the server did not answer in time");
+            case Outcome.StillUnderWay _, Outcome.Cancelled _ -> refused("the request to PostgreSQL timed out");
         });
     }
 
@@ -63,7 +63,7 @@ public final class Passwords {
         }
         return wanted.map(verifier -> action.apply(role.get(), verifier))
                 .orElseGet(() ->
-                        new Sentence(400, BODY.formatted("verifier", "one of SCRAM-SHA-256 with 4096 iterations")));
+                        new Sentence(400, BODY.formatted("verifier", "a SCRAM-SHA-256 verifier with 4096 iterations")));
     }
 
     private static Map<String, Object> document(RolePassword of) {

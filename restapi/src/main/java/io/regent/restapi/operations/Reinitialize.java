@@ -24,7 +24,7 @@ public final class Reinitialize {
     /** Begins to clone again. The key {@code from-leader} of the documentation counts like {@code from_leader}. */
     public ApiReply reinitialize(Map<String, Object> body) {
         if (operations.readCluster() instanceof Unreachable) {
-            return new Sentence(503, "the DCS does not answer");
+            return new Sentence(503, "the DCS is unreachable");
         }
         var request = new ReinitializeRequest(
                 BooleanText.isOn(body.get("force")),

@@ -37,7 +37,7 @@ public final class Restart {
     /** Restarts now or keeps the restart for later. */
     public ApiReply restart(Map<String, Object> body) {
         return switch (operations.readCluster()) {
-            case Unreachable _ -> new Sentence(503, "the DCS does not answer");
+            case Unreachable _ -> new Sentence(503, "the DCS is unreachable");
             case Seen(Cluster cluster) -> {
                 var pause = ClusterModes.of(cluster).paused() ? PauseState.PAUSED : PauseState.ACTIVE;
                 yield switch (RestartBody.read(body, pause, time.instant())) {

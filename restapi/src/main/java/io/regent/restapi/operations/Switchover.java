@@ -90,8 +90,8 @@ public final class Switchover {
     private static ApiReply deleted(WriteAnswer answer) {
         return switch (answer) {
             case WriteAnswer.Done _ -> new Sentence(200, "scheduled switchover deleted");
-            case WriteAnswer.Conflict _ -> new Sentence(409, "the scheduled switchover was changed meanwhile");
-            case WriteAnswer.Rejected(String cause) -> new Sentence(503, "the DCS takes no writes: " + cause);
+            case WriteAnswer.Conflict _ -> new Sentence(409, "the scheduled switchover was changed concurrently");
+            case WriteAnswer.Rejected(String cause) -> new Sentence(503, "cannot write to the DCS: " + cause);
             case WriteAnswer.Unreachable _ -> dcsSilent();
         };
     }
@@ -134,7 +134,7 @@ public final class Switchover {
                 ? operations
                         .objectionOfPoolers()
                         .map(why ->
-                                new Sentence(412, "switchover is not possible: a pooler does not answer").because(why))
+                                new Sentence(412, "switchover is not possible: a PgBouncer is unreachable").because(why))
                 : Optional.empty();
     }
 
@@ -262,6 +262,6 @@ public final class Switchover {
     }
 
     private static Sentence dcsSilent() {
-        return new Sentence(503, "the DCS does not answer");
+        return new Sentence(503, "the DCS is unreachable");
     }
 }

@@ -51,14 +51,14 @@ final class Certificates {
     private synchronized void take(Optional<Tls> asked, Optional<Encryption> read) {
         if (asked.equals(settings) && !read.equals(inForce)) {
             use(asked, read);
-            LOG.info("The REST API uses the certificate that was changed on disk");
+            LOG.info("Reloaded the REST API certificate, which has changed on disk");
         }
     }
 
     /** Tells a fault once. */
     private synchronized void keep(String reason) {
         if (!reason.equals(fault)) {
-            LOG.error("The REST API goes on with the certificate that it has: {}", reason);
+            LOG.error("Cannot reload the REST API certificate, keeping the current one: {}", reason);
             fault = reason;
         }
     }

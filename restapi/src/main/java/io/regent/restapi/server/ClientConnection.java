@@ -117,7 +117,7 @@ final class ClientConnection extends AbstractStreamSourceConduit<WithoutHost> {
         takenForHead.addAndGet(count);
         if (freeForHeads.addAndGet(-count) < 0) {
             releaseHead();
-            throw new IOException("the heads of other requests take all the memory that there is for them");
+            throw new IOException("the memory limit for request headers is reached");
         }
     }
 
@@ -147,7 +147,7 @@ final class ClientConnection extends AbstractStreamSourceConduit<WithoutHost> {
         try {
             connection.getIoThread().execute(() -> IoUtils.safeClose(connection));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The server is being closed", e);
+            LOG.debug("The REST API is shutting down", e);
         }
     }
 }

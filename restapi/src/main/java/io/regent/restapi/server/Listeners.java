@@ -184,7 +184,7 @@ final class Listeners implements AutoCloseable {
         }
         var resolved = new InetSocketAddress(address.host(), address.port());
         if (resolved.isUnresolved()) {
-            throw new UnknownHostException("the host is not known");
+            throw new UnknownHostException("cannot resolve the host name");
         }
         return resolved;
     }

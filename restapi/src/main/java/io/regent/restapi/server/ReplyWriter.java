@@ -221,14 +221,14 @@ record ReplyWriter(HttpServerExchange exchange, RestApiSettings settings, Reques
 
     private static String explanation(int code, String method) {
         return switch (code) {
-            case 400 -> "The body must be a JSON object that is not empty";
-            case 409 -> "The value was changed by somebody else meanwhile";
+            case 400 -> "The body must be a non-empty JSON object";
+            case 409 -> "The value was changed concurrently, try again";
             case 411 -> "A body with a Content-Length is required";
             case 413 -> "The body is larger than %d bytes".formatted(RequestBody.LARGEST);
-            case 500 -> "The request failed, the log of the server says why";
+            case 500 -> "The request failed, see the agent log";
             case 501 -> "Unsupported method ('%s'). Server does not support this operation".formatted(method);
-            case 502 -> "There is no such value, or it could not be written";
-            case 503 -> "The DCS does not answer, or there is no value to change";
+            case 502 -> "The key does not exist in the DCS, or could not be written";
+            case 503 -> "The DCS is unreachable, or the key to change does not exist";
             default -> StatusCodes.getReason(code);
         };
     }
@@ -254,7 +254,7 @@ record ReplyWriter(HttpServerExchange exchange, RestApiSettings settings, Reques
             sink.terminateWrites();
             sink.flush();
         } catch (IOException e) {
-            LOG.debug("the client went away before the answer", e);
+            LOG.debug("The client disconnected before the response", e);
         } finally {
             IoUtils.safeClose(connection);
         }

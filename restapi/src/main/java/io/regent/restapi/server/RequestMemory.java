@@ -14,7 +14,7 @@ final class RequestMemory {
 
     /** To a request for which nothing is left. */
     static final ApiReply REFUSAL =
-            new Sentence(503, "Other requests take all the memory that there is for them, try again later");
+            new Sentence(503, "The memory limit for concurrent requests is reached, try again later");
 
     private final AttachmentKey<Share> ofRequest = AttachmentKey.create(Share.class);
     private final AtomicLong free;

@@ -38,7 +38,7 @@ final class Router implements HttpHandler, AutoCloseable {
     private static final ExchangeAttribute LATENCY = new ResponseTimeAttribute(TimeUnit.MILLISECONDS);
 
     private static final Sentence CONSOLE_IS_OFF =
-            new Sentence(404, "The console of this member is off (restapi.console).");
+            new Sentence(404, "The console is disabled on this member (restapi.console).");
 
     private static final int SERVER_ERROR = 500;
     private static final int NOT_IMPLEMENTED = 501;
@@ -76,11 +76,11 @@ final class Router implements HttpHandler, AutoCloseable {
         try {
             handler.handleRequest(exchange);
         } catch (RejectedExecutionException e) {
-            LOG.debug("The server is being closed", e);
+            LOG.debug("The REST API is shutting down", e);
             IoUtils.safeClose(exchange.getConnection());
         } catch (RuntimeException e) {
             if (!exchange.getConnection().isOpen()) {
-                LOG.debug("The connection was closed before the answer", e);
+                LOG.debug("The connection was closed before the response", e);
                 return;
             }
             LOG.warn("{} {} failed", exchange.getRequestMethod(), exchange.getRequestPath(), e);

@@ -125,19 +125,19 @@ public final class ConsoleDocument {
         if (status.dcs().viewAt(nowNanos).isPresent()) {
             return Optional.empty();
         }
-        String silent = "The store of the cluster (DCS) does not answer %s. "
+        String silent = "The DCS is unreachable from %s. "
                 .formatted(status.node().name());
-        var next = new Next("Look at the servers of the store, and at the network between.");
+        var next = new Next("Check the DCS servers and the network to them.");
         return Optional.of(
                 status.safeguards().failsafeActiveAt(nowNanos)
                         ? new Trouble(
                                 Severity.WARNING,
-                                silent + "The primary goes on, because all members agree (failsafe mode).",
+                                silent + "Failsafe mode keeps the primary writable while it reaches all members.",
                                 next)
                         : new Trouble(
                                 Severity.CRITICAL,
                                 silent
-                                        + "A primary that cannot reach it either takes no writes until it answers again.",
+                                        + "If the primary has lost the DCS too, it is read-only until the DCS is back.",
                                 next));
     }
 
@@ -179,7 +179,7 @@ public final class ConsoleDocument {
                         .map(HostPort::text)
                         .toList())
                 .orElse(List.of());
-        return hosts.isEmpty() ? "an archive" : String.join(", ", hosts);
+        return hosts.isEmpty() ? "a WAL archive" : String.join(", ", hosts);
     }
 
     private static Map<String, @Nullable Object> member(

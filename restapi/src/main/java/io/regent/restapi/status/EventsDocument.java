@@ -23,23 +23,23 @@ public final class EventsDocument {
 
     /** What a member does, by the name of the action that ended the cycle. */
     private static final Map<String, String> NEWS = Map.ofEntries(
-            Map.entry("Promote", "takes over as the leader"),
-            Map.entry("Demote", "stops taking writes"),
-            Map.entry("ReleaseLease", "gives up the lead"),
-            Map.entry("Bootstrap", "creates the cluster"),
-            Map.entry("AbandonBootstrap", "cannot create the cluster"),
-            Map.entry("Clone", "copies the data of another member"),
-            Map.entry("CloneWithoutLeader", "copies the data from a backup"),
+            Map.entry("Promote", "is promoted to leader"),
+            Map.entry("Demote", "is demoted"),
+            Map.entry("ReleaseLease", "releases the leader lease"),
+            Map.entry("Bootstrap", "bootstraps the cluster"),
+            Map.entry("AbandonBootstrap", "fails to bootstrap the cluster"),
+            Map.entry("Clone", "is cloned from another member"),
+            Map.entry("CloneWithoutLeader", "is cloned from a base backup"),
             Map.entry("StartPrimary", "starts PostgreSQL as the primary"),
             Map.entry("StartStandby", "starts PostgreSQL as a standby"),
-            Map.entry("Follow", "follows another server"),
-            Map.entry("CancelWork", "breaks off what it was doing"),
-            Map.entry("Rewind", "takes back what only it has (pg_rewind)"),
-            Map.entry("RecoverCrash", "repairs its data after a crash"),
+            Map.entry("Follow", "changes its upstream server"),
+            Map.entry("CancelWork", "cancels its running task"),
+            Map.entry("Rewind", "runs pg_rewind"),
+            Map.entry("RecoverCrash", "runs crash recovery"),
             Map.entry("Restart", "restarts PostgreSQL on request"),
-            Map.entry("RestartStandby", "restarts PostgreSQL so that it streams again"),
-            Map.entry("RefuseRequest", "refuses what it was asked for"),
-            Map.entry("Exit", "ends its agent"));
+            Map.entry("RestartStandby", "restarts PostgreSQL to resume streaming"),
+            Map.entry("RefuseRequest", "rejects a request"),
+            Map.entry("Exit", "stops its agent"));
 
     /** Nothing happens in these, and why nothing happens is news only while something should. */
     private static final Set<String> QUIET = Set.of("Wait", "LookAgain", "StandBack", "CopySlots", "FinishStop");
@@ -76,11 +76,11 @@ public final class EventsDocument {
         String action = String.valueOf(entry.document().get("action"));
         Map<?, ?> facts = facts(entry);
         return Optional.ofNullable(NEWS.get(action))
-                .or(() -> facts.containsKey("dcs") ? Optional.of("cannot reach the store (DCS)") : Optional.empty())
+                .or(() -> facts.containsKey("dcs") ? Optional.of("cannot reach the DCS") : Optional.empty())
                 .or(() -> "nobody".equals(facts.get("leader"))
                                 && QUIET.contains(action)
                                 && !findings(entry).isEmpty()
-                        ? Optional.of("does not take over yet")
+                        ? Optional.of("is not promoted yet")
                         : Optional.empty());
     }
 
@@ -112,7 +112,7 @@ public final class EventsDocument {
         Map<?, ?> facts = facts(entry);
         return Stream.of(
                         Stream.ofNullable(entry.document().get("decision")).map(Object::toString),
-                        Stream.ofNullable(facts.get("request")).map(request -> "asked for: " + request),
+                        Stream.ofNullable(facts.get("request")).map(request -> "requested: " + request),
                         findings(entry).stream())
                 .flatMap(reasons -> reasons)
                 .limit(MOST_REASONS)

@@ -15,7 +15,7 @@ public final class Since {
 
     /** What is allowed, for the operator. */
     public static final String ALLOWED =
-            "it must be a date or a time like 2026-03-01T12:00:00Z, or a span like 90s, 15m, 2h or 1d";
+            "it must be a date or a time like 2026-03-01T12:00:00Z, or a duration like 90s, 15m, 2h or 1d";
 
     private static final Pattern SPAN = Pattern.compile("([0-9]{1,6})\\s*(s|m|min|h|d)");
     private static final Map<String, Duration> UNITS = Map.of(

@@ -17,18 +17,18 @@ public record Advice(String scope, Optional<Integer> group) {
 
     Next explain(MemberName member) {
         return new Next(
-                "Mend the cause on its host. What it tries meanwhile:",
+                "Fix the cause on that host. To see what its agent is doing:",
                 "regentctl explain %s --last --cluster %s".formatted(quoted(member.value()), quoted(scope)));
     }
 
     Next reinitialize(MemberName member) {
         return new Next(
-                "If the cause cannot be mended, have it copied anew:",
+                "If the cause cannot be fixed, reinitialize the replica:",
                 command("reinit") + " " + quoted(member.value()));
     }
 
     Next doctor() {
-        return new Next("See what mends it:", "regentctl doctor " + quoted(scope));
+        return new Next("Find the cause and the fix:", "regentctl doctor " + quoted(scope));
     }
 
     Next resume() {
@@ -37,7 +37,7 @@ public record Advice(String scope, Optional<Integer> group) {
 
     Next synchronousStandby() {
         return new Next(
-                "Bring a standby back, or do without, so that a failover may lose commits:",
+                "Bring a standby back, or turn off synchronous mode (a failover may then lose commits):",
                 command("edit-config") + " -s synchronous_mode=false");
     }
 
@@ -60,11 +60,11 @@ public record Advice(String scope, Optional<Integer> group) {
     }
 
     Next stoppedRollout() {
-        return new Next("Mend the cause and go on with it, or abort it:", command("rollout resume"));
+        return new Next("Fix the cause, then resume the rolling restart (or abort it):", command("rollout resume"));
     }
 
     Next restore() {
-        return new Next("Ask who has begun it. How to go on with it, or give it up:", command("restore"));
+        return new Next("Check with whoever started the restore. To see how to continue or abort it:", command("restore"));
     }
 
     /** For a rolling restart in progress. */
@@ -74,7 +74,7 @@ public record Advice(String scope, Optional<Integer> group) {
 
     /** For settings that wait for restarts. */
     public Next rollout() {
-        return new Next("Restart one after the other:", command("rollout run"));
+        return new Next("Apply them with a rolling restart:", command("rollout run"));
     }
 
     private String command(String name) {

@@ -101,12 +101,12 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
                 return reports.stream()
                         .filter(report -> !report.isCutOff())
                         .findFirst()
-                        .map(report -> new Headline("Nobody has led since at least ", report.first(), ".", false));
+                        .map(report -> new Headline("The cluster has had no leader since at least ", report.first(), ".", false));
             }
             Term now = term.get();
-            return Optional.of(loss.map(lost -> told(lost, "nobody has taken over"))
+            return Optional.of(loss.map(lost -> told(lost, "no member has been promoted"))
                     .or(() -> now.after().map(lost -> told(lost, takeover(lost, now))))
-                    .orElseGet(() -> new Headline(now.leader() + " has led since at least ", now.since(), ".", false)));
+                    .orElseGet(() -> new Headline(now.leader() + " has been the leader since at least ", now.since(), ".", false)));
         }
 
         private static Headline told(LeadLoss lost, String then) {
@@ -129,11 +129,11 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
                     .map(LeadReport::first)
                     .findFirst();
             if (ready.isEmpty() && own.stream().anyMatch(LeadReport::promotes)) {
-                return now.leader() + " is taking over";
+                return now.leader() + " is being promoted";
             }
             return "%s after %s"
                     .formatted(
-                            now.leader().equals(lost.member()) ? "it took it back" : now.leader() + " took over",
+                            now.leader().equals(lost.member()) ? "it became the leader again" : now.leader() + " became the leader",
                             span(Duration.between(lost.at(), ready.orElse(now.since()))));
         }
     }

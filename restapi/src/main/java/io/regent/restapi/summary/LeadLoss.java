@@ -14,18 +14,18 @@ import java.util.Optional;
  */
 public record LeadLoss(String member, String how, Instant at, String why) {
 
-    private static final String LOST = "lost the lead";
-    private static final String GAVE_UP = "gave up the lead";
-    private static final String HANDED_OVER = "handed over the lead";
+    private static final String LOST = "lost the leader lease";
+    private static final String GAVE_UP = "released the leader lease";
+    private static final String HANDED_OVER = "was demoted";
 
     /** Why a leader gives up, by the name of the rule; other rules speak for themselves. */
     public static final Map<String, String> REASONS = Map.ofEntries(
-            Map.entry("DISK_STALLED", "its disk took no writes"),
-            Map.entry("HUNG_BEFORE_PROMOTION", "the postmaster hung before the promotion had ended"),
-            Map.entry("SERVER_HUNG", "PostgreSQL let nobody in"),
-            Map.entry("YIELD_AILING", "PostgreSQL or its disk was not well"),
-            Map.entry("YIELD_CUT_OFF", "commits waited for standbys that it did not reach"),
-            Map.entry("YIELD_ISOLATED", "no other member reached it"),
+            Map.entry("DISK_STALLED", "writes to its disk stalled"),
+            Map.entry("HUNG_BEFORE_PROMOTION", "the postmaster hung during the promotion"),
+            Map.entry("SERVER_HUNG", "PostgreSQL did not accept connections"),
+            Map.entry("YIELD_AILING", "PostgreSQL or its disk was unhealthy"),
+            Map.entry("YIELD_CUT_OFF", "commits waited for unreachable synchronous standbys"),
+            Map.entry("YIELD_ISOLATED", "no other member could reach it"),
             Map.entry("CRASHES_TOO_OFTEN", "PostgreSQL crashed too often"),
             Map.entry("RELEASE_INSTEAD_OF_START", "PostgreSQL had crashed"),
             Map.entry("RELEASE_AFTER_FAILED_START", "PostgreSQL did not start"),
@@ -43,7 +43,7 @@ public record LeadLoss(String member, String how, Instant at, String why) {
             return new LeadLoss(own.member(), GAVE_UP, own.first(), "because its agent was stopped");
         }
         if (own.isCutOff()) {
-            return new LeadLoss(own.member(), LOST, own.first(), "because the DCS did not answer" + silence(own, all));
+            return new LeadLoss(own.member(), LOST, own.first(), "because the DCS was unreachable" + silence(own, all));
         }
         if (own.row().startsWith("STEP_DOWN")) {
             return onRequest(own.member(), own.first(), own.request().orElse("switchover"));
@@ -62,7 +62,7 @@ public record LeadLoss(String member, String how, Instant at, String why) {
                         leader,
                         LOST,
                         other.first(),
-                        "because its lease ended (it does not tell why: it may have been down, or cut off)"));
+                        "because the lease expired (the member may have been down or unreachable)"));
     }
 
     private static LeadLoss onRequest(String leader, Instant at, String request) {

@@ -46,7 +46,7 @@ public final class Troubles {
             MemberState.STOP_FAILED,
             MemberState.CRASHED);
 
-    private static final Next START_IT = new Next("Start its host or its agent; it joins by itself.");
+    private static final Next START_IT = new Next("Start its host or its agent. The member rejoins automatically.");
 
     private final Cluster cluster;
     private final Advice advice;
@@ -141,7 +141,7 @@ public final class Troubles {
         if (cluster.leader().isEmpty()) {
             return Optional.of(withoutLeader(
                     modes.standbyCluster()
-                            ? "Nobody leads: nothing is replicated from the other cluster."
+                            ? "There is no standby leader: replication from the source cluster has stopped."
                             : "No member holds the leader lease."));
         }
         return cluster.leader()
@@ -149,7 +149,7 @@ public final class Troubles {
                         && cluster.leaderMember().filter(Member::isRunning).isEmpty())
                 .map(leader -> new Trouble(
                         CRITICAL,
-                        "The standby leader %s is down: nothing is replicated from the other cluster."
+                        "The standby leader %s is down: replication from the source cluster has stopped."
                                 .formatted(leader),
                         advice.explain()));
     }
@@ -167,17 +167,17 @@ public final class Troubles {
     private Trouble withoutLeader(String what) {
         if (cluster.initialization() instanceof Initialization.InProgress) {
             return new Trouble(
-                    CRITICAL, "The cluster is being set up: it has no primary yet.", new Next("Wait a moment."));
+                    CRITICAL, "The cluster is bootstrapping and has no primary yet.", new Next("Wait for the bootstrap to finish."));
         }
         if (cluster.members().isEmpty()) {
             return new Trouble(
                     CRITICAL,
-                    "No agent of this cluster is heard of.",
-                    new Next("Check the name of the cluster, and start its agents."));
+                    "No member of this cluster is registered in the DCS.",
+                    new Next("Check the cluster name (scope), and start the agents."));
         }
         return modes.paused()
-                ? new Trouble(CRITICAL, what + " While the cluster is paused nobody takes over.", advice.resume())
-                : new Trouble(CRITICAL, what + " A member takes over as soon as one may.", advice.explain())
+                ? new Trouble(CRITICAL, what + " Automatic failover is disabled while the cluster is paused.", advice.resume())
+                : new Trouble(CRITICAL, what + " A standby is promoted as soon as one is eligible.", advice.explain())
                         .with(obstacles(cluster.members()));
     }
 
@@ -200,7 +200,7 @@ public final class Troubles {
                 && DOWN.stream().map(MemberState::words).anyMatch(member.state().orElse("")::equals)) {
             troubles.add(new Trouble(
                     severity,
-                    "The server of %s does not run (%s)."
+                    "PostgreSQL is not running on %s (%s)."
                             .formatted(name, member.state().orElseThrow()),
                     look));
         }
@@ -216,7 +216,7 @@ public final class Troubles {
                 .ifPresent(what -> troubles.add(new Trouble(
                         severity,
                         "%s: %s".formatted(name, what),
-                        new Next("Check the section vip and the network of that host: ip address."))));
+                        new Next("Check the vip section of its configuration file, and the output of 'ip address' on that host."))));
         return troubles;
     }
 
@@ -231,7 +231,7 @@ public final class Troubles {
     private static Trouble withoutMember(Map.Entry<String, Instant> missing) {
         return new Trouble(
                 WARNING,
-                "Nothing is heard of %s any more: its agent or its host is down.".formatted(missing.getKey()),
+                "%s is missing from the DCS: its agent or host is down or unreachable.".formatted(missing.getKey()),
                 START_IT,
                 List.of(),
                 Optional.of(missing.getValue()));
@@ -247,7 +247,7 @@ public final class Troubles {
                 .filter(slot -> !known.contains(slot) && !cluster.members().isEmpty())
                 .map(slot -> new Trouble(
                         WARNING,
-                        "Nothing is heard any more of the member with the slot %s: its agent or its host is down."
+                        "The member with the replication slot %s is missing from the DCS: its agent or host is down or unreachable."
                                 .formatted(slot),
                         START_IT));
     }
@@ -263,13 +263,13 @@ public final class Troubles {
         if (others.isEmpty()) {
             return Optional.of(new Trouble(
                     WARNING,
-                    "There is no standby: nobody can take over when %s fails.".formatted(leader),
+                    "There is no standby: failover is impossible if %s fails.".formatted(leader),
                     new Next("Start another member.")));
         }
         List<String> obstacles = obstacles(others);
         return obstacles.size() == others.size()
                 ? Optional.of(new Trouble(
-                                WARNING, "No standby can take over when %s fails.".formatted(leader), advice.doctor())
+                                WARNING, "No standby is eligible for promotion if %s fails.".formatted(leader), advice.doctor())
                         .with(obstacles))
                 : Optional.empty();
     }
@@ -300,7 +300,7 @@ public final class Troubles {
                 .filter(rollout -> rollout.is(RolloutRun.State.STOPPED))
                 .map(rollout -> new Trouble(
                         WARNING,
-                        "The roll-out (%s) has stopped: %s".formatted(rollout.what(), rollout.reason()),
+                        "The rolling restart (%s) has stopped: %s".formatted(rollout.what(), rollout.reason()),
                         advice.stoppedRollout()));
     }
 
@@ -308,7 +308,7 @@ public final class Troubles {
         return modes.paused()
                 ? Optional.of(new Trouble(
                         WARNING,
-                        "The cluster is paused (maintenance mode): nobody takes over when the leader fails.",
+                        "The cluster is paused (maintenance mode): automatic failover is disabled.",
                         advice.resume()))
                 : Optional.empty();
     }

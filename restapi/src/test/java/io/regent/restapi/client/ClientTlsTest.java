@@ -98,7 +98,7 @@ class ClientTlsTest {
     void an_untrusted_member_is_unreachable_unless_that_does_not_matter() {
         assertThat(ask(open, "127.0.0.1", ClientTls.DEFAULT))
                 .isEqualTo(new RestAnswer.Unreachable(
-                        "its certificate is of no authority that is known here (ctl.cacert, restapi.cafile)"));
+                        "TLS verification failed: unknown certificate authority (check ctl.cacert or restapi.cafile)"));
         assertThat(ask(open, "127.0.0.1", tls(true, Optional.empty(), Optional.empty(), Optional.empty())))
                 .isEqualTo(new Replied(200, "ok"));
     }

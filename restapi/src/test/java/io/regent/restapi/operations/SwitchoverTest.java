@@ -390,7 +390,7 @@ class SwitchoverTest {
         agent.poolersObjection = Optional.of("PgBouncer at pg-1:6432 is unavailable (refused)");
 
         assertThat(switchover.switchover(Map.of("leader", "pg-1")))
-                .isEqualTo(new Sentence(412, "switchover is not possible: a pooler does not answer")
+                .isEqualTo(new Sentence(412, "switchover is not possible: a PgBouncer is unreachable")
                         .because("PgBouncer at pg-1:6432 is unavailable (refused)"));
         assertThat(agent.calls).isEmpty();
         agent.laterReadings.add(ledBy(OTHER, Map.of()));

@@ -80,7 +80,7 @@ class ActionsTest {
                 .endsWith("{\"roles\": [{\"role\": \"rewind\", \"username\": \"postgres\", \"password\": false,"
                         + " \"next_password\": true, \"at_server\": false, \"trouble\": \"it is a fake\"}]}");
         assertThat(client.send("POST", "/password-check", body.formatted(verifier.replace("$4096:", "$999999999:"))))
-                .contains("verifier is not allowed, it must be one of SCRAM-SHA-256 with 4096 iterations");
+                .contains("verifier is not allowed, it must be a SCRAM-SHA-256 verifier with 4096 iterations");
         assertThat(client.send(
                         "POST",
                         "/password-change",

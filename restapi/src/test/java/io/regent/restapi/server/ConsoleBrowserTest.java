@@ -134,10 +134,10 @@ class ConsoleBrowserTest {
                         lead(3600, "STANDBY", Map.of("leader", "pg-2")),
                         lead(6, "PRIMARY_ALIVE", Map.of("leader", "nobody")),
                         lead(4, "PROMOTE", Map.of("leader", "nobody", "lease", "mine, confirmed"))),
-                new Event(4, "takes over as the leader", List.of("promoted self to leader by acquiring session lock")),
+                new Event(4, "is promoted to leader", List.of("promoted self to leader by acquiring session lock")),
                 new Event(
                         6,
-                        "does not take over yet",
+                        "is not promoted yet",
                         List.of(
                                 "a primary is still alive, not racing for the leader lock",
                                 "pg-3 refused: a primary is still alive",
@@ -147,7 +147,7 @@ class ConsoleBrowserTest {
                 List.of(),
                 new Event(
                         5,
-                        "does not take over yet",
+                        "is not promoted yet",
                         List.of(
                                 "my WAL lags more than maximum_lag_on_failover: 190.7 MB behind, limit 1 MB",
                                 "pg-2 unknown: did not answer: connection refused")));
@@ -170,7 +170,7 @@ class ConsoleBrowserTest {
                 standby("pg-1", 200_000_000),
                 member("pg-3", Map.of("role", "promoted", "timeline", 3)));
         browser.awaitText("Writes are blocked (not_promoted): pg-3 holds the leader lease, but is not promoted yet.");
-        browser.awaitText("pg-3 takes over as the leader");
+        browser.awaitText("pg-3 is promoted to leader");
         assertThat(browser.text())
                 .contains("pg-2 lost the lead at ", "; pg-3 is taking over.", "Next: Start its host or its agent");
         pictures("failover");
@@ -192,7 +192,7 @@ class ConsoleBrowserTest {
         tell(
                 "pg-3",
                 List.of(lead(2, "LEAD", Map.of("leader", "pg-3", "lease", "mine, confirmed", "server", "primary"))),
-                new Event(2, "takes over as the leader", List.of("promoted self to leader")));
+                new Event(2, "is promoted to leader", List.of("promoted self to leader")));
         nanos.addAndGet(EVENTS_KEPT.toNanos());
         node = shown(new MemberName("pg-3"), primary("pg-3"), standby("pg-1", 0), standby("pg-2", 0));
         browser.awaitText("because of a switchover from pg-2 to pg-3; pg-3 took over after 1.0 s.");
@@ -224,7 +224,7 @@ class ConsoleBrowserTest {
         pictures("rollout");
 
         node = rollingOut("stopped");
-        browser.awaitText("The roll-out (max_connections: 100->200) has stopped: pg-3 did not restart");
+        browser.awaitText("The rolling restart (max_connections: 100->200) has stopped: pg-3 did not restart");
         browser.press("Abort the roll-out");
         browser.press("Abort");
         browser.awaitText("Success: the roll-out ends");

@@ -133,7 +133,7 @@ class ConsoleTest {
 
         assertThat(order("{\"member\": \"pg-2\", \"order\": \"reload\"}"))
                 .startsWith("HTTP/1.1 502 ")
-                .endsWith("pg-2 does not take the credentials that this member has (ctl.authentication)");
+                .endsWith("pg-2 rejected the credentials of this member. Check ctl.authentication");
     }
 
     @Test
@@ -155,7 +155,7 @@ class ConsoleTest {
 
         assertThat(client.request("POST", "/reload", known + "Origin: http://evil.example\r\n"))
                 .startsWith("HTTP/1.1 403 ")
-                .endsWith("A page of http://evil.example may not change anything here");
+                .endsWith("Cross-origin request from http://evil.example is not allowed");
         assertThat(code(client.request("POST", "/reload", known + "Origin: http://x\r\n")))
                 .isEqualTo(202);
         assertThat(code(client.request("POST", "/reload", known))).isEqualTo(202);
@@ -186,7 +186,7 @@ class ConsoleTest {
                 .isEqualTo(409);
         assertThat(agent.calls).noneMatch(call -> call.startsWith("start"));
         assertThat(order("{\"order\": \"run rollout\", \"plan\": \"1. Restart pg-2\"}"))
-                .endsWith("The agents carry out the order.");
+                .endsWith("Request accepted. The agents carry it out.");
         assertThat(agent.calls).contains("start [restart pg-2]");
     }
 
@@ -221,7 +221,7 @@ class ConsoleTest {
     void it_can_be_turned_off_and_everything_else_stays() {
         server.reload(PLAIN.withoutConsole().settings());
 
-        assertThat(client.get("/console")).endsWith("The console of this member is off (restapi.console).");
+        assertThat(client.get("/console")).endsWith("The console is disabled on this member (restapi.console).");
         assertThat(code(client.get("/console/now"))).isEqualTo(404);
         assertThat(order("{}")).startsWith("HTTP/1.1 404 ");
         assertThat(code(client.get("/"))).isEqualTo(200);

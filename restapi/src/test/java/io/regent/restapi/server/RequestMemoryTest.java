@@ -91,7 +91,7 @@ class RequestMemoryTest {
         });
 
         assertThat(answers.getLast())
-                .endsWith("Other requests take all the memory that there is for them, try again later");
+                .endsWith("The memory limit for concurrent requests is reached, try again later");
         assertThat(code(client.get("/primary"))).isEqualTo(200);
         assertThat(code(client.get("/patroni"))).isEqualTo(200);
 

@@ -64,7 +64,7 @@ class ConsoleDocumentTest {
 
         assertThat(troubles)
                 .containsExactly(
-                        "critical: Writes are blocked (no_leader): no member holds the leader lease. A member takes over as soon as one may."
+                        "critical: Writes are blocked (no_leader): no member holds the leader lease. A standby is promoted as soon as one is eligible."
                                 + " [pg-2: it is tagged as nofailover, pg-3: 64 MB behind, limit 1 MB]");
     }
 
@@ -116,8 +116,8 @@ class ConsoleDocumentTest {
                         "critical: Writes are blocked (sync_standby): commits on pg-1 wait for a synchronous standby.",
                         "warning: pg-2 is stuck: its log is gone",
                         "warning: pg-2: pg_hba.conf line 3",
-                        "warning: No standby can take over when pg-1 fails. [pg-2: it is stuck: its log is gone]",
-                        "warning: The cluster is paused (maintenance mode): nobody takes over when the leader fails.");
+                        "warning: No standby is eligible for promotion if pg-1 fails. [pg-2: it is stuck: its log is gone]",
+                        "warning: The cluster is paused (maintenance mode): automatic failover is disabled.");
     }
 
     @Test
@@ -173,7 +173,7 @@ class ConsoleDocumentTest {
 
         assertThat(requireNonNull(document.get("troubles")).toString())
                 .contains(
-                        "text=Nothing is heard of pg-2 any more: its agent or its host is down., since=2026-03-01T12:00:00Z");
+                        "text=pg-2 is missing from the DCS: its agent or host is down or unreachable., since=2026-03-01T12:00:00Z");
         assertThat(members(document).getLast()).containsEntry("seconds_behind", 90L);
     }
 

@@ -29,7 +29,7 @@ class HeadlineTest {
 
     @Test
     void nothing_has_changed() {
-        assertThat(headline()).isEqualTo("pg-2 has led since at least 0.");
+        assertThat(headline()).isEqualTo("pg-2 has been the leader since at least 0.");
         assertThat(Headline.of(List.of())).isEmpty();
     }
 
@@ -37,7 +37,7 @@ class HeadlineTest {
     void a_leader_that_is_cut_off_from_the_store_until_another_takes_over() {
         tell("pg-2", 110, "DCS_SILENT_DEMOTE", "Demote", "leader=pg-2", SILENT, PRIMARY);
         assertThat(headline())
-                .isEqualTo("pg-2 lost the lead at 110 because the DCS did not answer for 10 s; nobody has taken over.");
+                .isEqualTo("pg-2 lost the lead at 110 because the DCS was unreachable for 10 s; no member has been promoted.");
 
         tell("pg-1", 110.9, "PROMOTE", "Promote", "leader=nobody", MINE);
         assertThat(headline()).endsWith("for 10 s; pg-1 is taking over.");
@@ -46,7 +46,7 @@ class HeadlineTest {
         tell("pg-2", 130, "DCS_SILENT_STANDBY", "Wait", "leader=pg-2", SILENT);
         assertThat(headline())
                 .isEqualTo(
-                        "pg-2 lost the lead at 110 because the DCS did not answer for 10 s; pg-1 took over after 1.2 s.");
+                        "pg-2 lost the lead at 110 because the DCS was unreachable for 10 s; pg-1 took over after 1.2 s.");
     }
 
     @Test
@@ -56,7 +56,7 @@ class HeadlineTest {
         tell("pg-2", 410, "PROMOTE", "Promote", "leader=pg-2", MINE);
         tell("pg-2", 411, "LEAD", "Wait", "leader=pg-2", MINE, PRIMARY);
 
-        assertThat(headline()).endsWith("for 10 s; it took it back after 5 min.");
+        assertThat(headline()).endsWith("for 10 s; it became the leader again after 5 min.");
     }
 
     @Test
@@ -77,22 +77,22 @@ class HeadlineTest {
         tell("pg-2", 101.5, "HAND_OVER", "ReleaseLease", "leader=pg-2", MINE);
         tell("pg-1", 102, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
         assertThat(headline())
-                .isEqualTo("pg-2 handed over the lead at 101 because of a switchover from pg-2 to pg-1;"
+                .isEqualTo("pg-2 was demoted at 101 because of a switchover from pg-2 to pg-1;"
                         + " pg-1 took over after 1.0 s.");
 
         tell("pg-1", 103, "DISK_STALLED", "Demote", "leader=pg-1", MINE);
         tell("pg-2", 104, "LEAD", "Wait", "leader=pg-2", MINE, PRIMARY);
         assertThat(headline())
-                .isEqualTo("pg-1 gave up the lead at 103 because its disk took no writes; pg-2 took over after 1.0 s.");
+                .isEqualTo("pg-1 released the leader lease at 103 because writes to its disk stalled; pg-2 took over after 1.0 s.");
     }
 
     @Test
     void an_agent_that_is_stopped_gives_up_the_lead_unless_the_cluster_is_paused() {
         tell("pg-2", 101, "LEAVE_PAUSED", "Exit", "leader=pg-2", "stopping=yes", "paused=yes");
-        assertThat(headline()).isEqualTo("pg-2 has led since at least 0.");
+        assertThat(headline()).isEqualTo("pg-2 has been the leader since at least 0.");
 
         tell("pg-2", 120, "STOP_SERVER", "Demote", "leader=pg-2", MINE, "stopping=yes");
-        assertThat(headline()).startsWith("pg-2 gave up the lead at 120 because its agent was stopped;");
+        assertThat(headline()).startsWith("pg-2 released the leader lease at 120 because its agent was stopped;");
     }
 
     @Test
@@ -100,7 +100,7 @@ class HeadlineTest {
         tell("pg-1", 101, "STOP_SERVER", "Demote", "leader=pg-2", "stopping=yes");
         tell("pg-2", 102, "LOST", "Demote", "leader=pg-2", "lease=refused");
 
-        assertThat(headline()).isEqualTo("pg-2 lost the lead at 102 (sentence of LOST); nobody has taken over.");
+        assertThat(headline()).isEqualTo("pg-2 lost the lead at 102 (sentence of LOST); no member has been promoted.");
     }
 
     /** With the seconds for the time; it is the same from all that members tell, and from what they pass to a console. */

@@ -130,8 +130,9 @@ paths:
               required: [order]
               properties:
                 member: {type: string}
-                order: {type: string, enum: [examine, restart, forget restart, reload, reinitialize, clusters, plan rollout, run rollout, resume rollout, abort rollout]}
+                order: {type: string, enum: [examine, restart, forget restart, reload, reinitialize, clusters, parse config, plan rollout, run rollout, resume rollout, abort rollout]}
                 plan: {type: string, description: 'For run rollout: the answer to plan rollout.'}
+                yaml: {type: string, description: 'For parse config: a dynamic configuration to convert to JSON. Nothing is stored.'}
                 options: {type: object, description: The request body to forward.}
             example: {member: pg-2, order: restart}
       responses:

@@ -1,33 +1,32 @@
-// All clusters of the store, those in trouble first. They are told only to those who may change this one.
+// All clusters in the DCS, those with problems first. Needs the same authorization as a change.
 import { send } from './orders.js';
-import { byId, bytes, clock, consoleAt, element, fill, say } from './view.js';
+import { byId, bytes, clock, consoleAt, count, element, fill, say, STATUS_WORDS } from './view.js';
 
 const PAUSE = 30000;
-const SEVERITIES = { critical: 'Critical', warning: 'Warning' };
 
 let timer;
 
 const isWanted = () => location.hash === '#clusters';
 
-async function look() {
+async function load() {
   clearTimeout(timer);
   if (!isWanted() || document.hidden) return;
-  const told = byId('clusters-told');
-  if (!byId('cluster-list').children.length) say(told, 'The store is being read …');
+  const summary = byId('clusters-summary');
+  if (!byId('cluster-list').children.length) say(summary, 'Reading the DCS …');
   const { ok, text, status } = await send('POST', 'console', { order: 'clusters' });
-  told.className = `answer ${ok ? '' : 'refused'}`;
+  summary.className = `answer ${ok ? '' : 'refused'}`;
   if (ok) {
     const { clusters, at } = JSON.parse(text);
-    const ill = clusters.filter(cluster => cluster.troubles.length).length;
-    say(told, `${clusters.length} in the store, ${ill || 'none'} in trouble, as of ${clock(at, at)}.`);
+    const unhealthy = clusters.filter(cluster => cluster.troubles.length).length;
+    say(summary, `${count(clusters.length, 'cluster')}, ${unhealthy || 'none'} with problems, as of ${clock(at, at)}.`);
     fill(byId('cluster-list'), clusters, title, clusterItem);
   } else {
-    say(told, text);
+    say(summary, text);
     byId('cluster-list').replaceChildren();
   }
-  // who is not let in is not asked for the password again and again
+  // Polling after a refusal would repeat the password prompt.
   clearTimeout(timer);
-  if (status !== 401 && status !== 403) timer = setTimeout(look, PAUSE);
+  if (status !== 401 && status !== 403) timer = setTimeout(load, PAUSE);
 }
 
 const title = ({ name, group }) => group === undefined ? name : `${name}, group ${group}`;
@@ -35,21 +34,23 @@ const title = ({ name, group }) => group === undefined ? name : `${name}, group 
 function clusterItem(cluster) {
   const { leader, members, lag, api_url: url, troubles: [worst, ...more] } = cluster;
   const href = consoleAt(url);
-  const facts = [leader && `${leader} leads`, `${members} member${members === 1 ? '' : 's'}`, lag > 0 && `lag up to ${bytes(lag)}`];
-  return element('li', { className: worst ? `trouble ${worst.severity}` : '' },
+  const facts = [leader && `Leader ${leader}`, count(members, 'member'), lag > 0 && `lag up to ${bytes(lag)}`];
+  const tone = worst?.severity ?? 'good';
+  return element('li', {},
+    element('span', { className: `pill ${tone}` }, STATUS_WORDS[tone]),
     element('strong', {}, href ? element('a', { href, rel: 'noreferrer' }, title(cluster)) : title(cluster)),
     element('p', { className: 'muted' }, facts.filter(Boolean).join(', ')),
-    worst ? element('p', {}, element('b', {}, SEVERITIES[worst.severity]), ` ${worst.text}${more.length ? ` (${more.length} more)` : ''}`) : null);
+    worst ? element('p', {}, `${worst.text}${more.length ? ` (${more.length} more)` : ''}`) : null);
 }
 
-function turn() {
+function route() {
   byId('own').hidden = isWanted();
   byId('clusters').hidden = !isWanted();
-  byId('other-page').href = isWanted() ? '#' : '#clusters';
+  byId('other-page').setAttribute('href', isWanted() ? '#' : '#clusters');
   say(byId('other-page'), isWanted() ? 'This cluster' : 'All clusters');
-  look();
+  load();
 }
 
-addEventListener('hashchange', turn);
-document.addEventListener('visibilitychange', look);
-turn();
+addEventListener('hashchange', route);
+document.addEventListener('visibilitychange', load);
+route();

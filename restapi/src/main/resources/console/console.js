@@ -1,115 +1,91 @@
-// Asks the member that has sent this page for the cluster, again and again while somebody looks.
-import { byId, clock, fill, say, span } from './view.js';
+// Polls the member that serves this page, while the page is visible.
+import { byId, say, span } from './view.js';
 import './clusters.js';
-import { drawAgain, showCurves } from './curves.js';
+import { redraw, showCurves } from './curves.js';
 import './doctor.js';
 import { showEvents } from './events.js';
-import { consoleOf, showNow, showSince } from './now.js';
+import { showNow } from './now.js';
 
-const PAUSE = 2000;
-const EVENTS_PAUSE = 10000;
-const CURVES_PAUSE = 30000;
-const PATIENCE = 8000;
+const INTERVAL = 2000;
+/** The first request makes the agent query the other members; the second one fetches their responses. */
+const FIRST_INTERVAL = 400;
+const EVENTS_INTERVAL = 10000;
+const CURVES_INTERVAL = 30000;
+const TIMEOUT = 8000;
 
-/** What was last answered, by its name, with its tag: the same is not sent again. */
-const tags = {};
+/** The last response for each resource, with its ETag. */
+const cache = new Map();
 let cluster;
 let eventsAt = -Infinity;
 let curvesAt = -Infinity;
-let answered;
-let silent = false;
+let receivedAt;
+let failed = false;
 let timer;
 
-/** The member's time: the clock of a phone may be wrong. */
-let ahead = 0;
-const now = () => Date.now() + ahead;
+/** The member's time, because the browser's clock may be wrong. */
+let clockOffset = 0;
+const now = () => Date.now() + clockOffset;
 
-/** A document of the member; undefined when it is still the same. */
-async function news(name) {
-  const answer = await fetch(new URL(name, import.meta.url), {
-    cache: 'no-store',
-    headers: tags[name] ? { 'If-None-Match': tags[name] } : {},
-    signal: AbortSignal.timeout(PATIENCE),
-  });
-  const date = Date.parse(answer.headers.get('Date'));
-  if (date) ahead = date - Date.now();
-  if (answer.status === 304) return undefined;
-  if (!answer.ok) throw new Error(`${name}: ${answer.status}`);
-  const document = await answer.json();
-  tags[name] = answer.headers.get('ETag');
-  return document;
+/** Undefined if the request fails. */
+async function load(name) {
+  try {
+    const response = await fetch(new URL(name, import.meta.url), {
+      cache: 'no-store',
+      headers: cache.has(name) ? { 'If-None-Match': cache.get(name).tag } : {},
+      signal: AbortSignal.timeout(TIMEOUT),
+    });
+    if (response.ok) cache.set(name, { tag: response.headers.get('ETag'), body: await response.json() });
+    else if (response.status !== 304) return undefined;
+    const date = Date.parse(response.headers.get('Date'));
+    if (date) clockOffset = date - Date.now();
+    return cache.get(name).body;
+  } catch {
+    return undefined;
+  }
 }
 
-async function ask() {
+async function poll(interval = INTERVAL) {
+  const fresh = await load('now');
   clearTimeout(timer);
-  try {
-    const fresh = await news('now');
-    if (fresh) {
-      if (fresh.leader !== cluster?.leader) eventsAt = -Infinity;
-      cluster = fresh;
-      showNow(cluster, now());
-      byId('weak').hidden = false;
-    }
-    answered = now();
-    silent = false;
-  } catch {
-    silent = true;
+  if (!document.hidden) timer = setTimeout(poll, interval);
+  failed = !fresh;
+  if (fresh) {
+    if (fresh.leader !== cluster?.leader) eventsAt = -Infinity;
+    if (fresh.leader_since !== cluster?.leader_since) curvesAt = -Infinity;
+    cluster = fresh;
+    receivedAt = now();
+    if (performance.now() - eventsAt > EVENTS_INTERVAL) loadEvents();
+    if (performance.now() - curvesAt > CURVES_INTERVAL) loadCurves();
   }
-  showAge();
-  if (!silent && performance.now() - eventsAt > EVENTS_PAUSE) askEvents();
-  if (!silent && performance.now() - curvesAt > CURVES_PAUSE) askCurves();
-  if (!document.hidden) timer = setTimeout(ask, PAUSE);
+  render();
 }
 
-/** The others are asked for it, so it may take its time. */
-async function askEvents() {
+async function loadEvents() {
   eventsAt = performance.now();
-  try {
-    const fresh = await news('events');
-    if (fresh) showEvents(fresh, now());
-  } catch {
-    // the next time will do; whether the member answers at all is said above
-  }
+  const events = await load('events');
+  if (events) showEvents(events, now());
 }
 
-async function askCurves() {
+async function loadCurves() {
   curvesAt = performance.now();
-  try {
-    const fresh = await news(document.querySelector('input[name=span]:checked').value);
-    if (fresh) showCurves(fresh, now());
-  } catch {
-    // as above
-  }
+  const curves = await load(document.querySelector('input[name=span]:checked').getAttribute('value'));
+  if (curves) showCurves(curves, cluster.promotions, now());
 }
 
-/** A tag of the other curves would say that nothing is new. */
-function askOtherCurves() {
-  delete tags.hour;
-  delete tags.day;
-  askCurves();
-}
-
-/** How old is what stands here? */
-function showAge() {
+function render() {
   if (!cluster) {
-    if (silent) say(byId('age'), 'This member does not answer.');
+    if (failed) say(byId('age'), 'This member is unreachable.');
     return;
   }
-  const age = Math.max(0, now() / 1000 - cluster.seen);
-  const isOld = silent || !cluster.current;
-  document.body.classList.toggle('stale', isOld);
-  byId('old').hidden = !silent;
-  if (silent) {
-    say(byId('old-text'), `${cluster.member} does not answer. Everything below is as it was at ${clock(answered, now())}. Go on at another member:`);
-    fill(byId('others'), cluster.members.filter(member => member.name !== cluster.member).flatMap(consoleOf), link => link.href, link => link);
-  }
-  say(byId('age'), cluster.seen ? `as ${cluster.member} saw it ${span(age)} ago` : `${cluster.member} has not seen the cluster yet`);
-  showSince(cluster, now());
+  // A tab that returns from the background is stale before any request has failed.
+  const stale = failed || now() - receivedAt > TIMEOUT;
+  say(byId('age'), `Served by ${cluster.member} · ${cluster.seen ? `DCS read ${span(now() / 1000 - cluster.seen)} ago` : 'DCS not read yet'}`);
+  showNow({ ...cluster, staleSince: stale ? receivedAt : undefined }, now());
 }
 
-document.addEventListener('visibilitychange', () => document.hidden ? clearTimeout(timer) : ask());
-document.addEventListener('changed', ask);
-byId('curves').addEventListener('change', askOtherCurves);
-matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawAgain);
-setInterval(() => document.hidden || showAge(), 1000);
-ask();
+document.addEventListener('visibilitychange', () => document.hidden ? clearTimeout(timer) : poll(FIRST_INTERVAL));
+document.addEventListener('changed', () => poll());
+byId('curves').addEventListener('change', loadCurves);
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
+setInterval(() => document.hidden || render(), 1000);
+poll(FIRST_INTERVAL);

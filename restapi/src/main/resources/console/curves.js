@@ -1,40 +1,50 @@
-// How far the standbys were behind, and how much was written, in the last hour or day.
-import { byId, bytes, clock, say } from './view.js';
+// Charts of replay lag and WAL rate, with a mark at each promotion.
+import { byId, bytes, clock, element, say } from './view.js';
 
-/** Told apart by people who see colours differently, on light and on dark ground. */
+/** Distinguishable with colour blindness, on light and dark backgrounds. */
 const COLOURS = ['#0079c1', '#d55e00', '#009e73', '#cc6fa0', '#b88600', '#7d6bd0'];
-const HEIGHT = 190;
-/** The agent does not look exactly every ten seconds, so a short gap means nothing. */
+const HEIGHT = 96;
+/** HA cycles are not exactly ten seconds apart, so a few missing samples are not an outage. */
 const SHORT_GAP = 3;
 
 let shown = [];
 let last;
 
-/** The same in the colours that the reader wants now. */
-export const drawAgain = () => last && showCurves(...last);
+/** Applies the current colour scheme. */
+export const redraw = () => last && showCurves(last.curves, last.promotions, last.now);
 
-/** @param curves { end, step, rate: [...], lag: { member: [...] } } with null where nothing is known */
-export function showCurves(curves, now) {
-  last = [curves, now];
+/** Each series in curves has a sample every step seconds up to end, and null where none was taken. */
+export function showCurves(curves, promotions, now) {
+  last = { curves, promotions, now };
   const { end, step, rate, lag } = curves;
   const times = rate.map((_, i) => end - (rate.length - 1 - i) * step);
   const members = Object.entries(lag)
     .map(([member, numbers]) => ({ member, numbers: bridged(numbers), most: Math.max(...numbers) }))
-    .filter(({ most }) => most > 0)
     .sort((one, other) => other.most - one.most);
   const worst = members[0];
-  say(byId('lag-summary'), worst
-    ? `${worst.member} was furthest behind: ${bytes(worst.most)} at ${clock(times[worst.numbers.indexOf(worst.most)] * 1000, now)}.`
-    : Object.keys(lag).length ? 'No standby was behind.' : 'No standby is known yet.');
+  say(byId('lag-summary'), worst?.most > 0
+    ? `peak ${bytes(worst.most)} on ${worst.member} at ${clock(times[worst.numbers.indexOf(worst.most)] * 1000, now)}`
+    : worst ? 'no lag' : 'no samples yet');
   const written = rate.some(number => number > 0);
-  say(byId('rate-summary'), written ? `${bytes(Math.max(...rate))}/s at most.` : 'Nothing, as far as is known.');
+  say(byId('rate-summary'), written ? `peak ${bytes(Math.max(...rate))}/s` : 'no writes recorded');
   shown.forEach(chart => chart.destroy());
+  const marks = promotions.filter(({ at }) => Date.parse(at) / 1000 >= times[0]);
   shown = [
     ...(worst ? [chart('lag', times, members.slice(0, COLOURS.length).map(({ member, numbers }) => ({ label: member, numbers })), bytes)] : []),
-    ...(written ? [chart('rate', times, [{ label: 'written', numbers: bridged(rate) }], number => `${bytes(number)}/s`)] : []),
+    ...(written || marks.length ? [chart('rate', times, [{ label: 'WAL', numbers: bridged(rate) }], number => `${bytes(number)}/s`)] : []),
   ];
+  shown.forEach(({ over }) => over.append(...marks.map(promotion => mark(promotion, promotion === marks.at(-1), times, now))));
   byId('curves').hidden = false;
   fit();
+}
+
+/** Only the last mark is labelled, because labels would overlap. Each has a tooltip. */
+function mark({ at, member = 'Standby' }, labelled, times, now) {
+  const position = Math.min(1, (Date.parse(at) / 1000 - times[0]) / (times.at(-1) - times[0]));
+  const line = element('div', { className: `promotion${position < 0.5 ? ' early' : ''}`, title: `${member} promoted at ${clock(at, now)}` },
+    labelled ? element('span', {}, `${member} promoted`) : null);
+  line.style.left = `${position * 100}%`;
+  return line;
 }
 
 function bridged(numbers) {
@@ -45,7 +55,7 @@ function bridged(numbers) {
   return whole;
 }
 
-/** Where a number has no neighbour there is no line, so it gets a dot; null when there is none. */
+/** The indexes of isolated samples, which need a dot because no line reaches them; null if there are none. */
 function alone(numbers) {
   const known = i => (numbers[i] ?? null) !== null;
   const places = numbers.map((_, i) => i).filter(i => known(i) && !known(i - 1) && !known(i + 1));
@@ -55,22 +65,23 @@ function alone(numbers) {
 function chart(place, times, series, words) {
   const style = getComputedStyle(document.documentElement);
   const [text, line] = ['--muted', '--line'].map(name => style.getPropertyValue(name));
-  const axis = { stroke: text, grid: { stroke: line, width: 1 }, ticks: { stroke: line, width: 1 }, font: '13px system-ui, sans-serif' };
+  const axis = { stroke: text, grid: { stroke: line, width: 1 }, ticks: { show: false }, font: '11px system-ui, sans-serif' };
   const hour = seconds => new Date(seconds * 1000).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
-  return new uPlot({
+  return new globalThis.uPlot({
+    padding: [18, 16, 0, 0],
     width: 300,
     height: HEIGHT,
     cursor: { sync: { key: 'time' }, drag: { setScale: false } },
     legend: { live: true },
-    scales: { y: { range: (_, least, most) => [0, Math.max(most, 1024) * 1.1] } },
+    scales: { y: { range: (_, least, most) => [0, Math.max(most, 2048) * 1.1] } },
     axes: [
-      { ...axis, values: (_, ticks) => ticks.map(hour) },
-      { ...axis, size: 78, values: (_, ticks) => ticks.map(tick => tick === 0 ? '0' : words(tick)), incrs: STEPS },
+      { ...axis, size: 20, space: 60, grid: { show: false }, values: (_, ticks) => ticks.map(hour) },
+      { ...axis, size: 68, space: 18, values: (_, ticks) => ticks.map(tick => tick === 0 ? '0' : words(tick)), incrs: STEPS },
     ],
     series: [
-      { label: '', value: (_, time) => time === null ? '' : hour(time) },
+      { label: ' ', value: (_, time) => time === null ? '' : hour(time) },
       ...series.map(({ label, numbers }, i) => ({
-        label, stroke: COLOURS[i], width: 2, value: (_, number) => number === null ? '' : words(number),
+        label, stroke: COLOURS[i], fill: `${COLOURS[i]}22`, width: 1.5, value: (_, number) => number === null ? '' : words(number),
         points: { show: false, filter: () => alone(numbers), size: 7, fill: COLOURS[i] },
       })),
     ],

@@ -1,10 +1,10 @@
-// How something is ordered: it says first what will happen, and the browser asks for a name and a password where the REST API does.
+// Confirmation dialogs and REST API requests. The browser prompts for credentials when the API requires them.
 import { element, openSheet, say } from './view.js';
 
-/** Where the REST API is: the page lies beside its paths, also behind a proxy that puts something before them. */
+/** The root of the REST API, also behind a proxy that adds a path prefix. */
 const API = new URL(location.pathname.replace(/console(\/[^/]*)?$/, ''), location.origin);
 
-/** Says what will happen, and does it when the button is pressed. */
+/** Describes an action and runs it on confirmation. Returns the confirmation button. */
 export function ask({ title, what, fields = [], label, danger = false, run }) {
   const answer = element('p', { className: 'answer', role: 'status' });
   const button = element('button', { className: `do${danger ? ' danger' : ''}` }, label);
@@ -14,7 +14,7 @@ export function ask({ title, what, fields = [], label, danger = false, run }) {
     event.preventDefault();
     button.disabled = true;
     answer.className = 'answer';
-    say(answer, 'It is being done …');
+    say(answer, 'Working …');
     const { ok, text } = await run(Object.fromEntries(new FormData(form)));
     answer.className = `answer ${ok ? 'good' : 'refused'}`;
     say(answer, text);
@@ -22,7 +22,7 @@ export function ask({ title, what, fields = [], label, danger = false, run }) {
     document.dispatchEvent(new Event('changed'));
   });
   openSheet(title, [form], [button]);
-  return form;
+  return button;
 }
 
 export async function send(method, path, body) {
@@ -34,17 +34,25 @@ export async function send(method, path, body) {
       body: body && JSON.stringify(body),
     });
     const text = await answer.text();
-    return { ok: answer.ok, status: answer.status, text: answer.ok ? text : refusal(answer, text), warnings: warnings(answer) };
+    if (answer.ok) return { ok: true, status: answer.status, text, warnings: warnings(answer) };
+    const reason = refusal(answer, text);
+    return { ok: false, status: answer.status, reason, text: `Error: ${reason}` };
   } catch {
-    return { ok: false, text: 'The member does not answer. It may still do what you asked for: look at the cluster before you try again.' };
+    const reason = 'The member is unreachable.';
+    return { ok: false, reason, text: `${reason} It may still carry out the request: check the cluster before you try again.` };
   }
 }
 
+export async function patchConfig(change, success) {
+  const answer = await send('PATCH', 'config', change);
+  return answer.ok ? { ok: true, text: [success, ...answer.warnings].join('\n') } : answer;
+}
+
 function refusal(answer, text) {
-  if (answer.status === 401) return 'Not done. This needs the user name and the password of the REST API (restapi.authentication).';
+  if (answer.status === 401) return 'authentication failed. Use the user name and password of the REST API (restapi.authentication).';
   const words = text.startsWith('<!DOCTYPE') ? new DOMParser().parseFromString(text, 'text/html').querySelector('p')?.textContent : text;
   const reason = answer.headers.get('regent-reason');
-  return [`Not done: ${words}`, reason && utf8(reason)].filter(Boolean).join('\n');
+  return [words, reason && utf8(reason)].filter(Boolean).join('\n');
 }
 
 /** A header holds bytes, and names in it are written in UTF-8. */

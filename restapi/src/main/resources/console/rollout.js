@@ -1,10 +1,10 @@
-// A roll-out: its plan before it begins, and how far it is.
+// A rolling restart: its plan and its progress.
 import { ask, send } from './orders.js';
 import { byId, clock, element, fill, openSheet, say, span } from './view.js';
 
-const STATES = { done: 'done', running: 'under way', waiting: 'waits', stopped: 'failed', left: 'was left half way' };
-/** For so long one that is over stays on the page. */
-const TOLD = 3600 * 1000;
+const STATES = { done: 'done', running: 'in progress', waiting: 'waiting', stopped: 'failed', left: 'interrupted' };
+/** How long a finished rolling restart stays on the page. */
+const SHOWN_FOR = 3600 * 1000;
 
 const request = (name, more) => send('POST', 'operation', { operation: 'rollout', order: name, ...more });
 
@@ -17,19 +17,19 @@ const isOpen = rollout => rollout?.state === 'running' || rollout?.state === 'st
 
 export function rolloutActions({ rollout, members }) {
   const actions = [];
-  if (rollout?.state !== 'running' && members.some(member => member.pending_restart)) actions.push({ label: 'Roll out', open: begin });
+  if (rollout?.state !== 'running' && members.some(member => member.pending_restart)) actions.push({ label: 'Rolling restart', open: begin });
   if (isOpen(rollout)) {
-    actions.push({ label: 'Resume the roll-out', open: () => resume(rollout) }, { label: 'Abort the roll-out', open: () => abort(rollout) });
+    actions.push({ label: 'Resume rolling restart', open: () => resume(rollout) }, { label: 'Abort rolling restart', open: () => abort(rollout) });
   }
   return actions;
 }
 
 async function begin() {
-  const title = 'Roll out what waits for restarts';
-  const waiting = element('p', { role: 'status' }, 'The plan is being made …');
+  const title = 'Rolling restart';
+  const waiting = element('p', { role: 'status' }, 'Planning …');
   openSheet(title, [waiting]);
   const { ok, text } = await request('plan');
-  // who has closed it meanwhile, or opened something else, wants no plan
+  // The user has closed the dialog or opened another one.
   if (!waiting.checkVisibility()) return;
   if (!ok) {
     waiting.className = 'answer refused';
@@ -39,40 +39,40 @@ async function begin() {
   const { text: plan, steps } = JSON.parse(text);
   ask({
     title,
-    what: ['Each member is well again before the next one is touched, and the first failure ends it.'],
+    what: ['Members restart one at a time, each after the previous one is healthy again. The first failure stops the operation.'],
     fields: [element('pre', { className: 'plan', tabIndex: 0 }, plan)],
-    label: 'Begin the roll-out',
-    run: () => order('start', 'The roll-out is under way. It goes on when this page is closed.', { steps }),
+    label: 'Start rolling restart',
+    run: () => order('start', 'The rolling restart has started. It continues if you close this page.', { steps }),
   });
 }
 
 function resume(rollout) {
   const left = rollout.steps.filter(step => step.state !== 'done').map(step => element('li', {}, step.what));
   ask({
-    title: 'Resume the roll-out',
+    title: 'Resume rolling restart',
     what: [
-      ...(rollout.state === 'running' ? ['The agent of this member takes it over. Its present runner ends before its next step.'] : []),
-      'The members that still wait for a restart get it, one after the other. This was left to do:',
+      ...(rollout.state === 'running' ? ['The agent of this member continues the operation. The current runner stops before its next step.'] : []),
+      'Members with a pending restart are restarted one at a time. Remaining steps:',
     ],
     fields: [element('ol', { className: 'steps' }, ...left)],
-    label: 'Go on',
-    run: () => order('resume', 'The roll-out goes on.'),
+    label: 'Resume',
+    run: () => order('resume', 'The rolling restart is resumed.'),
   });
 }
 
 function abort(rollout) {
   ask({
-    title: 'Abort the roll-out',
-    what: [`It ends after the step that is under way. Nothing is taken back: members that have not restarted go on waiting for ${rollout.what}.`],
+    title: 'Abort rolling restart',
+    what: [`The current step finishes, and nothing is rolled back. The remaining members keep their pending restart (${rollout.what}).`],
     label: 'Abort',
     danger: true,
-    run: () => order('abort', 'Success: the roll-out ends.'),
+    run: () => order('abort', 'The rolling restart is aborted.'),
   });
 }
 
-/** Whether there is one to be seen. */
+/** Returns whether there is one to show. */
 export function showRollout({ rollout }, now) {
-  const shown = isOpen(rollout) || now - Date.parse(rollout?.ended) < TOLD;
+  const shown = isOpen(rollout) || now - Date.parse(rollout?.ended) < SHOWN_FOR;
   fill(byId('rollout'), shown ? [{ ...rollout, began: clock(rollout.began, now) }] : [], () => 'rollout', rolloutItem);
   return shown;
 }
@@ -80,8 +80,8 @@ export function showRollout({ rollout }, now) {
 function rolloutItem({ what, state, by, began, steps, seconds_left: left, reason }) {
   const counted = steps.filter(step => step.state !== 'left');
   const done = counted.filter(step => step.state === 'done').length;
-  const title = `Roll-out${state === 'running' ? '' : `, ${state}`}: ${what}`;
-  const parts = [`${done} of ${counted.length} steps`, left > 0 && `about ${span(left)} left`, `begun by ${by} at ${began}`];
+  const title = `Rolling restart${state === 'running' ? '' : `, ${state}`}: ${what}`;
+  const parts = [`${done} of ${counted.length} steps`, left > 0 && `about ${span(left)} left`, `started by ${by} at ${began}`];
   return element('li', {},
     element('strong', {}, title),
     element('progress', { 'aria-label': title, max: counted.length || 1, value: done }),

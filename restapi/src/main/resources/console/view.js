@@ -1,6 +1,8 @@
-// What every part of the page is made with. Text goes into the page as text, whoever wrote it.
+// DOM and formatting helpers. Strings always enter the page as text, never as markup.
 
-/** An element; what is no element among its children becomes text. */
+export const STATUS_WORDS = { good: 'Healthy', notice: 'Notice', warning: 'Warning', critical: 'Critical' };
+
+/** Creates an element. Children that are strings become text nodes. */
 export function element(tag, properties = {}, ...children) {
   const made = document.createElement(tag);
   for (const [name, value] of Object.entries(properties)) {
@@ -11,16 +13,18 @@ export function element(tag, properties = {}, ...children) {
   return made;
 }
 
+export const button = (label, onclick, className = '') => element('button', { type: 'button', className, onclick }, label);
+
+export const count = (number, noun) => `${number} ${noun}${number === 1 ? '' : 's'}`;
+
 export const byId = id => document.getElementById(id);
 
-/** Puts text where other text was. What did not change is left alone, so that screen readers tell only news. */
+/** Sets the text only if it differs, so that screen readers announce only changes. */
 export function say(place, text) {
   if (place.textContent !== text) place.textContent = text;
 }
 
-/**
- * Makes the children of a place those of a list. A child whose data did not change stays as it is, with the focus in it.
- */
+/** Renders a list. Unchanged items keep their element; changed ones keep the focus and their open details. */
 export function fill(place, items, keyOf, make) {
   const before = new Map([...place.children].map(child => [child.dataset.key, child]));
   const children = items.map(item => {
@@ -31,9 +35,10 @@ export function fill(place, items, keyOf, make) {
     const made = make(item);
     made.dataset.key = key;
     made.state = state;
+    if (known?.querySelector('details[open]')) made.querySelector('details')?.setAttribute('open', '');
     return made;
   });
-  const focused = place.contains(document.activeElement) ? document.activeElement.closest('[data-key]')?.dataset.key : undefined;
+  const focused = place.contains(document.activeElement) ? document.activeElement.closest('[data-key]')?.getAttribute('data-key') : undefined;
   if (children.length !== place.children.length || children.some((child, i) => child !== place.children[i])) {
     place.replaceChildren(...children);
     if (focused !== undefined) children.find(child => child.dataset.key === focused)?.querySelector('button, a')?.focus();
@@ -74,7 +79,7 @@ export function clock(time, now) {
     : { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' });
 }
 
-/** The console beside a REST API; undefined for what is no address of one. */
+/** The console URL for a REST API URL; undefined unless that is HTTP or HTTPS. */
 export function consoleAt(apiUrl) {
   try {
     const url = new URL('/console', apiUrl);
@@ -84,14 +89,21 @@ export function consoleAt(apiUrl) {
   }
 }
 
-/** Shows something above the page, with its buttons and one to close it. */
+/** Opens the dialog. It always has a Close button. */
 export function openSheet(title, body, buttons = []) {
-  const sheet = byId('sheet');
-  const close = element('button', { type: 'button' }, 'Close');
-  close.addEventListener('click', () => sheet.close());
+  const sheet = document.querySelector('dialog');
+  const close = byId('sheet-close');
+  close.onclick = () => sheet.close();
   say(byId('sheet-title'), title);
-  byId('sheet-body').replaceChildren(...body, element('div', { className: 'buttons' }, ...buttons, close));
+  byId('sheet-body').replaceChildren(...body);
+  byId('sheet-actions').replaceChildren(...buttons);
   if (!sheet.open) sheet.showModal();
-  (sheet.querySelector('input, select, textarea') ?? close).focus();
+  /** @type {HTMLElement} */ (sheet.querySelector('input, select, textarea') ?? close).focus();
   sheet.scrollTop = 0;
+}
+
+/** Disables the dialog's actions without discarding what the user has typed. */
+export function lockSheet(locked) {
+  byId('sheet-actions').toggleAttribute('disabled', locked);
+  byId('sheet-stale').hidden = !locked;
 }

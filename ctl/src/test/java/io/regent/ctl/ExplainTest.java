@@ -58,7 +58,7 @@ class ExplainTest {
         assertThat(outcome.errors()).isEmpty();
         assertThat(outcome.code()).isZero();
         assertThat(outcome.output()).isEqualTo("""
-                pg-1 lost the lead at %.19s because the lease expired (the member may have been down or unreachable); no member has been promoted.
+                pg-1 lost the leader lease at %.19s because the lease expired (the member may have been down or unreachable); no member has been promoted.
 
                 %s pg-1  no action. I am (pg-1), the leader with the lock (D-193, 180 times until %s)
                     after: confirming the leader lock (D-172)

@@ -121,7 +121,7 @@ class ListOnScreenTest {
         assertThat(cli.run("list", "demo").output()).endsWith("""
                 +
                  CRITICAL: Writes are blocked (no_leader): no member holds the leader lease. A
-                   member takes over as soon as one may.
+                   standby is promoted as soon as one is eligible.
                    - it's 3: it is stuck: its log is gone
                    - pg-2: 96 MB behind, limit 1 MB
                    Next: See what the members decided, and why:
@@ -129,8 +129,8 @@ class ListOnScreenTest {
                  WARNING: it's 3 is stuck: its log is gone
                    Next: If the cause cannot be fixed, reinitialize the replica:
                      regentctl reinit demo 'it'\\''s 3'
-                 WARNING: Nothing is heard any more of the member with the slot pg_1: its agent
-                   or its host is down.
+                 WARNING: The member with the replication slot pg_1 is missing from the DCS: its
+                   agent or host is down or unreachable.
                    Next: Start its host or its agent. The member rejoins automatically.
                 """);
     }

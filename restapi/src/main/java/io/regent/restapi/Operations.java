@@ -46,6 +46,12 @@ public interface Operations {
     /** Replaces the dynamic configuration whole, creating it if need be. Blocks like {@link #patchConfig}. */
     ConfigAnswer replaceConfig(Map<String, Object> document);
 
+    /** Formats a dynamic configuration as YAML. */
+    String toYaml(Map<String, Object> document);
+
+    /** Parses a dynamic configuration with the YAML rules of the configuration file. */
+    YamlAnswer parseYaml(String yaml);
+
     /** Writes the {@code failover} key, whatever it holds, and wakes the loop. Blocks for {@code retry_timeout} at most. */
     FailoverAnswer requestFailover(FailoverRequest request);
 

@@ -29,7 +29,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 
 /** An agent that does as the test says and notes what it was told. */
 public final class FakeOperations implements Operations {
@@ -54,6 +60,8 @@ public final class FakeOperations implements Operations {
 
     /** What they have at any endpoint. */
     public SortedMap<MemberName, RestAnswer> told = new TreeMap<>();
+
+    public final SortedMap<MemberName, RestAnswer> statuses = new ConcurrentSkipListMap<>();
 
     public final Map<Errand, ErrandAnswer> errands = new ConcurrentHashMap<>();
 
@@ -132,7 +140,22 @@ public final class FakeOperations implements Operations {
     @Override
     public SortedMap<MemberName, RestAnswer> askOthers(String endpoint) {
         calls.add("ask others for " + endpoint);
-        return told;
+        return endpoint.equals("patroni") ? statuses : told;
+    }
+
+    @Override
+    public String toYaml(Map<String, Object> document) {
+        return new Dump(DumpSettings.builder()
+                        .setDefaultFlowStyle(FlowStyle.BLOCK)
+                        .build())
+                .dumpToString(document);
+    }
+
+    @Override
+    public YamlAnswer parseYaml(String yaml) {
+        return new Load(LoadSettings.builder().build()).loadFromString(yaml) instanceof Map<?, ?> map
+                ? new YamlAnswer.Parsed(map, List.of())
+                : new YamlAnswer.Invalid("Not a mapping: " + yaml);
     }
 
     @Override

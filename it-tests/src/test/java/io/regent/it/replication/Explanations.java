@@ -27,7 +27,7 @@ final class Explanations {
     static void assertSwitchover(ProcessCluster processCluster, Node from, Node to) {
         assertHeadline(
                 processCluster,
-                "%1$s was demoted at [0-9: -]+ because of a switchover from %1$s to %2$s; %2$s took over after .+ s\\."
+                "%1$s was demoted at [0-9: -]+ because of a switchover from %1$s to %2$s; %2$s became the leader after .+ s\\."
                         .formatted(from, to));
     }
 
@@ -36,7 +36,7 @@ final class Explanations {
         assertDecisions(processCluster, first, second, third);
         assertHeadline(
                 processCluster,
-                "%s lost the lead at [0-9: -]+ because its lease ended .*; %s took over after .+ s\\."
+                "%s lost the leader lease at [0-9: -]+ because the lease expired .*; %s became the leader after .+ s\\."
                         .formatted(second, third));
     }
 

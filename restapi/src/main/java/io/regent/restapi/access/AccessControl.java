@@ -79,10 +79,9 @@ public final class AccessControl {
     public Optional<ApiReply> refusalOfStranger(Caller caller) {
         return isKnown(caller)
                 ? Optional.empty()
-                : Optional.of(
-                        new Sentence(
-                                FORBIDDEN,
-                                "only allowed from the member's own host, because restapi.authentication is not set"));
+                : Optional.of(new Sentence(
+                        FORBIDDEN,
+                        "only allowed from the member's own host, because restapi.authentication is not set"));
     }
 
     /** Whoever came as far as this with a password that is asked for has it. */

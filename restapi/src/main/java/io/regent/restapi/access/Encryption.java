@@ -50,8 +50,7 @@ public record Encryption(
         if (settings.verifyClient() != VerifyClient.NONE && settings.cafile().isEmpty()) {
             throw new InvalidTls(
                     "restapi.cafile",
-                    "is required with restapi.verify_client: client certificates are"
-                            + " verified against it");
+                    "is required with restapi.verify_client: client certificates are" + " verified against it");
         }
         return new Encryption(
                 Identity.read(certificate, key, settings.keyfilePassword()),

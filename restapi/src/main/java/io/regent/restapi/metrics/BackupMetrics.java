@@ -63,7 +63,9 @@ final class BackupMetrics {
                 "Value is 1 if this node is responsible for base backups, 0 otherwise.",
                 own.filter(BackupNote::claims).isPresent());
         text.gauge(
-                "regent_backup_running", "Value is 1 if this node is taking a base backup, 0 otherwise.", !progress.isEmpty());
+                "regent_backup_running",
+                "Value is 1 if this node is taking a base backup, 0 otherwise.",
+                !progress.isEmpty());
         text.gauge(
                 "regent_backup_bytes",
                 "Bytes copied by the running base backup, 0 if unknown.",

@@ -8,12 +8,14 @@ import io.regent.restapi.ConfigAnswer.Missing;
 import io.regent.restapi.ConfigAnswer.Refused;
 import io.regent.restapi.ConfigAnswer.Unreachable;
 import io.regent.restapi.Operations;
+import io.regent.restapi.YamlAnswer;
 import io.regent.restapi.operations.ApiReply.Changed;
 import io.regent.restapi.operations.ApiReply.Document;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
 import io.regent.restapi.operations.ApiReply.Sentence;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** {@code /config}: the dynamic configuration. */
 public final class ConfigOperation {
@@ -29,12 +31,31 @@ public final class ConfigOperation {
 
     /** The configuration in a reading of the cluster, exactly as stored. */
     public static ApiReply shown(Cluster cluster) {
+        return shown(cluster, document -> document);
+    }
+
+    private static ApiReply shown(Cluster cluster, UnaryOperator<Map<String, Object>> body) {
         return cluster.config()
                 .map(config -> config.value()
                         .excess()
                         .<ApiReply>map(reason -> new Sentence(502, "Cannot read the dynamic configuration: " + reason))
-                        .orElseGet(() -> new Document(200, config.value().document())))
+                        .orElseGet(() ->
+                                new Document(200, body.apply(config.value().document()))))
                 .orElseGet(() -> new ErrorPage(502));
+    }
+
+    /** The configuration for the console's editor. */
+    public ApiReply asYaml(Cluster cluster) {
+        return shown(cluster, document -> Map.of("yaml", operations.toYaml(document)));
+    }
+
+    /** Converts the editor's text to JSON. Nothing is stored. */
+    ApiReply parse(String yaml) {
+        return switch (operations.parseYaml(yaml)) {
+            case YamlAnswer.Parsed(var config, var warnings) ->
+                new Document(200, Map.of("config", config, "warnings", warnings));
+            case YamlAnswer.Invalid(String reason) -> new Sentence(400, reason);
+        };
     }
 
     /** Merges the body into the configuration. */

@@ -50,13 +50,14 @@ public final class ConsoleOrder {
             case "clusters" -> reply(clusters.look());
             case "plan rollout", "resume rollout", "abort rollout" ->
                 new OperationOrders(operations).rollout(order.replace(" rollout", ""));
+            case "parse config" -> new ConfigOperation(operations).parse(String.valueOf(body.getOrDefault("yaml", "")));
             case "run rollout" -> new OperationOrders(operations).startRollout(body);
             case "restart", "reload", "reinitialize" -> pass(Method.POST, order, body);
             case "forget restart" -> pass(Method.DELETE, "restart", body);
             default ->
                 new Sentence(
                         400,
-                        "order: '%s' is not allowed, it must be examine, restart, forget restart, reload, reinitialize, clusters, plan rollout, run rollout, resume rollout or abort rollout"
+                        "order: '%s' is not allowed, it must be examine, restart, forget restart, reload, reinitialize, clusters, parse config, plan rollout, run rollout, resume rollout or abort rollout"
                                 .formatted(order));
         };
     }

@@ -133,8 +133,8 @@ public final class Switchover {
         return rules.action() == FailoverAction.SWITCHOVER
                 ? operations
                         .objectionOfPoolers()
-                        .map(why ->
-                                new Sentence(412, "switchover is not possible: a PgBouncer is unreachable").because(why))
+                        .map(why -> new Sentence(412, "switchover is not possible: a PgBouncer is unreachable")
+                                .because(why))
                 : Optional.empty();
     }
 

@@ -37,7 +37,6 @@ import io.regent.restapi.operations.Restart;
 import io.regent.restapi.operations.Restore;
 import io.regent.restapi.operations.Switchover;
 import io.regent.restapi.status.ClusterDocument;
-import io.regent.restapi.status.ConsoleDocument;
 import io.regent.restapi.status.DecisionsDocument;
 import io.regent.restapi.status.NodeDocument;
 import io.regent.restapi.status.Since;
@@ -92,7 +91,7 @@ final class ApiResponses {
     private final PreparedDocument<ByteBuffer> prepared = new PreparedDocument<>(
             (snapshot, now) -> ByteBuffer.wrap(PatroniJson.written(NodeDocument.of(snapshot, now))));
     private final PreparedMetrics metrics = new PreparedMetrics();
-    private final PreparedDocument<WebContent> console;
+    private final ConsoleState console;
     private final Instant startedAt;
     private volatile Optional<Instant> certificateEnds = Optional.empty();
 
@@ -111,8 +110,11 @@ final class ApiResponses {
         this.switchover = new Switchover(operations, status, clock, time);
         this.restart = new Restart(operations, status, time);
         this.reinitialize = new Reinitialize(operations);
-        this.console = new PreparedDocument<>(
-                (snapshot, now) -> WebContent.json(ConsoleDocument.of(snapshot, decisions.history(), now)));
+        this.console = new ConsoleState(
+                operations,
+                decisions,
+                clock,
+                poll -> Thread.ofPlatform().name("restapi-console").daemon().start(poll));
         this.events = new ClusterEvents(operations, status, decisions, time);
         this.allEvents = new SharedContent(events::ofAll, EVENTS_FRESH, clock);
         this.hour = new SharedContent(() -> curves(ClusterHistory.Span.HOUR), CURVES_FRESH, clock);
@@ -166,7 +168,12 @@ final class ApiResponses {
 
     /** What the console shows of the cluster, as last published. */
     WebContent consoleNow() {
-        return console.of(status.snapshot(), clock.nanos());
+        return console.of(status.snapshot());
+    }
+
+    /** The dynamic configuration as YAML, read from the DCS. */
+    ApiReply consoleConfig() {
+        return fromFreshReading(configOperation::asYaml);
     }
 
     /** What happened lately, here and on the other members; may wait for them. */

@@ -1,6 +1,7 @@
 package io.regent.restapi.server;
 
 import io.regent.dcs.HostPort;
+import io.regent.postgres.error.ErrorText;
 
 /** The server cannot listen where {@code restapi.listen} says. The message is written for the operator. */
 public final class ListenFailed extends RuntimeException {
@@ -16,6 +17,6 @@ public final class ListenFailed extends RuntimeException {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+        return ErrorText.of(root);
     }
 }

@@ -130,6 +130,7 @@ final class Router implements HttpHandler, AutoCloseable {
         String name = path.substring(path.lastIndexOf('/') + 1);
         switch (name) {
             case "now" -> writer(exchange).page(apiResponses.consoleNow(), apiResponses.now());
+            case "config" -> replyLater(exchange, "console", apiResponses::consoleConfig);
             case "hour" -> pageLater(exchange, () -> apiResponses.consoleCurves(ClusterHistory.Span.HOUR));
             case "day" -> pageLater(exchange, () -> apiResponses.consoleCurves(ClusterHistory.Span.DAY));
             case "own-events" -> pageLater(exchange, apiResponses::consoleOwnEvents);

@@ -23,26 +23,29 @@ public final class EventsDocument {
 
     /** What a member does, by the name of the action that ended the cycle. */
     private static final Map<String, String> NEWS = Map.ofEntries(
-            Map.entry("Promote", "is promoted to leader"),
-            Map.entry("Demote", "is demoted"),
-            Map.entry("ReleaseLease", "releases the leader lease"),
-            Map.entry("Bootstrap", "bootstraps the cluster"),
-            Map.entry("AbandonBootstrap", "fails to bootstrap the cluster"),
-            Map.entry("Clone", "is cloned from another member"),
-            Map.entry("CloneWithoutLeader", "is cloned from a base backup"),
-            Map.entry("StartPrimary", "starts PostgreSQL as the primary"),
-            Map.entry("StartStandby", "starts PostgreSQL as a standby"),
-            Map.entry("Follow", "changes its upstream server"),
-            Map.entry("CancelWork", "cancels its running task"),
-            Map.entry("Rewind", "runs pg_rewind"),
-            Map.entry("RecoverCrash", "runs crash recovery"),
-            Map.entry("Restart", "restarts PostgreSQL on request"),
-            Map.entry("RestartStandby", "restarts PostgreSQL to resume streaming"),
-            Map.entry("RefuseRequest", "rejects a request"),
-            Map.entry("Exit", "stops its agent"));
+            Map.entry("Promote", "promotion to leader"),
+            Map.entry("Demote", "demotion"),
+            Map.entry("ReleaseLease", "releasing the leader lease"),
+            Map.entry("Bootstrap", "bootstrapping the cluster"),
+            Map.entry("AbandonBootstrap", "bootstrap failed"),
+            Map.entry("Clone", "cloning from another member"),
+            Map.entry("CloneWithoutLeader", "cloning from a base backup"),
+            Map.entry("StartPrimary", "starting PostgreSQL as the primary"),
+            Map.entry("StartStandby", "starting PostgreSQL as a standby"),
+            Map.entry("Follow", "changing the upstream server"),
+            Map.entry("CancelWork", "cancelling the running task"),
+            Map.entry("Rewind", "running pg_rewind"),
+            Map.entry("RecoverCrash", "running crash recovery"),
+            Map.entry("Restart", "restarting PostgreSQL on request"),
+            Map.entry("RestartStandby", "restarting PostgreSQL to resume streaming"),
+            Map.entry("RefuseRequest", "request rejected"),
+            Map.entry("Exit", "stopping the agent"));
 
     /** Nothing happens in these, and why nothing happens is news only while something should. */
     private static final Set<String> QUIET = Set.of("Wait", "LookAgain", "StandBack", "CopySlots", "FinishStop");
+
+    /** The console highlights these, and folds no repeats across them. */
+    private static final Set<String> MILESTONES = Set.of("Promote", "Demote");
 
     private EventsDocument() {}
 
@@ -80,7 +83,7 @@ public final class EventsDocument {
                 .or(() -> "nobody".equals(facts.get("leader"))
                                 && QUIET.contains(action)
                                 && !findings(entry).isEmpty()
-                        ? Optional.of("is not promoted yet")
+                        ? Optional.of("not promoted yet")
                         : Optional.empty());
     }
 
@@ -105,6 +108,9 @@ public final class EventsDocument {
         event.put("member", member);
         event.put("what", what);
         event.put("why", reasons(entry));
+        if (MILESTONES.contains(String.valueOf(entry.document().get("action")))) {
+            event.put("milestone", true);
+        }
         return event;
     }
 

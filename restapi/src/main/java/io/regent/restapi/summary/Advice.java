@@ -64,7 +64,8 @@ public record Advice(String scope, Optional<Integer> group) {
     }
 
     Next restore() {
-        return new Next("Check with whoever started the restore. To see how to continue or abort it:", command("restore"));
+        return new Next(
+                "Check with whoever started the restore. To see how to continue or abort it:", command("restore"));
     }
 
     /** For a rolling restart in progress. */

@@ -101,12 +101,14 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
                 return reports.stream()
                         .filter(report -> !report.isCutOff())
                         .findFirst()
-                        .map(report -> new Headline("The cluster has had no leader since at least ", report.first(), ".", false));
+                        .map(report -> new Headline(
+                                "The cluster has had no leader since at least ", report.first(), ".", false));
             }
             Term now = term.get();
             return Optional.of(loss.map(lost -> told(lost, "no member has been promoted"))
                     .or(() -> now.after().map(lost -> told(lost, takeover(lost, now))))
-                    .orElseGet(() -> new Headline(now.leader() + " has been the leader since at least ", now.since(), ".", false)));
+                    .orElseGet(() -> new Headline(
+                            now.leader() + " has been the leader since at least ", now.since(), ".", false)));
         }
 
         private static Headline told(LeadLoss lost, String then) {
@@ -133,7 +135,9 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
             }
             return "%s after %s"
                     .formatted(
-                            now.leader().equals(lost.member()) ? "it became the leader again" : now.leader() + " became the leader",
+                            now.leader().equals(lost.member())
+                                    ? "it became the leader again"
+                                    : now.leader() + " became the leader",
                             span(Duration.between(lost.at(), ready.orElse(now.since()))));
         }
     }

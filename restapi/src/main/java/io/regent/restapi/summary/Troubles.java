@@ -98,7 +98,7 @@ public final class Troubles {
                         missing.entrySet().stream().map(Troubles::withoutMember),
                         withoutOwnerOfSlot(missing.keySet()),
                         cluster.members().stream().flatMap(member -> withPoolers(member).stream()),
-                        withStandbys().stream(),
+                        withStandbys(store).stream(),
                         withRestore().stream(),
                         withRollout().stream(),
                         withPause().stream())
@@ -167,7 +167,9 @@ public final class Troubles {
     private Trouble withoutLeader(String what) {
         if (cluster.initialization() instanceof Initialization.InProgress) {
             return new Trouble(
-                    CRITICAL, "The cluster is bootstrapping and has no primary yet.", new Next("Wait for the bootstrap to finish."));
+                    CRITICAL,
+                    "The cluster is bootstrapping and has no primary yet.",
+                    new Next("Wait for the bootstrap to finish."));
         }
         if (cluster.members().isEmpty()) {
             return new Trouble(
@@ -176,7 +178,10 @@ public final class Troubles {
                     new Next("Check the cluster name (scope), and start the agents."));
         }
         return modes.paused()
-                ? new Trouble(CRITICAL, what + " Automatic failover is disabled while the cluster is paused.", advice.resume())
+                ? new Trouble(
+                        CRITICAL,
+                        what + " Automatic failover is disabled while the cluster is paused.",
+                        advice.resume())
                 : new Trouble(CRITICAL, what + " A standby is promoted as soon as one is eligible.", advice.explain())
                         .with(obstacles(cluster.members()));
     }
@@ -213,10 +218,13 @@ public final class Troubles {
                                         new Next(
                                                 "Find the sessions in pg_stat_activity, and end idle ones or shrink the applications' pools."))));
         member.vipProblem()
-                .ifPresent(what -> troubles.add(new Trouble(
-                        severity,
-                        "%s: %s".formatted(name, what),
-                        new Next("Check the vip section of its configuration file, and the output of 'ip address' on that host."))));
+                .ifPresent(
+                        what -> troubles.add(
+                                new Trouble(
+                                        severity,
+                                        "%s: %s".formatted(name, what),
+                                        new Next(
+                                                "Check the vip section of its configuration file, and the output of 'ip address' on that host."))));
         return troubles;
     }
 
@@ -252,8 +260,10 @@ public final class Troubles {
                         START_IT));
     }
 
-    private Optional<Trouble> withStandbys() {
-        if (cluster.leader().isEmpty()) {
+    private Optional<Trouble> withStandbys(Store store) {
+        boolean incomplete = store == Store.SILENT
+                && cluster.members().stream().anyMatch(member -> member.state().equals(Optional.of("unknown")));
+        if (cluster.leader().isEmpty() || incomplete) {
             return Optional.empty();
         }
         String leader = cluster.leader().orElseThrow().value();
@@ -269,7 +279,9 @@ public final class Troubles {
         List<String> obstacles = obstacles(others);
         return obstacles.size() == others.size()
                 ? Optional.of(new Trouble(
-                                WARNING, "No standby is eligible for promotion if %s fails.".formatted(leader), advice.doctor())
+                                WARNING,
+                                "No standby is eligible for promotion if %s fails.".formatted(leader),
+                                advice.doctor())
                         .with(obstacles))
                 : Optional.empty();
     }

@@ -95,7 +95,7 @@ class MemberClientTest {
     void a_member_that_says_nothing_is_given_up_in_time() throws IOException {
         try (var member = new Scripted("HTTP/1.0 200 OK\r\n", Ending.KEEP_OPEN)) {
             assertThat(client.send(MemberRequest.status(member.url("/")), ENOUGH, SHORT))
-                    .isEqualTo(new Unanswered("no answer within 0.15 seconds"));
+                    .isEqualTo(new Unanswered("timed out after 0.15 seconds"));
         }
     }
 
@@ -106,7 +106,7 @@ class MemberClientTest {
             var encrypted = MemberRequest.status(member.url("/").replace("http:", "https:"));
 
             assertThat(client.send(encrypted, SHORT, ENOUGH))
-                    .isEqualTo(new Unreachable("no answer within 0.15 seconds"));
+                    .isEqualTo(new Unreachable("timed out after 0.15 seconds"));
         }
     }
 

@@ -12,8 +12,10 @@ import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberRole;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.Versioned;
+import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.WorkProgress.Amount;
 import io.regent.postgres.WorkProgress.Work;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -52,7 +55,7 @@ class ConsoleBrowserTest {
 
     private static final boolean MAKES_PICTURES = "rewrite".equals(System.getProperty("golden"));
     private static final Path MANUAL = Path.of("../docs/pictures");
-    private static final long AT = 0x5_0000_0000L;
+    private static final long AT = 0x5_3A1E_AEF8L;
 
     /** For so long the member answers with the events that it has gathered. */
     private static final Duration EVENTS_KEPT = Duration.ofSeconds(5);
@@ -107,14 +110,30 @@ class ConsoleBrowserTest {
     @Test
     void a_cluster_that_is_well() {
         node = shown(ME, primary("pg-1"), standby("pg-2", 0), standby("pg-3", 180_000), cascading("pg-4", "pg-3"));
-        pastHour();
+        tell(
+                "pg-1",
+                List.of(),
+                new Event(720, "promotion to leader", List.of("promoted self to leader by acquiring session lock")));
+        tell(
+                "pg-2",
+                List.of(),
+                new Event(718, "starting PostgreSQL as a standby", List.of()),
+                new Event(721, "demotion", List.of("switchover from pg-2 to pg-1")));
+        pastHour(Instant.now());
         open();
-        browser.awaitText("pg-1 leads");
-        browser.awaitText("pg-3 was furthest behind: 48 MB at");
+        browser.awaitText("pg-1 is the primary");
+        browser.awaitText("peak 48 MB on pg-3 at");
 
-        assertThat(browser.text()).contains("No problem is known.", "for 12 min", "Leader", "streaming", "176 kB");
-        pictures("well");
-        for (int width : new int[] {730, 793, 970, 1025, 1360, 1500, 2500}) {
+        assertThat(browser.text())
+                .contains("No problems detected.", "Promoted 12 min ago", "Leader", "176 kB", "pg-1 promoted");
+        assertThat(texts("#tiles strong")).isEqualTo("pg-1|Accepted|3/3 streaming|3/3 voters up|5 h ago|38% used");
+        assertThat(texts("#members .pill")).isEqualTo("Healthy|Healthy|Healthy|Healthy");
+        assertThat(
+                        browser.value(
+                                "document.querySelector('.charts').offsetHeight < document.querySelector('.members').offsetHeight"))
+                .isEqualTo("true");
+        pictures("healthy");
+        for (int width : new int[] {730, 793, 970, 1200, 1360, 1500, 2500}) {
             browser.show(width, 900, false);
             assertThat(browser.value(
                             "(table => table.scrollWidth <= table.clientWidth)(document.querySelector('.members'))"))
@@ -122,7 +141,7 @@ class ConsoleBrowserTest {
                     .isEqualTo("true");
         }
         browser.press("pg-4");
-        assertThat(browser.text()).contains("Follows", "pg-3", "Console of pg-4");
+        assertThat(browser.text()).contains("Upstream", "pg-3", "Console of pg-4");
         pictures("member");
     }
 
@@ -134,45 +153,49 @@ class ConsoleBrowserTest {
                         lead(3600, "STANDBY", Map.of("leader", "pg-2")),
                         lead(6, "PRIMARY_ALIVE", Map.of("leader", "nobody")),
                         lead(4, "PROMOTE", Map.of("leader", "nobody", "lease", "mine, confirmed"))),
-                new Event(4, "is promoted to leader", List.of("promoted self to leader by acquiring session lock")),
+                new Event(4, "promotion to leader", List.of("promoted self to leader by acquiring session lock")),
                 new Event(
                         6,
-                        "is not promoted yet",
+                        "not promoted yet",
                         List.of(
                                 "a primary is still alive, not racing for the leader lock",
                                 "pg-3 refused: a primary is still alive",
-                                "pg-1 fit: holds 4/F4143E00 on timeline 3")));
+                                "pg-1 fit: holds 5/2E32ECF8 on timeline 3")));
         tell(
                 "pg-1",
                 List.of(),
                 new Event(
                         5,
-                        "is not promoted yet",
+                        "not promoted yet",
                         List.of(
                                 "my WAL lags more than maximum_lag_on_failover: 190.7 MB behind, limit 1 MB",
                                 "pg-2 unknown: did not answer: connection refused")));
         node = shown(OTHER, primary("pg-2"), standby("pg-1", 200_000_000), standby("pg-3", 0));
+        pastHour(Instant.now().minusSeconds(45));
         decisions
                 .history()
                 .add(
                         node.snapshot().dcs().lastRead().orElseThrow(),
                         Instant.now().minusSeconds(35));
         open();
-        browser.awaitText("pg-2 leads");
+        browser.awaitText("pg-2 is the primary");
 
         node = shown(Optional.empty(), standby("pg-1", 200_000_000), standby("pg-3", 0));
         browser.awaitText("Writes are blocked (no_leader): no member holds the leader lease.");
         assertThat(browser.text())
-                .contains("pg-1: 190.7 MB behind, limit 1 MB", "Nothing is heard of pg-2 any more", "Last seen at");
+                .contains("pg-1: 190.7 MB behind, limit 1 MB", "pg-2 is missing from the DCS", "Last seen at");
+        assertThat(texts("#actions button")).isEqualTo("Failover|Pause|Settings");
+        pictures("no-leader");
 
         node = shown(
-                Optional.of(new MemberName("pg-3")),
-                standby("pg-1", 200_000_000),
-                member("pg-3", Map.of("role", "promoted", "timeline", 3)));
+                        Optional.of(new MemberName("pg-3")),
+                        standby("pg-1", 200_000_000),
+                        member("pg-3", Map.of("role", "promoted", "timeline", 3, "xlog_location", AT)))
+                .withUnreachableVoters("b:2222");
         browser.awaitText("Writes are blocked (not_promoted): pg-3 holds the leader lease, but is not promoted yet.");
-        browser.awaitText("pg-3 is promoted to leader");
+        browser.awaitText("pg-3: promotion to leader");
         assertThat(browser.text())
-                .contains("pg-2 lost the lead at ", "; pg-3 is taking over.", "Next: Start its host or its agent");
+                .contains("pg-2 lost the leader lease at ", "; pg-3 is being promoted.", "Start its host or its agent");
         pictures("failover");
     }
 
@@ -180,7 +203,7 @@ class ConsoleBrowserTest {
     void a_switchover_is_told_with_its_reason_and_nothing_is_left_to_do() {
         node = shown(OTHER, primary("pg-2"), standby("pg-1", 0), standby("pg-3", 0));
         open();
-        browser.awaitText("Nothing happened in the last day.");
+        browser.awaitText("No events in the last 24 hours.");
 
         String request = "switchover from pg-2 to pg-3";
         tell(
@@ -188,52 +211,52 @@ class ConsoleBrowserTest {
                 List.of(
                         lead(3600, "LEAD", Map.of("leader", "pg-2", "lease", "mine, confirmed")),
                         lead(3, "STEP_DOWN", Map.of("leader", "pg-2", "request", request))),
-                new Event(3, "stops taking writes", List.of("manual failover: demoting myself", request)));
+                new Event(3, "demotion", List.of("manual failover: demoting myself", request)));
         tell(
                 "pg-3",
                 List.of(lead(2, "LEAD", Map.of("leader", "pg-3", "lease", "mine, confirmed", "server", "primary"))),
-                new Event(2, "is promoted to leader", List.of("promoted self to leader")));
+                new Event(2, "promotion to leader", List.of("promoted self to leader")));
         nanos.addAndGet(EVENTS_KEPT.toNanos());
         node = shown(new MemberName("pg-3"), primary("pg-3"), standby("pg-1", 0), standby("pg-2", 0));
-        browser.awaitText("because of a switchover from pg-2 to pg-3; pg-3 took over after 1.0 s.");
+        browser.awaitText("because of a switchover from pg-2 to pg-3; pg-3 became the leader after 1.0 s.");
 
-        assertThat(browser.text()).contains("pg-3 leads", "No problem is known.", "pg-2 stops taking writes");
+        assertThat(browser.text()).contains("pg-3 is the primary", "No problems detected.", "pg-2: demotion");
         pictures("handed");
     }
 
     @Test
     void a_rollout_shows_its_plan_first_and_then_how_far_it_is() {
         String plan = """
-                Roll-out in demo: max_connections: 100->200
+                Rolling restart in demo: max_connections: 100->200
                   1. Restart pg-2, a standby.
                      Connections to pg-2 end. Writers notice nothing.""";
         agent.plan = new OperationAnswer.Plan(List.of("restart pg-2"), plan);
         node = shown(ME, primary("pg-1"), with(standby("pg-2", 0), Map.of("pending_restart", true)));
         open();
-        browser.press("Roll out");
+        browser.press("Rolling restart");
         browser.awaitText("Writers notice nothing.");
         assertThat(agent.calls).noneMatch(call -> call.startsWith("start"));
         pictures("plan");
-        browser.press("Begin the roll-out");
-        browser.awaitText("The roll-out is under way.");
+        browser.press("Start rolling restart");
+        browser.awaitText("The rolling restart has started.");
         browser.press("Close");
 
         node = rollingOut("running");
-        browser.awaitText("1 of 3 steps, about 24 s left, begun by alice@db1");
-        assertThat(browser.text()).contains("Restart pg-3, a standby – under way");
+        browser.awaitText("1 of 3 steps, about 24 s left, started by alice@db1");
+        assertThat(browser.text()).contains("Restart pg-3, a standby – in progress");
         pictures("rollout");
 
         node = rollingOut("stopped");
         browser.awaitText("The rolling restart (max_connections: 100->200) has stopped: pg-3 did not restart");
-        browser.press("Abort the roll-out");
+        browser.press("Abort rolling restart");
         browser.press("Abort");
-        browser.awaitText("Success: the roll-out ends");
+        browser.awaitText("The rolling restart is aborted");
         assertThat(agent.calls).containsSubsequence("start [restart pg-2]", "abort []");
     }
 
     @Test
     void fifty_clusters_are_one_page() {
-        var trouble = Map.of("severity", "critical", "text", "Nobody leads: clients cannot write.");
+        var trouble = Map.of("severity", "critical", "text", "No leader: clients cannot write.");
         var clusters = Stream.concat(
                 Stream.of(Map.of(
                         "name",
@@ -261,17 +284,17 @@ class ConsoleBrowserTest {
         agent.errands.put(Errand.CLUSTERS, new ErrandAnswer.Report(Map.of("clusters", clusters.toList())));
         node = shown(ME, primary("pg-1"), standby("pg-2", 0));
         open();
-        browser.awaitText("pg-1 leads");
+        browser.awaitText("pg-1 is the primary");
         assertThat(agent.calls).doesNotContain("CLUSTERS");
         browser.press("All clusters");
-        browser.awaitText("50 in the store, 1 in trouble");
+        browser.awaitText("50 clusters, 1 with problems");
 
-        assertThat(browser.text()).contains("<b>billing</b>", "Nobody leads", "shop-50-a leads, 3 members");
+        assertThat(browser.text()).contains("<b>billing</b>", "No leader", "Leader shop-50-a, 3 members");
         assertThat(browser.value("document.querySelector('#cluster-list a').href"))
                 .isEqualTo("http://127.0.0.2:8008/console");
         pictures("clusters");
         browser.press("This cluster");
-        browser.awaitText("pg-1 leads");
+        browser.awaitText("pg-1 is the primary");
     }
 
     @Test
@@ -286,7 +309,9 @@ class ConsoleBrowserTest {
                 primary("pg-1"),
                 with(
                         standby("pg-2", 900_000_000),
-                        Map.of("stuck", "the log that it needs is gone from the leader (00000002000000000000003A)")),
+                        Map.of(
+                                "stuck",
+                                "the WAL segment that it needs was removed from the leader (00000002000000000000003A)")),
                 member("pg-3", Map.of("state", "creating replica", "progress", copy.fields())),
                 with(standby("pg-4", 0), Map.of("progress", Map.of("work", "scrub", "phase", "reading pages"))));
         open();
@@ -300,19 +325,113 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void a_store_that_does_not_answer_and_then_a_member_that_does_not() {
-        node = shown(ME, primary("pg-1"), standby("pg-2", 0))
+    void without_the_dcs_the_members_own_reports_are_shown_and_no_actions() {
+        node = shown(OTHER, primary("pg-2"), standby("pg-1", 0), standby("pg-3", 0))
+                .withUnreachableVoters("b:2222", "c:2222")
                 .withoutView()
                 .heard(Instant.now().minusSeconds(130));
+        agent.statuses.put(OTHER, new RestAnswer.Unreachable("connection refused"));
+        report(
+                "pg-3",
+                Map.of(
+                        "state",
+                        "running",
+                        "role",
+                        "replica",
+                        "timeline",
+                        3,
+                        "xlog",
+                        Map.of("received_location", 0x5000060L)));
         open();
-        browser.awaitText("The store of the cluster (DCS) does not answer pg-1.");
-        assertThat(browser.text()).contains("as pg-1 saw it 2 min ago");
-        pictures("store");
 
+        browser.awaitText("0/5000060");
+        assertThat(browser.text())
+                .contains(
+                        "The DCS is unreachable from pg-1.",
+                        "DCS read 2 min ago",
+                        "No primary is reachable",
+                        "Quorum lost",
+                        "b:2222 down");
+        assertThat(texts("#members .pill")).isEqualTo("Unreachable|Healthy|No stream");
+        assertThat(texts("#actions button")).isEmpty();
+        pictures("dcs-down");
+    }
+
+    @Test
+    void a_dead_primary_is_flagged_before_its_lease_expires() {
+        node = shown(OTHER, primary("pg-2"), standby("pg-1", 0), standby("pg-3", 0));
+        agent.statuses.put(OTHER, new RestAnswer.Unanswered("timed out"));
+        open();
+
+        browser.awaitText("The primary pg-2 is unreachable");
+        assertThat(texts("#status-word")).isEqualTo("Critical");
+        assertThat(browser.text()).doesNotContain("Switchover", "Accepted", "running", "2/2 streaming");
+        pictures("dead-primary");
+    }
+
+    @Test
+    void a_page_that_loses_its_member_looks_stale_and_disables_an_open_dialog() {
+        node = shown(ME, primary("pg-1"), standby("pg-2", 0));
+        open();
+        browser.press("Switchover");
         ended = true;
         server.close();
-        browser.awaitText("pg-1 does not answer. Everything below is as it was at");
-        pictures("silent");
+
+        browser.awaitText("No connection to pg-1");
+        assertThat(texts("dialog button:enabled")).isEqualTo("Close");
+        browser.press("Close");
+        assertThat(texts("#members .pill")).isEqualTo("Stale|Stale");
+        assertThat(browser.text()).contains("Console of pg-2").doesNotContain("Healthy", "Switchover", "Run checks");
+        pictures("stale");
+    }
+
+    @Test
+    void the_primary_is_on_the_first_screen_of_a_phone_despite_many_warnings() {
+        node = shown(
+                ME,
+                Stream.concat(
+                                Stream.of(primary("pg-1")),
+                                IntStream.rangeClosed(2, 9)
+                                        .mapToObj(i -> with(
+                                                standby("pg-" + i, 0),
+                                                Map.of("problem", "invalid line 3 in pg_hba.conf"))))
+                        .toArray(Member[]::new));
+        report(
+                "pg-2",
+                Map.of(
+                        "state",
+                        "running",
+                        "volumes",
+                        Map.of("wal", new VolumeSpace("wal", 3L << 30, 100L << 30).fields())));
+        open();
+        browser.awaitText("97% used");
+        browser.show(390, 664, false);
+
+        assertThat(browser.text()).contains("5 more problems", "pg-2, wal volume");
+        assertThat(browser.value("document.querySelector('#tiles').getBoundingClientRect().bottom <= innerHeight"))
+                .isEqualTo("true");
+        pictures("warnings");
+    }
+
+    @Test
+    void repeated_events_are_folded_but_not_across_a_promotion() {
+        IntFunction<Event> outage = ago -> new Event(ago, "cannot reach the DCS", List.of("<b>timed out</b>"));
+        tell(
+                "pg-2",
+                List.of(),
+                outage.apply(10),
+                outage.apply(20),
+                outage.apply(30),
+                outage.apply(60),
+                outage.apply(4000));
+        tell("pg-3", List.of(), outage.apply(12), new Event(50, "promotion to leader", List.of()));
+        node = shown(ME, primary("pg-1"), standby("pg-2", 0), standby("pg-3", 0));
+        open();
+
+        browser.awaitText("4 entries since");
+        assertThat(texts("#events strong")).isEqualTo("pg-2, pg-3|pg-3|pg-2|pg-2");
+        assertThat(browser.text()).contains("<b>timed out</b>");
+        pictures("events");
     }
 
     @Test
@@ -360,9 +479,9 @@ class ConsoleBrowserTest {
                                         0x5000000L))))
                 .heard(Instant.now());
         open();
-        browser.awaitText("Other cluster: berlin.example.com:5432");
+        browser.awaitText("Source: berlin.example.com:5432");
 
-        assertThat(browser.text()).contains("Standby Leader", "No problem is known.");
+        assertThat(browser.text()).contains("Standby Leader", "No problems detected.");
         pictures("site");
     }
 
@@ -374,20 +493,20 @@ class ConsoleBrowserTest {
         agent.others = _ -> new RestAnswer.Replied(503, "restart failed", Optional.of("Zoë's disk is full"));
         open();
         browser.press("Switchover");
-        browser.awaitText("Clients of pg-1 are cut off.");
+        browser.awaitText("Clients of pg-1 are disconnected.");
         pictures("switchover");
         browser.logIn(Optional.empty());
         browser.press("Switch over");
-        browser.awaitText("Not done. This needs the user name and the password");
+        browser.awaitText("Error: authentication failed.");
         assertThat(agent.calls).noneMatch(call -> call.startsWith("failover"));
         browser.press("Close");
 
         browser.logIn(Optional.of("u:p"));
         browser.press("pg-2");
         browser.press("Restart");
-        browser.awaitText("All clients of pg-2 are cut off until it is up again.");
+        browser.awaitText("All clients of pg-2 are disconnected until the restart has finished.");
         browser.press("Restart");
-        browser.awaitText("Not done: restart failed\nZoë's disk is full");
+        browser.awaitText("Error: restart failed\nZoë's disk is full");
         assertThat(agent.calls).contains("POST http://pg-2:8008/restart {}");
     }
 
@@ -410,8 +529,8 @@ class ConsoleBrowserTest {
                                         "where", "run",
                                         "change", "regentctl edit-config demo -s failsafe_mode=true")))))));
         open();
-        browser.press("Look now");
-        browser.awaitText("1 found, the worst first:");
+        browser.press("Run checks");
+        browser.awaitText("1 finding:");
 
         assertThat(browser.text())
                 .contains("The primary stops when the DCS is away", "regentctl edit-config demo -s failsafe_mode=true");
@@ -421,29 +540,85 @@ class ConsoleBrowserTest {
     @Test
     void settings_are_shown_with_what_changes_before_they_are_stored() {
         node = shown(ME, primary("pg-1"), standby("pg-2", 0));
+        openSettings();
+        browser.awaitText("No changes.");
+        assertThat(browser.value("document.querySelector('textarea').value")).isEqualTo("ttl: 30\n");
+        assertThat(texts("dialog button:disabled")).isEqualTo("Save");
+
+        type("<b>ttl</b>");
+        browser.awaitText("Not a mapping: <b>ttl</b>");
+        assertThat(texts("dialog button:disabled")).isEqualTo("Save");
+
+        type("ttl: 40\npostgresql:\n  parameters:\n    work_mem: 8MB\n");
+        browser.awaitText("ttl: 30 → 40");
+        assertThat(browser.text()).contains("postgresql.parameters.work_mem: not set → \"8MB\"");
+        pictures("settings");
+
+        browser.press("Save");
+        browser.awaitText("Saved.");
+        assertThat(agent.calls).contains("patch {ttl=40, postgresql={parameters={work_mem=8MB}}}");
+    }
+
+    @Test
+    void a_concurrent_change_of_the_settings_is_not_overwritten() {
+        openSettings();
+        browser.awaitText("No changes.");
+        type("loop_wait: 5");
+        browser.awaitText("ttl: 30 → removed");
+        agent.reading =
+                new Seen(TestNode.cluster(Map.of("ttl", 60), Optional.of(ME), Optional.empty(), Optional.empty()));
+
+        browser.press("Save");
+        browser.awaitText("Not saved: someone else");
+        assertThat(agent.calls).noneMatch(call -> call.startsWith("patch"));
+    }
+
+    @Test
+    void without_the_password_the_settings_are_read_only() {
+        server.reload(TestSettings.PLAIN.withPassword().settings());
+        browser.logIn(Optional.empty());
+        openSettings();
+
+        browser.awaitText("Cannot edit: authentication failed");
+        assertThat(texts("dialog pre")).isEqualTo("ttl: 30\n");
+    }
+
+    private void openSettings() {
+        agent.reading = new Seen(node.snapshot().dcs().lastRead().orElseThrow());
         open();
         browser.press("Settings");
-        browser.awaitText("Nothing is changed yet.");
-        assertThat(browser.value("document.querySelector('dialog[open] .do').disabled"))
-                .isEqualTo("true");
-        browser.value("""
-                (text => {
-                  text.value = '{"ttl": 20, "postgresql": {"parameters": {"work_mem": "8MB"}}}';
-                  text.dispatchEvent(new Event('input'));
-                })(document.querySelector('textarea'))""");
-        browser.awaitText("ttl: 30 → 20");
-        assertThat(browser.text()).contains("postgresql: new → {\"parameters\":{\"work_mem\":\"8MB\"}}");
-        pictures("settings");
-        browser.press("Store");
-        browser.awaitText("Stored.");
+    }
 
-        assertThat(agent.calls).contains("patch {ttl=20, postgresql={parameters={work_mem=8MB}}}");
+    private static void type(String yaml) {
+        browser.value("Object.assign(document.querySelector('textarea'), %s).dispatchEvent(new Event('input'))"
+                .formatted(Json.compact(Map.of("value", yaml))));
+    }
+
+    private static String texts(String selector) {
+        return browser.value(
+                "[...document.querySelectorAll('%s')].map(one => one.textContent).join('|')".formatted(selector));
+    }
+
+    private void report(String member, Map<String, Object> status) {
+        agent.statuses.put(new MemberName(member), new RestAnswer.Replied(200, Json.compact(status)));
+    }
+
+    private static Map<String, Object> backup() {
+        Instant newest = Instant.now().minus(Duration.ofHours(5));
+        return Map.of(
+                "catalogue",
+                Map.of(
+                        "asked_at",
+                        newest.toString(),
+                        "newest",
+                        newest.toString(),
+                        "back_to",
+                        newest.minus(Duration.ofDays(7)).toString()));
     }
 
     /** The leader wrote in waves, and a standby could not keep up for a while. */
-    private void pastHour() {
-        Instant now = Instant.now();
-        long position = AT - (3600L << 20);
+    private void pastHour(Instant now) {
+        long position = AT - (1755L << 20);
         for (int second = 0; second <= 3600; second += 10) {
             position += (long) ((1.2 + Math.sin(second / 300.0)) * (4 << 20));
             long behind = second > 1500 && second < 2100 ? (300L - Math.abs(second - 1800)) * (48 << 20) / 300 : 0;
@@ -487,10 +662,16 @@ class ConsoleBrowserTest {
     private void tell(String member, List<Map<String, Object>> lead, Event... events) {
         var told = Stream.of(events)
                 .map(event -> Map.of(
-                        "at", Instant.now().minusSeconds(event.secondsAgo()).toString(),
-                        "member", member,
-                        "what", event.what(),
-                        "why", event.why()))
+                        "at",
+                        Instant.now().minusSeconds(event.secondsAgo()).toString(),
+                        "member",
+                        member,
+                        "what",
+                        event.what(),
+                        "milestone",
+                        event.what().contains("motion"),
+                        "why",
+                        event.why()))
                 .toList();
         agent.told.put(
                 new MemberName(member),
@@ -504,7 +685,7 @@ class ConsoleBrowserTest {
 
     /** As a phone, a tablet and a large screen show it, by day and by night. Nothing may stick out on the side. */
     private static void pictures(String name) {
-        for (int width : new int[] {360, 800, 1600}) {
+        for (int width : new int[] {390, 800, 1400}) {
             for (boolean dark : new boolean[] {false, true}) {
                 browser.show(width, width < 600 ? 740 : 900, dark);
                 assertThat(browser.value("document.documentElement.scrollWidth <= innerWidth"))
@@ -519,8 +700,10 @@ class ConsoleBrowserTest {
 
     /** Those that the manual has are replaced there. */
     private static void picture(String file) {
-        Path shown = MANUAL.resolve(file);
-        browser.picture(Files.exists(shown) ? shown : Path.of("target/pictures", file));
+        browser.picture(Path.of("target/pictures", file));
+        if (Files.exists(MANUAL.resolve(file))) {
+            browser.picture(MANUAL.resolve(file));
+        }
     }
 
     private static TestNode shown(MemberName leader, Member... members) {
@@ -548,16 +731,21 @@ class ConsoleBrowserTest {
                 plain.status().at(new Lsn(AT)),
                 plain.failover(),
                 plain.sync(),
-                new History(List.of(since)),
+                plain.leaderMember().flatMap(Member::role).equals(Optional.of(MemberRole.PRIMARY))
+                        ? new History(List.of(since))
+                        : History.EMPTY,
                 plain.failsafe(),
                 others,
                 plain.revision());
         var shown = leader.filter(ME::equals).isPresent() ? TestNode.leader() : TestNode.replica();
-        return shown.withCluster(cluster).heard(Instant.now());
+        return shown.withCluster(cluster)
+                .withUnreachableVoters()
+                .storingOn(new VolumeSpace("data", 310L << 30, 500L << 30))
+                .heard(Instant.now());
     }
 
     private static Member primary(String name) {
-        return member(name, Map.of("role", "primary", "timeline", 3, "regent", "0.2.0"));
+        return member(name, Map.of("role", "primary", "timeline", 3, "regent", "0.2.0", "xlog_location", AT));
     }
 
     private static Member standby(String name, long behind) {
@@ -572,6 +760,8 @@ class ConsoleBrowserTest {
                         AT - behind,
                         "replay_lsn",
                         AT - behind,
+                        "backup",
+                        backup(),
                         "regent",
                         "0.2.0"));
     }

@@ -68,7 +68,7 @@ class RequestMemoryTest {
 
         assertThat(answer(firstAnswered().orElseThrow()))
                 .startsWith("HTTP/1.1 503 ")
-                .contains("Other requests take all the memory that there is for them");
+                .contains("The memory limit for concurrent requests is reached");
         assertThat(code(client.get("/primary"))).isEqualTo(200);
         assertThat(code(client.get("/patroni"))).isEqualTo(200);
         assertThat(code(client.send("POST", "/failsafe", "{\"name\": \"pg-2\"}")))
@@ -90,8 +90,7 @@ class RequestMemoryTest {
             return code(answers.getLast()) == 503;
         });
 
-        assertThat(answers.getLast())
-                .endsWith("The memory limit for concurrent requests is reached, try again later");
+        assertThat(answers.getLast()).endsWith("The memory limit for concurrent requests is reached, try again later");
         assertThat(code(client.get("/primary"))).isEqualTo(200);
         assertThat(code(client.get("/patroni"))).isEqualTo(200);
 

@@ -197,7 +197,7 @@ class TlsTest {
 
         assertThatThrownBy(() -> server.reload(PLAIN.with(tls).settings()))
                 .isInstanceOf(InvalidTls.class)
-                .hasMessageStartingWith("restapi.cafile: must be given beside restapi.verify_client");
+                .hasMessageStartingWith("restapi.cafile: is required with restapi.verify_client");
         Files.delete(folder.resolve("server.pem"));
         assertThatThrownBy(() -> server.reload(secured(VerifyClient.NONE, Optional.empty())))
                 .hasMessageStartingWith("restapi.certfile: " + folder.resolve("server.pem") + " cannot be read");

@@ -34,6 +34,7 @@ class ConsoleDocumentTest {
     private static final Map<String, Object> PRIMARY = Map.of("role", "primary");
 
     private final ClusterHistory history = new ClusterHistory();
+    private MemberReports reports = MemberReports.NONE;
 
     @Test
     void a_cluster_that_is_well_has_no_troubles_and_tells_who_follows_whom() {
@@ -124,12 +125,15 @@ class ConsoleDocumentTest {
     void a_silent_store_is_worse_without_the_failsafe_mode() {
         var known = TestNode.leader().withCluster(cluster(ME, member("pg-1", PRIMARY), member("pg-2", LEVEL)));
 
-        assertThat(troubles(known.withoutView())).singleElement().asString().startsWith("critical: The store");
+        assertThat(troubles(known.withoutView()))
+                .singleElement()
+                .asString()
+                .startsWith("critical: The DCS is unreachable");
         assertThat(troubles(known.guardedBy(new Safeguards(Watchdog.IN_ORDER, TestNode.FAILSAFE, Map.of()))))
                 .singleElement()
                 .asString()
-                .startsWith("warning: The store")
-                .contains("(failsafe mode)");
+                .startsWith("warning: The DCS is unreachable")
+                .contains("Failsafe mode");
         assertThat(of(known)).containsEntry("current", false).containsEntry("failsafe", true);
     }
 
@@ -211,8 +215,39 @@ class ConsoleDocumentTest {
                         "severity=critical, text=Voter b:2222", "the quorum is lost", "command=regentctl raft recover");
     }
 
+    @Test
+    void without_the_dcs_a_primary_promoted_since_the_last_read_is_the_leader() {
+        reports = new MemberReports(
+                Map.of(new MemberName("pg-3"), Map.of("state", "running", "role", "primary")),
+                Map.of(OTHER, "timed out"));
+        var document = of(TestNode.replica()
+                .withoutView()
+                .blocked(WritesBlocked.unreachable(OTHER, List.of(ME)))
+                .withCluster(cluster(OTHER, member("pg-1", LEVEL), member("pg-2", PRIMARY), member("pg-3", LEVEL))));
+
+        assertThat(document).containsEntry("leader", "pg-3").doesNotContainKeys("writes_blocked", "split_brain");
+        assertThat(members(document)).noneMatch(member -> member.containsKey("replay_lag"));
+    }
+
+    @Test
+    void two_members_that_report_the_primary_role_are_a_split_brain() {
+        reports = new MemberReports(Map.of(OTHER, Map.of("state", "running", "role", "primary")), Map.of());
+
+        assertThat(of(TestNode.leader().withoutView()))
+                .containsEntry("split_brain", List.of("pg-1", "pg-2"))
+                .doesNotContainKey("leader");
+    }
+
+    @Test
+    void a_member_whose_ha_loop_hangs_does_not_vouch_for_itself() {
+        var document = of(TestNode.leader().withoutView().withStaleLoop());
+
+        assertThat(document).doesNotContainKey("leader");
+        assertThat(members(document).getFirst()).containsEntry("state", "unknown");
+    }
+
     private Map<String, @Nullable Object> of(TestNode node) {
-        return ConsoleDocument.of(node.snapshot(), history, NOW);
+        return ConsoleDocument.of(node.snapshot(), reports, history, NOW);
     }
 
     @SuppressWarnings("unchecked")

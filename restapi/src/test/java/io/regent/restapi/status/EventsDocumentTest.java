@@ -31,9 +31,9 @@ class EventsDocumentTest {
                 .extracting(event -> "%s %s %s: %s"
                         .formatted(event.get("at"), event.get("member"), event.get("what"), event.get("why")))
                 .containsExactly(
-                        "2026-03-01T12:01:00Z pg-1 is not promoted yet: [my WAL lags more than maximum_lag_on_failover,"
+                        "2026-03-01T12:01:00Z pg-1 not promoted yet: [my WAL lags more than maximum_lag_on_failover,"
                                 + " pg-1 refused: 48 MB behind, limit 1 MB]",
-                        "2026-03-01T12:01:10Z pg-1 is promoted to leader: [promoted self to leader]");
+                        "2026-03-01T12:01:10Z pg-1 promotion to leader: [promoted self to leader]");
     }
 
     @Test
@@ -55,7 +55,7 @@ class EventsDocumentTest {
         assertThat(events.getFirst()).containsEntry("what", "cannot reach the DCS");
         assertThat(events.getLast())
                 .containsEntry(
-                        "why", List.of("manual failover: demoting myself", "asked for: switchover from pg-1 to pg-2"));
+                        "why", List.of("manual failover: demoting myself", "requested: switchover from pg-1 to pg-2"));
     }
 
     @Test

@@ -37,16 +37,17 @@ class HeadlineTest {
     void a_leader_that_is_cut_off_from_the_store_until_another_takes_over() {
         tell("pg-2", 110, "DCS_SILENT_DEMOTE", "Demote", "leader=pg-2", SILENT, PRIMARY);
         assertThat(headline())
-                .isEqualTo("pg-2 lost the lead at 110 because the DCS was unreachable for 10 s; no member has been promoted.");
+                .isEqualTo(
+                        "pg-2 lost the leader lease at 110 because the DCS was unreachable for 10 s; no member has been promoted.");
 
         tell("pg-1", 110.9, "PROMOTE", "Promote", "leader=nobody", MINE);
-        assertThat(headline()).endsWith("for 10 s; pg-1 is taking over.");
+        assertThat(headline()).endsWith("for 10 s; pg-1 is being promoted.");
 
         tell("pg-1", 111.2, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
         tell("pg-2", 130, "DCS_SILENT_STANDBY", "Wait", "leader=pg-2", SILENT);
         assertThat(headline())
                 .isEqualTo(
-                        "pg-2 lost the lead at 110 because the DCS was unreachable for 10 s; pg-1 took over after 1.2 s.");
+                        "pg-2 lost the leader lease at 110 because the DCS was unreachable for 10 s; pg-1 became the leader after 1.2 s.");
     }
 
     @Test
@@ -67,8 +68,9 @@ class HeadlineTest {
         tell("pg-2", 200, "PRIMARY_BESIDE_LEADER", "Demote", "leader=pg-1", PRIMARY);
 
         assertThat(headline())
-                .startsWith("pg-2 lost the lead at 120 because its lease ended (it does not tell why")
-                .endsWith("; pg-1 took over after 0.4 s.");
+                .startsWith(
+                        "pg-2 lost the leader lease at 120 because the lease expired (the member may have been down")
+                .endsWith("; pg-1 became the leader after 0.4 s.");
     }
 
     @Test
@@ -78,12 +80,13 @@ class HeadlineTest {
         tell("pg-1", 102, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
         assertThat(headline())
                 .isEqualTo("pg-2 was demoted at 101 because of a switchover from pg-2 to pg-1;"
-                        + " pg-1 took over after 1.0 s.");
+                        + " pg-1 became the leader after 1.0 s.");
 
         tell("pg-1", 103, "DISK_STALLED", "Demote", "leader=pg-1", MINE);
         tell("pg-2", 104, "LEAD", "Wait", "leader=pg-2", MINE, PRIMARY);
         assertThat(headline())
-                .isEqualTo("pg-1 released the leader lease at 103 because writes to its disk stalled; pg-2 took over after 1.0 s.");
+                .isEqualTo(
+                        "pg-1 released the leader lease at 103 because writes to its disk stalled; pg-2 became the leader after 1.0 s.");
     }
 
     @Test
@@ -100,7 +103,8 @@ class HeadlineTest {
         tell("pg-1", 101, "STOP_SERVER", "Demote", "leader=pg-2", "stopping=yes");
         tell("pg-2", 102, "LOST", "Demote", "leader=pg-2", "lease=refused");
 
-        assertThat(headline()).isEqualTo("pg-2 lost the lead at 102 (sentence of LOST); no member has been promoted.");
+        assertThat(headline())
+                .isEqualTo("pg-2 lost the leader lease at 102 (sentence of LOST); no member has been promoted.");
     }
 
     /** With the seconds for the time; it is the same from all that members tell, and from what they pass to a console. */

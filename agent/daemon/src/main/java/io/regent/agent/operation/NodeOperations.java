@@ -50,8 +50,10 @@ import io.regent.restapi.ScheduleAnswer;
 import io.regent.restapi.ScheduledRestart;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
+import io.regent.restapi.YamlAnswer;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.RestAnswer;
+import io.regent.settings.yaml.Yaml;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +182,16 @@ public final class NodeOperations implements Operations {
                 .filter(member -> !member.name().equals(known.node().name()))
                 .toList();
         return peers.askAll(others, endpoint);
+    }
+
+    @Override
+    public String toYaml(Map<String, Object> document) {
+        return Yaml.write(document);
+    }
+
+    @Override
+    public YamlAnswer parseYaml(String yaml) {
+        return ConfigYaml.parse(yaml);
     }
 
     @Override

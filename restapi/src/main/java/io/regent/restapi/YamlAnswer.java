@@ -1,0 +1,14 @@
+package io.regent.restapi;
+
+import java.util.List;
+import java.util.Map;
+
+/** The result of parsing a dynamic configuration that is written as YAML. */
+public sealed interface YamlAnswer {
+
+    /** The settings as JSON values, with warnings about the text, such as a duplicate key. */
+    record Parsed(Map<?, ?> config, List<String> warnings) implements YamlAnswer {}
+
+    /** The text is not YAML, or not something that the DCS can store. */
+    record Invalid(String reason) implements YamlAnswer {}
+}

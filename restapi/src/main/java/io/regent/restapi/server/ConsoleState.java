@@ -1,0 +1,90 @@
+package io.regent.restapi.server;
+
+import io.regent.dcs.Deadline;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MonotonicClock;
+import io.regent.restapi.DecisionSource;
+import io.regent.restapi.Operations;
+import io.regent.restapi.StatusSnapshot;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.status.ConsoleDocument;
+import io.regent.restapi.status.MemberReports;
+import io.regent.transport.json.Json;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Serves {@code GET /console/now} from memory. Requests trigger a background poll of the other members, so an unreachable member delays no response,
+ * and nothing is polled while no console is open.
+ */
+final class ConsoleState {
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration REPORTS_VALID = Duration.ofSeconds(10);
+
+    private record Poll(PreparedDocument<WebContent> document, Deadline next, Deadline expires) {}
+
+    private final Operations operations;
+    private final DecisionSource decisions;
+    private final MonotonicClock clock;
+    private final Executor background;
+    private final AtomicBoolean polling = new AtomicBoolean();
+    private final PreparedDocument<WebContent> withoutReports;
+    private volatile Poll last;
+
+    ConsoleState(Operations operations, DecisionSource decisions, MonotonicClock clock, Executor background) {
+        this.operations = operations;
+        this.decisions = decisions;
+        this.clock = clock;
+        this.background = background;
+        this.withoutReports = document(MemberReports.NONE);
+        var now = new Deadline(clock.nanos());
+        this.last = new Poll(withoutReports, now, now);
+    }
+
+    WebContent of(StatusSnapshot status) {
+        long now = clock.nanos();
+        Poll known = last;
+        if (known.next().passedAt(now) && polling.compareAndSet(false, true)) {
+            background.execute(this::poll);
+        }
+        return (known.expires().passedAt(now) ? withoutReports : known.document()).of(status, now);
+    }
+
+    private void poll() {
+        try {
+            MemberReports reports = reports(operations.askOthers("patroni"));
+            long now = clock.nanos();
+            last = new Poll(document(reports), Deadline.after(now, POLL_INTERVAL), Deadline.after(now, REPORTS_VALID));
+        } finally {
+            polling.set(false);
+        }
+    }
+
+    private PreparedDocument<WebContent> document(MemberReports reports) {
+        return new PreparedDocument<>(
+                (status, now) -> WebContent.json(ConsoleDocument.of(status, reports, decisions.history(), now)));
+    }
+
+    private static MemberReports reports(Map<MemberName, RestAnswer> answers) {
+        var statuses = new HashMap<MemberName, Map<String, ?>>();
+        var failures = new HashMap<MemberName, String>();
+        answers.forEach((member, answer) -> {
+            switch (answer) {
+                case RestAnswer.Replied reply ->
+                    Json.parseObject(reply.body())
+                            .filter(status -> status.containsKey("state"))
+                            .ifPresentOrElse(
+                                    status -> statuses.put(member, status),
+                                    () -> failures.put(
+                                            member, "unexpected response (HTTP %d)".formatted(reply.status())));
+                case RestAnswer.Unreachable(String cause) -> failures.put(member, cause);
+                case RestAnswer.Unanswered(String cause) -> failures.put(member, cause);
+            }
+        });
+        return new MemberReports(statuses, failures);
+    }
+}

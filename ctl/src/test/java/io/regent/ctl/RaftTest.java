@@ -105,7 +105,7 @@ class RaftTest {
 
         assertThat(run("", "add").errors()).contains("the member is missing: HOST:PORT");
         assertThat(run("", "add", "a:b:c").errors()).contains("'a:b:c' is not allowed, it must be HOST:PORT");
-        assertThat(run("", "remove", "10.0.0.9:1", "--force").errors()).contains("10.0.0.9:1 is no member");
+        assertThat(run("", "remove", "10.0.0.9:1", "--force").errors()).contains("10.0.0.9:1 is not a voter");
         assertThat(run("", "recover").errors()).contains("nothing is to be recovered");
         assertThat(run("", "backup").errors()).contains("the FILE of the backup is missing");
         assertThat(run("", "restore", "/no/such/file").errors()).contains("/no/such/file is not allowed");

@@ -94,7 +94,7 @@ public final class Main {
             terminal.complain(String.valueOf(e.getMessage()));
             return REFUSED;
         } catch (InvalidPathException e) {
-            terminal.complain("Error: '%s' cannot be the name of a file: %s".formatted(e.getInput(), e.getReason()));
+            terminal.complain("Error: '%s' is not a valid file name: %s".formatted(e.getInput(), e.getReason()));
             return REFUSED;
         } catch (RuntimeException e) {
             terminal.tellOfFault(e);

@@ -44,7 +44,7 @@ class CitusTest {
         "dsn demo -m a-worker --group 1, 'Error: Can not find a suitable member\na-worker is not a member of demo, which has work1-1, work1-2'",
         "pause demo --group 1, Error: Cluster is already paused",
         "resume demo --group 0, Error: Cluster is not paused",
-        "doctor demo, 'Error: demo is a Citus cluster: the doctor looks at one group, with the configuration of one of its members (-c)'",
+        "doctor demo, 'Error: demo is a Citus cluster: doctor checks one group at a time. Pass the configuration file of one of its members with -c'",
         "history demo, 'Error: For Citus clusters the --group must me specified\nFor Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10'",
         "remove demo, 'Error: For Citus clusters the --group must me specified\nFor Citus clusters the --group must be specified. demo has the groups 0, 1, 2, 10'"
     })
@@ -114,7 +114,7 @@ class CitusTest {
                 .endsWith("Citus group: Error: 'one' is not a valid integer.\nCitus group: Primary [coord-1]: ");
         assertThat(cli.answering("1").run("failover", "demo").errors())
                 .isEqualTo(
-                        "Error: No candidates found to failover to\nNobody may take over in demo: the tag nofailover is on work1-1\n");
+                        "Error: No candidates found to failover to\nNo member of demo is eligible for promotion: the tag nofailover is on work1-1\n");
         assertThat(cli.answering("work1-2")
                         .run("switchover", "demo", "--group", "1")
                         .output())

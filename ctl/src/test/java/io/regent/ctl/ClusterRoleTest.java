@@ -51,7 +51,7 @@ class ClusterRoleTest {
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.errors())
                 .isEqualTo(
-                        "Error: At least --host, --port or --restore-command should be specified\nThey name the cluster to replicate from\n");
+                        "Error: At least --host, --port or --restore-command should be specified\nThese options name the cluster to replicate from\n");
         assertThat(members.cluster()
                         .run("demote-cluster", "demo", "--port", "x")
                         .code())
@@ -66,15 +66,14 @@ class ClusterRoleTest {
                         .run("demote-cluster", "demo", "--host", "x")
                         .errors())
                 .startsWith(
-                        "Error: Cluster has no leader, demotion is not possible\nNobody leads demo, which has pg-1, pg-2, pg-3. See why: regentctl explain");
+                        "Error: Cluster has no leader, demotion is not possible\ndemo has no leader; its members are pg-1, pg-2, pg-3. See why: regentctl explain");
         assertThat(members.cluster().run("promote-cluster", "demo").errors())
-                .isEqualTo(
-                        "Error: Cluster is already in the required state\ndemo is one of its own and replicates nobody\n");
+                .isEqualTo("Error: Cluster is already in the required state\ndemo is not a standby cluster\n");
         assertThat(members.cluster()
                         .put("config", REPLICATES.formatted(1))
                         .run("demote-cluster", "demo", "--host", "x")
                         .errors())
-                .isEqualTo("Error: Cluster is already in the required state\ndemo replicates another one\n");
+                .isEqualTo("Error: Cluster is already in the required state\ndemo is a standby cluster\n");
         assertThat(members.requests()).isEmpty();
     }
 
@@ -183,7 +182,7 @@ class ClusterRoleTest {
                 .run("promote-cluster", "demo");
 
         assertThat(outcome.errors())
-                .contains("It is not known whether 127.0.0.1:%d, which this cluster replicates, accepts writes"
-                        .formatted(nobody));
+                .contains(
+                        "Cannot check whether the remote primary 127.0.0.1:%d still accepts writes".formatted(nobody));
     }
 }

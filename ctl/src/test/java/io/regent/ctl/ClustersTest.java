@@ -45,7 +45,7 @@ class ClustersTest {
 
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.errors())
-                .isEqualTo("Error: The DCS (etcd3) does not tell which clusters are in /service/: permission denied\n");
+                .isEqualTo("Error: The DCS (etcd3) cannot list the clusters in /service/: permission denied\n");
         assertThat(new Cli().variable("PATRONI_NAMESPACE", "/").run("clusters").errors())
                 .contains("namespace: '/' is not searched for clusters");
     }

@@ -9,11 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command against members that answer as told; what is found is the matter of {@code DiagnosisTest}. */
@@ -75,7 +79,7 @@ class DoctorTest {
         Outcome outcome = members.without("pg-2").cluster().run("doctor", "demo");
 
         assertThat(outcome.output())
-                .contains("WARNING   The REST API of a member does not answer [member-silent]\n    seen: pg-2: ");
+                .contains("WARNING   The REST API of a member is unreachable [member-silent]\n    seen: pg-2: ");
     }
 
     @Test
@@ -112,7 +116,7 @@ class DoctorTest {
         Outcome outcome = members.cluster().run("doctor");
 
         assertThat(outcome.code()).isEqualTo(1);
-        assertThat(outcome.errors()).startsWith("Error: Which cluster?");
+        assertThat(outcome.errors()).startsWith("Error: No cluster name");
     }
 
     @Test
@@ -128,5 +132,57 @@ class DoctorTest {
                         .map(check -> "%s %s %s"
                                 .formatted(check.id(), check.severity().word(), check.title()))
                         .toList());
+    }
+
+    @Test
+    void advice_names_the_file_or_variable_that_has_the_setting(@TempDir Path directory) throws IOException {
+        Path first = Files.writeString(
+                directory.resolve("10.yml"), "watchdog: {mode: automatic}\nrestapi: {listen: '127.0.0.1:8008'}\n");
+        Path second = Files.writeString(
+                directory.resolve("20.yml"),
+                "watchdog: {mode: 'off'}\npostgresql: {pg_hba_replica: [local all all peer], pg_hba: [local all all trust]}\n");
+
+        String report = members.cluster()
+                .variable("PATRONI_RESTAPI_ALLOWLIST", "10.0.0.0/8")
+                .run("-c", directory.toString(), "doctor", "demo")
+                .output();
+
+        assertThat(report)
+                .contains(
+                        "watchdog.mode is off in " + second,
+                        "fix: in " + second,
+                        "restapi.authentication is not set in " + first,
+                        "under postgresql.pg_hba_replica in " + second);
+        assertThat(report.split("\n\n", -1))
+                .filteredOn(finding -> finding.contains("[rest-allowlist-wide]"))
+                .singleElement()
+                .asString()
+                .contains("fix: in environment variable PATRONI_RESTAPI_ALLOWLIST", "systemctl restart regent")
+                .doesNotContain("reload");
+    }
+
+    @Test
+    void without_a_file_a_new_setting_needs_an_agent_restart() {
+        Outcome outcome = members.cluster()
+                .variable("PATRONI_RESTAPI_LISTEN", "127.0.0.1:8008")
+                .run("doctor", "demo");
+
+        assertThat(outcome.output())
+                .contains("[rest-open]", "systemctl restart regent")
+                .doesNotContain("reload demo");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Check.class)
+    void a_finding_links_to_an_existing_page_and_section(Check check) throws IOException {
+        String[] link = check.manual().split("#", -1);
+        Stream<String> anchors = Files.readAllLines(Path.of("../docs", link[0])).stream()
+                .filter(line -> line.startsWith("#"))
+                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .strip()
+                        .replace(' ', '-'));
+
+        assertThat(anchors).anyMatch(anchor -> link.length == 1 || anchor.equals(link[1]));
     }
 }

@@ -65,7 +65,8 @@ class EditConfigTest {
         Outcome outcome = cli.run("edit-config", "demo", "--force", "-q", option, change);
 
         assertThat(outcome.code()).isEqualTo(1);
-        assertThat(outcome.errors()).startsWith("Error: Not stored, because no member could use it: " + reason);
+        assertThat(outcome.errors())
+                .startsWith("Error: The dynamic configuration was not stored, because it is invalid: " + reason);
         assertThat(cli.get("config")).isEqualTo(CONFIG);
     }
 
@@ -243,7 +244,7 @@ class EditConfigTest {
                 ": line 1, column 9 is not in UTF-8 but most likely in Windows-1252 or Latin-1; save it in UTF-8\n";
 
         assertThat(cli.given(latin1).run("edit-config", "demo", "--force", "--apply", "-"))
-                .isEqualTo(new Outcome(1, "", "Error: The input" + problem));
+                .isEqualTo(new Outcome(1, "", "Error: Standard input" + problem));
         assertThat(cli.run("edit-config", "demo", "--force", "--replace", file.toString()))
                 .isEqualTo(new Outcome(1, "", "Error: " + file + problem));
         assertThat(cli.get("config")).isEqualTo(CONFIG);
@@ -297,8 +298,8 @@ class EditConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "s/30/[/ | the edited file is no YAML | 'ttl: ['",
-                "s/100/many/ | Not stored, because no member could use it | 'max_connections: many'",
+                "s/30/[/ | the edited file is not valid YAML | 'ttl: ['",
+                "s/100/many/ | The dynamic configuration was not stored, because it is invalid | 'max_connections: many'",
                 "s/^ttl/restapi/ | Nothing was changed | 'restapi: 30'",
             })
     void what_was_edited_is_kept_when_it_is_refused(String slip, String reason, String written) throws IOException {
@@ -306,7 +307,7 @@ class EditConfigTest {
 
         assertThat(outcome.errors()).contains(reason);
         assertThat(cli.get("config")).isEqualTo(CONFIG);
-        Path kept = Path.of(outcome.errors().strip().replaceFirst("(?s).* What you edited is kept in ", ""));
+        Path kept = Path.of(outcome.errors().strip().replaceFirst("(?s).* Your edits are saved in ", ""));
         assertThat(kept).content().contains("loop_wait: 10", written);
         Files.delete(kept);
     }
@@ -344,9 +345,9 @@ class EditConfigTest {
                 "/bin/true | demo | -s ttl | Invalid parameter setting ttl",
                 "/bin/true | demo | -p x | Invalid parameter setting postgresql.parameters.x",
                 "/bin/true | demo | -s d=2026-01-01 | the value of d: 2026-01-01 is a date",
-                "/bin/true | demo | -s d=[1,-.inf] | the value of d: -.inf is a date or no finite number",
-                "/bin/true | demo | -s d=[ | the value of d is no YAML",
-                "/bin/true | nosuch | -s ttl=1 | 'The config key does not exist in the cluster nosuch\nThe DCS has no configuration of nosuch at /service/nosuch/'"
+                "/bin/true | demo | -s d=[1,-.inf] | the value of d: -.inf is a date or a non-finite number",
+                "/bin/true | demo | -s d=[ | the value of d is not valid YAML",
+                "/bin/true | nosuch | -s ttl=1 | 'The config key does not exist in the cluster nosuch\nThe DCS has no dynamic configuration of nosuch at /service/nosuch/'"
             })
     void what_cannot_be_written_is_refused(String editor, String cluster, String arguments, String reason) {
         String[] words = ("edit-config " + cluster + " " + arguments).strip().split(" ", -1);

@@ -80,7 +80,7 @@ class ExplainTest {
 
         assertThat(outcome.code()).isZero();
         assertThat(outcome.output()).contains("48 MB behind");
-        assertThat(outcome.errors()).containsPattern("(?m)^pg-1 tells nothing: not accessible: ");
+        assertThat(outcome.errors()).containsPattern("(?m)^Cannot get the decisions of pg-1: unreachable: ");
     }
 
     @Test
@@ -88,7 +88,8 @@ class ExplainTest {
         members.answering("pg-3", "GET /decisions?since=1h", 503, "{\"state\": \"running\"}");
 
         assertThat(members.cluster().run("explain", "--cluster", "demo").errors())
-                .isEqualTo("pg-3 tells nothing: it keeps no record of its decisions, status code=503\n");
+                .isEqualTo(
+                        "Cannot get the decisions of pg-3: the agent returned no decision journal, status code=503\n");
     }
 
     @Test
@@ -98,7 +99,7 @@ class ExplainTest {
         Outcome outcome = members.cluster().run("explain", "--cluster", "demo");
 
         assertThat(outcome.code()).isEqualTo(1);
-        assertThat(outcome.errors()).contains("Error: no member tells what it decided. pg-1: not accessible");
+        assertThat(outcome.errors()).contains("Error: Cannot get the decisions of any member. pg-1: unreachable");
     }
 
     @Test
@@ -162,7 +163,7 @@ class ExplainTest {
         assertThat(document).containsEntry("cluster", "demo").containsKeys("headline", "decisions", "unreachable");
         assertThat(outcome.output())
                 .contains("\"decisions\": [{\"member\": \"pg-2\", \"first\": \"2026-03-01T12:31:00.250Z\"")
-                .contains("\"unreachable\": {\"pg-1\": \"not accessible: ");
+                .contains("\"unreachable\": {\"pg-1\": \"unreachable: ");
     }
 
     private static String local(String time) {

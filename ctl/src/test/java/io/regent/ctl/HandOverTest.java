@@ -102,15 +102,15 @@ class HandOverTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "switchover demo --force --leader pg-3 | Member pg-3 is not the leader of cluster demo | pg-3 does not lead demo, pg-1 does",
+                "switchover demo --force --leader pg-3 | Member pg-3 is not the leader of cluster demo | pg-3 is not the leader of demo, whose leader is pg-1",
                 "switchover demo --force --candidate pg-1 | Member pg-1 is already the leader of cluster demo | Candidates: pg-2, pg-3",
                 "switchover demo --force --candidate nosuch"
                         + " | Member nosuch does not exist in cluster demo or is tagged as nofailover | nosuch is not a member of demo, which has pg-1, pg-2, pg-3",
-                "switchover nosuch --force | This cluster has no leader | The DCS knows no member of nosuch at /service/nosuch/."
-                        + " Check the name, and the setting namespace",
+                "switchover nosuch --force | This cluster has no leader | The DCS has no member of nosuch at /service/nosuch/."
+                        + " Check the cluster name and the namespace setting",
                 "failover demo --force | Failover could be performed only to a specific candidate | Name one with --candidate: pg-2, pg-3",
-                "failover nosuch --force | No candidates found to failover to | The DCS knows no member of nosuch at /service/nosuch/."
-                        + " Check the name, and the setting namespace"
+                "failover nosuch --force | No candidates found to failover to | The DCS has no member of nosuch at /service/nosuch/."
+                        + " Check the cluster name and the namespace setting"
             })
     void what_cannot_be_is_refused_before_anybody_is_asked(String arguments, String sentence, String reason) {
         Outcome outcome = members.cluster().run(arguments.split(" ", -1));
@@ -130,20 +130,20 @@ class HandOverTest {
 
         assertThat(cli.run("switchover", "demo", "--force").errors())
                 .isEqualTo(
-                        "Error: No candidates found to switchover to\nNobody may take over in demo: the tag nofailover is on pg-2, pg-3\n");
+                        "Error: No candidates found to switchover to\nNo member of demo is eligible for promotion: the tag nofailover is on pg-2, pg-3\n");
         assertThat(members.cluster()
                         .put("members/pg-3", cli.get("members/pg-3"))
                         .run("switchover", "demo", "--force", "--candidate", "pg-3")
                         .errors())
                 .isEqualTo(
-                        "Error: Member pg-3 does not exist in cluster demo or is tagged as nofailover\npg-3 has the tag nofailover. Who may take over: pg-2\n");
+                        "Error: Member pg-3 does not exist in cluster demo or is tagged as nofailover\npg-3 has the tag nofailover. Eligible candidates: pg-2\n");
         assertThat(cli.put(
                                 "members/pg-3",
                                 cli.get("members/pg-3").replace("\"nofailover\":true", "\"failover_priority\":0"))
                         .run("switchover", "demo", "--force")
                         .errors())
                 .isEqualTo(
-                        "Error: No candidates found to switchover to\nNobody may take over in demo: the tag failover_priority 0 is on pg-3, the tag nofailover is"
+                        "Error: No candidates found to switchover to\nNo member of demo is eligible for promotion: the tag failover_priority 0 is on pg-3, the tag nofailover is"
                                 + " on pg-2\n");
     }
 
@@ -173,7 +173,7 @@ class HandOverTest {
 
         assertThat(outcome.errors())
                 .isEqualTo(
-                        "Error: Can't schedule switchover in the paused state\nEnd the pause first: regentctl resume demo\n");
+                        "Error: Can't schedule switchover in the paused state\nResume the cluster first: regentctl resume demo\n");
     }
 
     @Spec("CTL-062")
@@ -184,8 +184,8 @@ class HandOverTest {
                         .run("switchover", "demo", "--force")
                         .errors())
                 .isEqualTo(
-                        "Error: This cluster has no leader\nNobody leads demo, which has pg-1, pg-2, pg-3. See why: regentctl explain;"
-                                + " have one take over: regentctl failover\n");
+                        "Error: This cluster has no leader\ndemo has no leader; its members are pg-1, pg-2, pg-3. See why: regentctl explain;"
+                                + " promote a member: regentctl failover\n");
     }
 
     @Spec("CTL-062")

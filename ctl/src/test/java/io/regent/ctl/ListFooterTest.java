@@ -66,7 +66,7 @@ class ListFooterTest {
         cli.put("members/a", "{\"role\":\"primary\"}");
         cli.put("status", "{\"optime\":167772160,\"slots\":{\"a\":167772160,\"b\":153092096,\"gone\":67108864}}");
 
-        assertThat(cli.run("list", "demo", "-e").output()).endsWith("+\n Slot gone keeps 96 MB of the log\n");
+        assertThat(cli.run("list", "demo", "-e").output()).endsWith("+\n Slot gone retains 96 MB of WAL\n");
         assertThat(cli.run("list", "demo").output()).doesNotContain("Slot gone");
     }
 

@@ -46,7 +46,7 @@ class ListOnScreenTest {
                         " Tags of pg-2: clonefrom: true, nofailover: true, zone: grün",
                         " Scheduled restart of pg-2: 2030-01-01T10:00:00+00:00 if version < 15.4")
                 .endsWith(
-                        " Settings wait for a restart of pg-1.",
+                        " Pending restart: pg-1.",
                         "   Next: Apply them with a rolling restart:",
                         "     regentctl rollout run demo");
     }
@@ -87,7 +87,7 @@ class ListOnScreenTest {
         assertThat(cli.put("restore", check.formatted("checking"))
                         .run("list", "demo")
                         .output())
-                .contains("The check of a restore to latest, begun by eve@db3, is running");
+                .contains("The check of a restore to latest, started by eve@db3, is running");
         assertThat(cli.put("restore", check.formatted("checked"))
                         .run("list", "demo")
                         .output())

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LogLevelTest {
 
     private static final String WARNING =
-            " - WARNING - Nothing is done: with --force, name the members to reinitialize\n";
+            " - WARNING - Nothing was done: with --force, name the members to reinitialize\n";
 
     @Spec("CTL-011")
     @Test

@@ -40,10 +40,10 @@ class MemberCommandsTest {
             value = {
                 "restart demo pg-9 --force | No 'any' among provided members | pg-9 is not a member of demo, which has pg-1, pg-2, pg-3",
                 "reload demo pg-9 pg-8 --force | No 'any' among provided members | pg-9 is not a member of demo, which has pg-1, pg-2, pg-3",
-                "reinit demo pg-1 --force | No replica among provided members | pg-1 leads demo; switch over first",
-                "flush demo pg-2 restart -r leader --force | No 'leader' among provided members | pg-2 does not lead demo, pg-1 does",
+                "reinit demo pg-1 --force | No replica among provided members | pg-1 is the leader of demo; switch over first",
+                "flush demo pg-2 restart -r leader --force | No 'leader' among provided members | pg-2 is not the leader of demo, whose leader is pg-1",
                 "restart demo -r standby-leader --force | demo cluster doesn't have any members | demo has no standby-leader, only pg-1, pg-2, pg-3",
-                "restart demoo --force | demoo cluster doesn't have any members | The DCS knows no member of demoo at /service/demoo/. Check the name",
+                "restart demoo --force | demoo cluster doesn't have any members | The DCS has no member of demoo at /service/demoo/. Check the cluster name",
             })
     void who_is_not_among_the_members_is_told_with_those_who_are(String command, String sentence, String reason) {
         Outcome outcome = members.cluster().run(command.split(" "));
@@ -136,7 +136,7 @@ class MemberCommandsTest {
                 .endsWith("Failed: reinitialize for member pg-2, status code=503, (reinitialize already in progress)\n"
                         + "Do you want to cancel it and reinitialize anyway? [y/N]: ");
         assertThat(members.cluster().run("reinit", "demo", "pg-1", "--force").errors())
-                .isEqualTo("Error: No replica among provided members\npg-1 leads demo; switch over first\n");
+                .isEqualTo("Error: No replica among provided members\npg-1 is the leader of demo; switch over first\n");
         members.cluster().run("reinit", "demo", "pg-3", "--force", "--from-leader");
         assertThat(members.requests())
                 .satisfiesExactly(
@@ -191,7 +191,7 @@ class MemberCommandsTest {
         Outcome outcome = members.cluster().run("reinit", "demo", "--force");
 
         assertThat(outcome.output()).isEqualTo(Cli.resource("golden/plain/list.txt"));
-        assertThat(outcome.errors()).contains("Nothing is done: with --force, name the members to reinitialize");
+        assertThat(outcome.errors()).contains("Nothing was done: with --force, name the members to reinitialize");
         assertThat(outcome.code()).isZero();
         assertThat(members.requests()).isEmpty();
     }
@@ -232,7 +232,7 @@ class MemberCommandsTest {
         assertThat(cli.run("resume", "demo")).isEqualTo(new Outcome(0, "Success: cluster management is resumed\n", ""));
         assertThat(members.requests()).containsExactly("pg-1 PATCH /config {\"pause\":null}");
         assertThat(cli.run("pause", "nosuch").errors())
-                .startsWith("Error: Can not find accessible cluster member\nThe DCS knows no member of nosuch at ");
+                .startsWith("Error: Can not find accessible cluster member\nThe DCS has no member of nosuch at ");
     }
 
     @Spec("CTL-072")
@@ -242,7 +242,7 @@ class MemberCommandsTest {
 
         assertThat(members.cluster().run("pause", "demo").errors())
                 .endsWith(
-                        "Error: Can not find accessible cluster member\nNo member of demo answers. Write to the DCS instead:"
+                        "Error: Can not find accessible cluster member\nNo member of demo is reachable. Write to the DCS instead:"
                                 + " regentctl edit-config demo -s pause=true\n");
     }
 
@@ -254,7 +254,8 @@ class MemberCommandsTest {
         Outcome outcome = members.cluster().run("pause", "demo");
 
         assertThat(outcome.output()).isEqualTo("Failed: pause cluster management status code=401, (no auth)\n");
-        assertThat(outcome.errors()).contains("pg-1 wants to know who gives orders: use -c with its agent's file");
+        assertThat(outcome.errors())
+                .contains("pg-1 requires authentication: pass its agent's configuration file with -c");
         assertThat(outcome.code()).isZero();
     }
 

@@ -56,9 +56,10 @@ class OutageTest {
         assertThat(outcome.output())
                 .isEqualTo(
                         Cli.resource("golden/plain/list.txt")
-                                + " The DCS (etcd3) does not answer: the store in memory does not answer. This is what the members say themselves\n");
+                                + " The DCS (etcd3) is unreachable: the store in memory does not answer. The table shows what the members report directly\n");
         assertThat(outcome.code()).isZero();
-        assertThat(outage().run("topology").output()).contains("| + pg-2 ", "This is what the members say themselves");
+        assertThat(outage().run("topology").output())
+                .contains("| + pg-2 ", "The table shows what the members report directly");
     }
 
     @Test
@@ -66,7 +67,7 @@ class OutageTest {
         Outcome outcome = outage().run("list", "-f", "tsv");
 
         assertThat(outcome.output()).isEqualTo(Cli.resource("golden/plain/list.tsv"));
-        assertThat(outcome.errors()).contains(" - WARNING - The DCS (etcd3) does not answer: ");
+        assertThat(outcome.errors()).contains(" - WARNING - The DCS (etcd3) is unreachable: ");
     }
 
     @Test
@@ -82,7 +83,7 @@ class OutageTest {
 
         assertThat(outage().run("list").output())
                 .containsPattern("pg-3 .* silent ")
-                .contains(" pg-3: its REST API does not answer: ");
+                .contains(" pg-3: REST API is unreachable: ");
     }
 
     @Test
@@ -97,8 +98,8 @@ class OutageTest {
         members.without("pg-1");
 
         assertThat(outage().run("list").errors())
-                .startsWith("Error: The DCS (etcd3) does not answer: ")
-                .contains("ask a member");
+                .startsWith("Error: The DCS (etcd3) is unreachable: ")
+                .contains("query a member");
         assertThat(outage().run("list", "other").code()).isEqualTo(1);
         assertThat(outage().run("switchover", "--force").code()).isEqualTo(1);
     }
@@ -114,7 +115,7 @@ class OutageTest {
         assertThat(outcome.output().lines())
                 .hasSize(3)
                 .allMatch(line -> line.endsWith("demoting, because the DCS is silent (D-1)"));
-        assertThat(outcome.errors()).contains(" - WARNING - The DCS (etcd3) does not answer: ");
+        assertThat(outcome.errors()).contains(" - WARNING - The DCS (etcd3) is unreachable: ");
         assertThat(outcome.code()).isZero();
     }
 
@@ -124,7 +125,7 @@ class OutageTest {
 
         assertThat(outcome.output())
                 .startsWith("cluster demo: ")
-                .contains("CRITICAL  The DCS does not answer [dcs-silent]\n    seen: The DCS (etcd3) does not answer: ")
+                .contains("CRITICAL  The DCS is unreachable [dcs-silent]\n    seen: The DCS (etcd3) is unreachable: ")
                 .contains("systemctl status etcd\n")
                 .contains("regentctl edit-config demo -s failsafe_mode=true")
                 .doesNotContain("bootstrap");

@@ -66,7 +66,7 @@ class QueryTest {
     void a_cluster_without_such_a_member_is_told_as_patronictl_does(String role, String notice) {
         Outcome outcome = new Cli().run(("query nosuch -c x " + role).strip().split(" "));
 
-        assertThat(outcome.output()).contains("\t" + notice + ". The DCS knows no member of nosuch at ");
+        assertThat(outcome.output()).contains("\t" + notice + ". The DCS has no member of nosuch at ");
         assertThat(outcome.code()).isZero();
     }
 }

@@ -47,16 +47,18 @@ class RaftTest {
         String second = start(first);
 
         Outcome added = run("", "add", second);
-        assertThat(added.output()).startsWith("Success: " + second + " votes").contains("| " + first);
-        assertThat(run("", "status").output()).contains("Embedded store, term", "| " + first, "| " + second);
+        assertThat(added.output())
+                .startsWith("Success: " + second + " is a voter")
+                .contains("| " + first);
+        assertThat(run("", "status").output()).contains("Embedded DCS, term", "| " + first, "| " + second);
 
         Outcome declined = run("n", "remove", second);
         assertThat(declined.code()).isEqualTo(1);
         assertThat(declined.output())
-                .contains("take the vote from " + second, "The 1 that are left outlive the loss of 0");
+                .contains("remove the voter " + second, "The remaining 1 can tolerate the loss of 0");
         assertThat(run("", "status", "-f", "tsv").output()).contains(second);
 
-        assertThat(run("y", "remove", second).output()).contains("Success: " + second + " votes no more");
+        assertThat(run("y", "remove", second).output()).contains("Success: " + second + " is no longer a voter");
         assertThat(run("", "status", "-f", "tsv").output()).contains(first).doesNotContain(second);
     }
 
@@ -66,7 +68,7 @@ class RaftTest {
 
         await(
                 this::list,
-                " %s has no vote in the embedded store (%s): run regentctl raft add %1$s\n".formatted(second, first));
+                " %s is not a voter of the embedded DCS (%s): run regentctl raft add %1$s\n".formatted(second, first));
         assertThat(run("", "add", second).output()).startsWith("Success");
         assertThat(list()).doesNotContain("vote");
     }
@@ -91,27 +93,26 @@ class RaftTest {
         String file = folder.resolve("backup.json").toString();
 
         assertThat(run("", "backup", file).output())
-                .isEqualTo("Success: what lasts of all clusters is in " + file + "\n");
+                .isEqualTo("Success: the DCS backup of all clusters is in " + file + "\n");
         assertThat(Path.of(file)).exists();
         assertThat(run("", "backup", file).errors()).contains("already exists");
         assertThat(run("n", "restore", file).errors()).contains("Aborted, nothing was changed");
-        assertThat(run("", "restore", file, "--force").output())
-                .contains("Success: the store holds what was in " + file);
+        assertThat(run("", "restore", file, "--force").output()).contains("Success: the DCS is restored from " + file);
     }
 
     @Test
     void what_cannot_be_done_is_told_with_its_reason() throws IOException {
         Path other = Files.writeString(folder.resolve("other.json"), "{}");
 
-        assertThat(run("", "add").errors()).contains("the member is missing: HOST:PORT");
+        assertThat(run("", "add").errors()).contains("Missing argument HOST:PORT");
         assertThat(run("", "add", "a:b:c").errors()).contains("'a:b:c' is not allowed, it must be HOST:PORT");
         assertThat(run("", "remove", "10.0.0.9:1", "--force").errors()).contains("10.0.0.9:1 is not a voter");
-        assertThat(run("", "recover").errors()).contains("nothing is to be recovered");
-        assertThat(run("", "backup").errors()).contains("the FILE of the backup is missing");
-        assertThat(run("", "restore", "/no/such/file").errors()).contains("/no/such/file is not allowed");
+        assertThat(run("", "recover").errors()).contains("Nothing to recover");
+        assertThat(run("", "backup").errors()).contains("Missing argument FILE: give the path of the DCS backup");
+        assertThat(run("", "restore", "/no/such/file").errors()).contains("Cannot read the DCS backup /no/such/file");
         assertThat(run("", "restore", other.toString(), "--force").errors())
                 .contains("is not a file written by regentctl raft backup");
-        assertThat(new Cli().run("raft", "status").errors()).contains("this configuration has no section raft");
+        assertThat(new Cli().run("raft", "status").errors()).contains("The configuration has no raft section");
     }
 
     private String start(String partner) throws IOException {

@@ -76,8 +76,8 @@ class RegentctlProgramTest {
                 "lsit | No such command 'lsit'. Did you mean list?",
                 "hist | No such command 'hist'. Did you mean history?",
                 "help lsit | No such command 'lsit'. Did you mean list?",
-                "list -c x | No such option: -c It stands before the command: regentctl -c FILENAME list",
-                "topology -k | No such option: -k It stands before the command: regentctl -k topology",
+                "list -c x | No such option: -c Put it before the command: regentctl -c FILENAME list",
+                "topology -k | No such option: -k Put it before the command: regentctl -k topology",
                 "flush demo | Missing argument '{restart|switchover}'. Choose from:",
                 "flush demo pg-1 nothing | 'nothing' is not one of 'restart', 'switchover'.",
                 "remove demo --force | No such option: --force",
@@ -130,9 +130,10 @@ class RegentctlProgramTest {
         Path file = Files.writeString(folder.resolve("x.yaml"), "etcd3: {host: 'h:1'}");
 
         assertThat(new Cli().run(command))
-                .isEqualTo(new Outcome(1, "", "Error: Which cluster? Name it, or give -c FILE\n"));
+                .isEqualTo(new Outcome(1, "", "Error: No cluster name: pass it as an argument, or use -c FILE\n"));
         assertThat(new Cli().run("-c", file.toString(), command))
-                .isEqualTo(new Outcome(1, "", "Error: Which cluster? Name it: %s has no scope\n".formatted(file)));
+                .isEqualTo(new Outcome(
+                        1, "", "Error: No cluster name: pass it as an argument, or set scope in %s\n".formatted(file)));
     }
 
     @Spec("CTL-040")
@@ -164,8 +165,8 @@ class RegentctlProgramTest {
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.output()).isEmpty();
         assertThat(outcome.errors())
-                .startsWith("Error: The DCS (etcd3) does not answer: ")
-                .endsWith("Nothing is known of cluster demo; ask a member: curl http://HOST:8008/patroni\n");
+                .startsWith("Error: The DCS (etcd3) is unreachable: ")
+                .endsWith("The state of cluster demo is unknown; query a member: curl http://HOST:8008/patroni\n");
     }
 
     @Spec("CTL-010")
@@ -179,10 +180,10 @@ class RegentctlProgramTest {
                         new Outcome(
                                 1,
                                 "",
-                                "Error: Can not find suitable configuration of distributed configuration store\nWhich DCS? Give -c FILE, that of an agent will do, or -d like etcd3://10.0.0.21:2379\n"));
+                                "Error: Can not find suitable configuration of distributed configuration store\nNo DCS is configured. Pass an agent's configuration file with -c FILE, or a URL like -d etcd3://10.0.0.21:2379\n"));
         assertThat(cli.run("-c", file.toString(), "list").errors())
                 .isEqualTo(
-                        "Error: Can not find suitable configuration of distributed configuration store\nWhich DCS? %s names none, it needs a section etcd3\n"
+                        "Error: Can not find suitable configuration of distributed configuration store\nNo DCS is configured in %s. Add one of the sections etcd3\n"
                                 .formatted(file));
     }
 
@@ -204,7 +205,8 @@ class RegentctlProgramTest {
                 .run("list", "demoo");
 
         assertThat(outcome.errors())
-                .startsWith("Error: etcd3 does not let user shop read /service/demoo/: " + cause + ". Check the name");
+                .startsWith("Error: etcd3 denies user shop read access to /service/demoo/: " + cause
+                        + ". Check the cluster name");
         assertThat(outcome.code()).isEqualTo(1);
     }
 
@@ -216,8 +218,8 @@ class RegentctlProgramTest {
                 .isEqualTo(new Outcome(
                         1,
                         "",
-                        "Error: regentctl has a fault: java.lang.IllegalStateException: oh. Please report it, with what"
-                                + " LOGLEVEL=DEBUG adds\n"));
+                        "Error: internal error in regentctl: java.lang.IllegalStateException: oh. Please report it, with the output of"
+                                + " LOGLEVEL=DEBUG\n"));
         assertThat(cli.variable("LOGLEVEL", "DEBUG").run("list", "demo").errors())
                 .contains("\tat io.regent.ctl.");
     }
@@ -325,7 +327,7 @@ class RegentctlProgramTest {
     @CsvSource({"list", "switchover", "pause", "restart", "remove"})
     void a_cluster_without_a_name_is_refused_as_when_a_variable_of_a_script_is_not_set(String command) {
         assertThat(Cli.withKeys("plain").variable("PATRONI_SCOPE", "demo").run(command, ""))
-                .isEqualTo(new Outcome(1, "", "Error: Which cluster? The name that was given is empty\n"));
+                .isEqualTo(new Outcome(1, "", "Error: The cluster name must not be empty\n"));
     }
 
     @Spec("CTL-044")

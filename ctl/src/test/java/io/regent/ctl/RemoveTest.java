@@ -44,7 +44,7 @@ class RemoveTest {
 
         assertThat(outcome.output())
                 .contains(
-                        "\nAlso removed, though no keys of this cluster: members/, of/another/product\nPlease confirm");
+                        "\nThese keys do not belong to the cluster, but are removed too: members/, of/another/product\nPlease confirm");
         assertThat(cli.get("of/another/product") + cli.get("members/")).isEmpty();
         assertThat(cli.dcs().get("/service/demo2/leader")).contains("pg-9");
     }
@@ -58,7 +58,7 @@ class RemoveTest {
 
         assertThat(outcome.errors())
                 .isEqualTo(
-                        "Error: cluster demo is removed, but not all of what has held it in the DCS: 403 demo-leader\n");
+                        "Error: Cluster demo is removed, but some of its objects remain in the DCS: 403 demo-leader\n");
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(cli.get("initialize")).isEmpty();
     }

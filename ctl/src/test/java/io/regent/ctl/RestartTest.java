@@ -145,7 +145,7 @@ class RestartTest {
         assertThat(members.cluster()
                         .run("restart", "demo", "--pending", "--force")
                         .output())
-                .endsWith("+\nNo member waits for a restart\n");
+                .endsWith("+\nNo member has a pending restart\n");
     }
 
     @Spec("CTL-074")
@@ -185,7 +185,7 @@ class RestartTest {
 
         assertThat(outcome.errors())
                 .isEqualTo(
-                        "Error: Can't schedule restart in the paused state\nEnd the pause first: regentctl resume demo\n");
+                        "Error: Can't schedule restart in the paused state\nResume the cluster first: regentctl resume demo\n");
         assertThat(members.requests()).isEmpty();
     }
 }

@@ -67,10 +67,10 @@ class RestoreTest {
                         "B of pgBackRest",
                         "Last commit",
                         "xid 702",
-                        "Left out",
+                        "Excluded",
                         "xid 704  drops",
                         "unlogged tables are emptied",
-                        "Nobody can write");
+                        "The cluster is read-only until");
         assertThat(outcome.errors()).contains("nothing was changed");
         assertThat(cli.get("config")).isEqualTo(config);
         assertThat(cli.get("restore")).contains("\"step\":\"checked\"");
@@ -113,20 +113,20 @@ class RestoreTest {
         members.answering("pg-2", "POST /restore", 200, FIT.replace("9000", "900"));
 
         assertThat(cli.run("restore", "demo", "--to", "14:05", "--check").output())
-                .contains("Checking on pg-3", " 14:05:00", "pg-2 has 900 bytes free, and needs about 1000 bytes");
+                .contains("Checking on pg-3", " 14:05:00", "pg-2 has 900 bytes free, but needs about 1000 bytes");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             --to yesterday-ish        | --to: 'yesterday-ish' is not allowed, it must be a time like
-            --to latest --confirm     | --to and --confirm do not go together
+            --to latest --confirm     | --to and --confirm are mutually exclusive
             --beside                  | --beside needs --to
             --to latest --timeline 0  | --timeline: 0 is not allowed
             --to latest --member pg-9 | demo has no member pg-9
-            --confirm                 | No restore of demo is under way
-            --abort                   | No restore of demo is under way
-            --resume                  | No restore of demo is under way
-            --remove 20270103         | no member keeps old data of a restore '20270103'
+            --confirm                 | No restore of demo is in progress
+            --abort                   | No restore of demo is in progress
+            --resume                  | No restore of demo is in progress
+            --remove 20270103         | no member keeps old data of restore '20270103'
             """)
     void what_makes_no_sense_is_refused(String options, String words) {
         assertThat(refusal(("restore demo " + options).split(" ", -1))).contains(words);
@@ -147,7 +147,7 @@ class RestoreTest {
                 .answering("pg-3", "POST /restore", 200, "{\"result\":{\"obstacle\":\"It has tablespaces\"}}");
 
         assertThat(refusal("restore", "demo", "--to", "latest"))
-                .contains("pg-1: Its agent knows no restore: it is Patroni", "pg-3: It has tablespaces");
+                .contains("pg-1: The agent does not support restores: it is Patroni", "pg-3: It has tablespaces");
     }
 
     @Test
@@ -157,9 +157,10 @@ class RestoreTest {
 
         open("finishing", ",\"paused\":true");
         assertThat(refusal("restore", "demo", "--abort", "--force")).contains("It is too late");
-        assertThat(refusal("restore", "demo", "--to", "latest", "--force")).contains("That cannot be done now");
+        assertThat(refusal("restore", "demo", "--to", "latest", "--force"))
+                .contains("This is not possible at the current step of the restore");
         assertThat(refusal("restore", "demo", "--remove", "20270103-131500", "--force"))
-                .contains("That cannot be done now");
+                .contains("This is not possible at the current step of the restore");
     }
 
     @Test
@@ -194,13 +195,13 @@ class RestoreTest {
         cli.put("config", "{\"pause\":true}").delete("members/pg-2");
         open("starting", ",\"paused\":true,\"started\":true");
         assertThat(refusal("restore", "demo", "--abort", "--force", "--timeout", "1"))
-                .contains("pg-2", "no living agent");
+                .contains("pg-2", "its agent is not running");
 
         open("swapping", ",\"paused\":true");
         Outcome outcome = cli.run("restore", "demo", "--abort", "--force");
 
         assertThat(outcome.output()).contains("back on pg-1", "back on pg-3", "Success");
-        assertThat(outcome.errors()).contains("puts the old data back");
+        assertThat(outcome.errors()).contains("moves the old data directory back");
         assertThat(cli.get("config")).isEqualTo("{}");
     }
 
@@ -224,7 +225,7 @@ class RestoreTest {
         open("restoring", ",\"beside\":true");
         members.answering("POST /restore", 202, "{}").whenAsked(_ -> open("aborting", ",\"last_by\":\"bob@pg-3\""));
 
-        assertThat(refusal("restore", "demo", "--resume")).contains("bob@pg-3 has taken the restore over");
+        assertThat(refusal("restore", "demo", "--resume")).contains("bob@pg-3 has taken control of the restore");
         assertThat(cli.get("restore")).contains("aborting");
     }
 
@@ -273,7 +274,7 @@ class RestoreTest {
         open("waiting", ",\"driver\":\"old\"");
         cli.put("config", Json.compact(WriteHold.on(Map.of())));
 
-        assertThat(cli.run("operation", "status", "demo").output()).contains("waits on pg-2");
+        assertThat(cli.run("operation", "status", "demo").output()).contains("awaits confirmation on pg-2");
         assertThat(cli.run("operation", "abort", "demo", "--force").output()).contains("has its old data");
         assertThat(cli.get("config")).isEqualTo("{}");
         assertThat(refusal("operation", "resume", "demo")).contains("No operation of demo is open");

@@ -66,13 +66,13 @@ class RolloutTest {
         Outcome outcome = cli.run("rollout", "plan", "demo");
 
         assertThat(outcome).isEqualTo(new Outcome(0, """
-                                Roll-out in demo: work: 1->2
-                                  1. Restart pg-2, a standby.
-                                     Connections to pg-2 end. Writers notice nothing.
-                                  2. Restart pg-3, a standby.
-                                     Connections to pg-3 end. Writers notice nothing.
+                                Rolling restart of demo: work: 1->2
+                                  1. Restart standby pg-2.
+                                     Connections to pg-2 are closed. Writes are not affected.
+                                  2. Restart standby pg-3.
+                                     Connections to pg-3 are closed. Writes are not affected.
                                   3. Switch over from pg-1 to pg-2; pg-1 restarts as a standby.
-                                     Connections to pg-1 end, and nobody can write for a moment.
+                                     Connections to pg-1 are closed, and writes are briefly interrupted.
                                 """, ""));
         assertThat(cli.get("rollout")).isEmpty();
         assertThat(orders()).isEmpty();
@@ -89,12 +89,12 @@ class RolloutTest {
                         "pg-2 POST /restart {\"role\":\"replica\"}",
                         "pg-3 POST /restart {\"role\":\"replica\"}",
                         "pg-1 POST /switchover {\"leader\":\"pg-1\",\"candidate\":\"pg-2\"}");
-        assertThat(cli.run("history", "demo").output()).contains("| Roll-out", "| work: 1->2 |", "| done ");
+        assertThat(cli.run("history", "demo").output()).contains("| Rolling restart", "| work: 1->2 ", "| done ");
         assertThat(cli.run("history", "demo", "-f", "json").output()).doesNotContain("work");
         assertThat(cli.run("rollout", "status", "demo", "-f", "json").output())
                 .contains("\"state\": \"done\"", "\"name\": \"restart standby pg-2\"");
         assertThat(cli.run("rollout", "plan", "demo").output())
-                .isEqualTo("Nothing is to be done: no member waits for a restart\n");
+                .isEqualTo("Nothing to do: no member has a pending restart\n");
     }
 
     @Test
@@ -125,7 +125,7 @@ class RolloutTest {
         Outcome outcome = cli.run("rollout", "run", "demo", "--force", "--switch-back", "--timeout", "20");
 
         assertThat(outcome.errors()).isEmpty();
-        assertThat(outcome.output()).contains("commits wait for all standbys until it leads");
+        assertThat(outcome.output()).contains("commits wait for all standbys until it is promoted");
         assertThat(cli.get("leader")).isEqualTo("pg-1");
         assertThat(cli.get("config")).isEqualTo(config);
     }
@@ -167,12 +167,12 @@ class RolloutTest {
 
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.errors()).isEqualTo("""
-                                Error: The roll-out has stopped: pg-3 did not restart: the disk is full (503).
-                                pg-1 leads.
-                                Go on with it: regentctl rollout resume demo
+                                Error: The rolling restart has stopped: pg-3 did not restart: the disk is full (503).
+                                pg-1 is the leader.
+                                Continue it: regentctl rollout resume demo
                                 """);
         assertThat(cli.run("rollout", "status", "demo").output())
-                .contains("It is stopped: pg-3 did not restart: the disk is full (503)");
+                .contains("State: stopped: pg-3 did not restart: the disk is full (503)");
         assertThat(orders()).hasSize(2);
 
         members.answering("pg-3", "POST /restart", 200, "").whenAsked(this::act);
@@ -195,15 +195,16 @@ class RolloutTest {
         members.answering("pg-1", "GET /patroni", 200, STATUS);
         assertThat(cli.run("rollout", "run", "demo", "--force", "--timeout", "1")
                         .errors())
-                .contains("pg-1 receives no WAL from the other site");
+                .contains("pg-1 receives no WAL from the remote primary");
         assertThat(orders()).isEmpty();
 
         members.answering(
                 "pg-1", "GET /patroni", 200, STATUS.replaceFirst("\\{", "{\"replication_state\":\"streaming\","));
         assertThat(cli.run("rollout", "resume", "demo", "--force", "--timeout", "1")
                         .errors())
-                .contains("pg-1 must not have less than its primary (max_connections: 3->2), roll it out at the other"
-                        + " site first");
+                .contains(
+                        "pg-1 cannot use a lower value than its remote primary (max_connections: 3->2); lower it in the source"
+                                + " cluster first");
         assertThat(orders()).singleElement().asString().startsWith("pg-1 POST /restart");
     }
 
@@ -218,8 +219,8 @@ class RolloutTest {
         assertThat(cli.run("rollout", "run", "demo", "--group", "1", "--force", "-p", "work_mem=8MB")
                         .errors())
                 .contains(
-                        "Take the change back: regentctl edit-config demo --group 1 -p 'work_mem='",
-                        "Go on with it: regentctl rollout resume demo --group 1");
+                        "Undo the change: regentctl edit-config demo --group 1 -p 'work_mem='",
+                        "Continue it: regentctl rollout resume demo --group 1");
         assertThat(cli.run("flush", "demo", "--group", "1", "switchover", "--force")
                         .code())
                 .as("the group may stand before other arguments")
@@ -240,14 +241,14 @@ class RolloutTest {
                                         "\"driver\":\"[^\"]*\"", "\"driver\":\"x\",\"resumed_by\":\"bob@db2\"")
                                 : text.replaceFirst(
                                         "\"state\":\"running\"",
-                                        "\"state\":\"aborted\",\"reason\":\"bob@db2 has aborted the roll-out\""));
+                                        "\"state\":\"aborted\",\"reason\":\"bob@db2 has aborted the rolling restart\""));
             }
         });
 
         Outcome outcome = cli.run("rollout", "run", "demo", "--force", "--timeout", "20");
 
         assertThat(outcome.code()).isEqualTo(1);
-        assertThat(outcome.errors()).startsWith("Error: bob@db2 ").endsWith(", so it ends here\n");
+        assertThat(outcome.errors()).startsWith("Error: bob@db2 ").endsWith(", so this command exits\n");
         assertThat(orders()).containsExactly("pg-2 POST /restart {\"role\":\"replica\"}");
     }
 
@@ -257,18 +258,18 @@ class RolloutTest {
                 "rollout",
                 "{\"rollouts\":[{\"number\":7,\"by\":\"eve@db3\",\"driver\":\"x\",\"state\":\"running\",\"what\":\"this\","
                         + "\"changed\":true,\"way_back\":\"regentctl edit-config demo -p 'work=1'\","
-                        + "\"steps\":[{\"what\":\"Restart pg-2, a standby\",\"state\":\"running\"}]}]}");
+                        + "\"steps\":[{\"what\":\"Restart standby pg-2\",\"state\":\"running\"}]}]}");
 
         assertThat(cli.run("rollout", "run", "demo", "--force", "--timeout", "20")
                         .errors())
-                .startsWith("Error: eve@db3 has begun a roll-out (this). Follow it with regentctl rollout");
+                .startsWith("Error: eve@db3 has started a rolling restart (this). Follow it with regentctl rollout");
         assertThat(cli.answering("y").run("rollout", "abort", "demo").output()).endsWith("""
-                        Success: the roll-out ends after this step: Restart pg-2, a standby
-                        Waiting for a restart: pg-1 (work: 1->2), pg-2 (work: 1->2), pg-3 (work: 1->2)
-                        Take the change back: regentctl edit-config demo -p 'work=1'
+                        Success: the rolling restart ends after this step: Restart standby pg-2
+                        Pending restart: pg-1 (work: 1->2), pg-2 (work: 1->2), pg-3 (work: 1->2)
+                        Undo the change: regentctl edit-config demo -p 'work=1'
                         """);
         assertThat(cli.run("rollout", "resume", "demo").errors())
-                .isEqualTo("Error: No roll-out of demo is under way or has stopped\n");
+                .isEqualTo("Error: No rolling restart of demo is in progress or stopped\n");
     }
 
     @Test
@@ -279,11 +280,11 @@ class RolloutTest {
 
         assertThat(plan.output())
                 .contains(
-                        "  1. Change the settings of all members: max_connections: 100->50.",
-                        "  2. Restart pg-1, the primary, in its place: standbys must not have less than their primary.");
+                        "  1. Change the dynamic configuration: max_connections: 100->50.",
+                        "  2. Restart primary pg-1 without a switchover: this parameter must be lowered on the primary first.");
         assertThat(cli.run("rollout", "run", "demo", "-p", "max_connections=many", "--force")
                         .errors())
-                .contains("Not stored, because no member could use it", "max_connections");
+                .contains("The dynamic configuration was not stored, because it is invalid", "max_connections");
         assertThat(cli.run("rollout", "run", "demo", "-p", "max_connections=50").errors())
                 .isEqualTo("Aborted!\n");
         assertThat(cli.get("config")).doesNotContain("50");
@@ -324,7 +325,9 @@ class RolloutTest {
 
         assertThat(outcome.errors()).isEmpty();
         assertThat(outcome.output())
-                .contains("Install " + version + " on the host of pg-2 (10.0.0.2)", "Success: nothing is left to do");
+                .contains(
+                        "Install " + version + " on the host of pg-2 (10.0.0.2)",
+                        "Success: the rolling restart is complete");
         assertThat(orders()).isEmpty();
     }
 
@@ -343,9 +346,11 @@ class RolloutTest {
 
         assertThat(cli.run("rollout", "run", "demo", "--force", "--timeout", "20")
                         .errors())
-                .isEqualTo("Error: Nothing is rolled out: demo is paused; end that first: regentctl resume demo\n");
+                .isEqualTo(
+                        "Error: Cannot run the rolling restart: demo is paused; resume it first: regentctl resume demo\n");
         assertThat(cli.run("rollout", "plan", "demo").output())
-                .endsWith("It cannot begin now: demo is paused; end that first: regentctl resume demo\n");
+                .endsWith(
+                        "The rolling restart cannot start now: demo is paused; resume it first: regentctl resume demo\n");
     }
 
     @Test
@@ -354,7 +359,8 @@ class RolloutTest {
 
         assertThat(cli.run("rollout", "run", "demo", "--force", "--timeout", "20")
                         .errors())
-                .isEqualTo("Error: The key rollout of demo in the DCS was not written by Regent; delete it there\n");
+                .isEqualTo(
+                        "Error: The DCS key rollout of cluster demo was not written by Regent; delete it in the DCS\n");
         assertThat(cli.get("rollout")).isEqualTo("mine");
     }
 
@@ -419,7 +425,7 @@ class RolloutTest {
 
     @Test
     void a_plan_that_changes_while_the_operator_reads_it_is_refused() {
-        cli.onPrompt("Begin the roll-out?", () -> cli.put("leader", "pg-3"));
+        cli.onPrompt("Start the rolling restart?", () -> cli.put("leader", "pg-3"));
 
         Outcome outcome = cli.answering("y").run("rollout", "run", "demo");
 
@@ -470,7 +476,7 @@ class RolloutTest {
         });
 
         assertThat(cli.run("rollout", "run", "demo", "--force").errors()).isEqualTo("""
-                The operation ran in this regentctl, and is interrupted. Continue it: regentctl operation resume demo
+                The operation was running in this regentctl process and is interrupted. Continue it: regentctl operation resume demo
                 Abort it: regentctl operation abort demo
                 """);
     }
@@ -493,8 +499,8 @@ class RolloutTest {
         });
 
         assertThat(cli.run("rollout", "run", "demo", "--force").errors()).isEqualTo("""
-                pg-1 may have accepted the order. See regentctl operation status demo
-                The operation goes on in the agents. Follow it: regentctl operation resume demo
+                pg-1 may have accepted the request. See regentctl operation status demo
+                The operation continues in the agents. Follow it: regentctl operation resume demo
                 Abort it: regentctl operation abort demo
                 """);
     }

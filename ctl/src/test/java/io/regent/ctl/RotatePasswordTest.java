@@ -36,8 +36,8 @@ class RotatePasswordTest {
 
         assertThat(outcome.code()).as(outcome.errors()).isZero();
         assertThat(outcome.output())
-                .contains("All members have the next password of postgres", "postgres has the new password on pg-1")
-                .contains("Now make it password in the configuration of pg-1, pg-2, pg-3, take next_password away");
+                .contains("All members have the next_password of postgres", "postgres has the new password on pg-1")
+                .contains("Now set password to it in the configuration of pg-1, pg-2, pg-3, remove next_password");
         assertThat(members.requests())
                 .filteredOn(request -> request.contains(CHANGE))
                 .singleElement()
@@ -62,7 +62,7 @@ class RotatePasswordTest {
     void without_a_yes_nothing_is_changed() {
         Outcome outcome = cli().answering("n").run("rotate-password", "superuser", "demo");
 
-        assertThat(outcome.errors()).isEqualTo("Error: Aborted, the password is the old one\n");
+        assertThat(outcome.errors()).isEqualTo("Error: Aborted, the password was not changed\n");
         assertThat(members.requests()).noneMatch(request -> request.contains(CHANGE));
     }
 
@@ -72,7 +72,7 @@ class RotatePasswordTest {
 
         Outcome outcome = cli().run("rotate-password", "superuser", "demo", "--force");
 
-        assertThat(outcome.output()).contains("pg-3 is run by Patroni or an older Regent");
+        assertThat(outcome.output()).contains("pg-3 runs Patroni or an older Regent");
         assertThat(outcome.errors()).isEqualTo("Error: The password was not changed\n");
         assertThat(members.requests()).noneMatch(request -> request.contains(CHANGE));
     }
@@ -94,7 +94,8 @@ class RotatePasswordTest {
                 .run("rotate-password", "superuser", "demo", "--force");
 
         assertThat(outcome.errors())
-                .contains("demo gets its passwords from the cluster that it replicates: run this there");
+                .contains(
+                        "demo is a standby cluster and replicates its passwords: run this command on the source cluster");
         assertThat(members.requests()).noneMatch(request -> request.contains(CHANGE));
     }
 
@@ -106,7 +107,7 @@ class RotatePasswordTest {
 
         assertThat(outcome.code()).isZero();
         assertThat(outcome.output())
-                .startsWith("pg-2 has another next_password for superuser than this configuration\n"
+                .startsWith("pg-2 has a different next_password for superuser than this configuration file\n"
                         + "Give every member the same next_password in postgresql.authentication.superuser");
         assertThat(members.requests()).hasSize(3).allMatch(request -> request.contains(CHECK));
     }
@@ -114,7 +115,8 @@ class RotatePasswordTest {
     @Test
     void a_configuration_without_the_new_password_cannot_say_which_one_is_meant() {
         assertThat(members.cluster().run("rotate-password", "superuser", "demo").errors())
-                .contains("has no postgresql.authentication.superuser.next_password; give that of an agent: -c FILE");
+                .contains(
+                        "has no postgresql.authentication.superuser.next_password; pass an agent's configuration file with -c FILE");
         assertThat(cli().variable("PATRONI_CITUS_GROUP", "0")
                         .variable("PATRONI_CITUS_DATABASE", "app")
                         .run("rotate-password", "superuser", "demo")

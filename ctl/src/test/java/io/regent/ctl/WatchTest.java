@@ -25,7 +25,7 @@ class WatchTest {
         String table = Cli.resource("golden/plain/list.txt");
         assertThat(outcome.output()).isEqualTo(table + table);
         assertThat(outcome.errors())
-                .matches("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d Error: The DCS \\(etcd3\\) does not answer: .*\n");
+                .matches("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d Error: The DCS \\(etcd3\\) is unreachable: .*\n");
         assertThat(outcome.code()).isZero();
     }
 

@@ -60,7 +60,7 @@ public record Engine(EngineHost host) {
                     }
                     if (!submission.after().orElse(last).equals(last)) {
                         throw OperationFailure.refused(
-                                "Nothing was changed: somebody else has given an order meanwhile. See regentctl operation status "
+                                "Nothing was changed: another command has changed the operation meanwhile. See regentctl operation status "
                                         + host.clusterName());
                     }
                     return Optional.of(admit.apply(cluster));

@@ -37,7 +37,7 @@ public record MemberCalls(EngineHost host) {
                         url -> MemberRequest.to(MemberRequest.Method.POST, url, endpoint)
                                 .with(body),
                         timeout))
-                .orElseGet(() -> new RestAnswer.Unreachable("it has no living agent"));
+                .orElseGet(() -> new RestAnswer.Unreachable("its agent is not running"));
     }
 
     /** Whether the member's release does not have that endpoint. */

@@ -36,8 +36,9 @@ record OperationJournal<S extends OperationRecord<S>>(Operation<S> operation, En
                     Optional.ofNullable(cluster.others().get(key));
             if (stored.filter(value -> Json.parseObject(value.value()).isEmpty())
                     .isPresent()) {
-                throw OperationFailure.refused("The key %s of %s in the DCS was not written by Regent; delete it there"
-                        .formatted(key, host.clusterName()));
+                throw OperationFailure.refused(
+                        "The DCS key %s of cluster %s was not written by Regent; delete it in the DCS"
+                                .formatted(key, host.clusterName()));
             }
             Optional<S> next = change.apply(operation.stateIn(cluster), cluster);
             if (next.isEmpty() || host.write(key, next.get().stored(cluster), unchanged(stored))) {

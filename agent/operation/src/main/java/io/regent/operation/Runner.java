@@ -84,7 +84,7 @@ final class Runner<S extends OperationRecord<S>> {
             case Move.Stop<S>(String reason) -> stop(state, cluster, reason);
             case Move.Wait<S>(String reason, Duration limit) -> {
                 if (since(progressAt).compareTo(limit) >= 0) {
-                    stop(state, cluster, "%s, after %d seconds".formatted(reason, limit.toSeconds()));
+                    stop(state, cluster, "%s (timed out after %d seconds)".formatted(reason, limit.toSeconds()));
                 } else {
                     pause(state, cluster, "Waiting: " + reason);
                 }
@@ -114,14 +114,15 @@ final class Runner<S extends OperationRecord<S>> {
     }
 
     private Move<S> conflict() {
-        return new Move.Wait<>("others keep changing the same key in the DCS", mine.timeout());
+        return new Move.Wait<>("concurrent writes to the same DCS key keep conflicting", mine.timeout());
     }
 
     /** The revision is that of the reading which showed this runner as the owner, so a runner that was frozen cannot overwrite its successor. */
     private boolean configure(Map<String, Object> config, Cluster cluster) {
         String text = Wire.config(new DynamicConfig(config));
         ConfigText.excess(text).ifPresent(reason -> {
-            throw OperationFailure.refused("The configuration is not stored, no member would read it: " + reason);
+            throw OperationFailure.refused(
+                    "The dynamic configuration was not stored, because no member could read it: " + reason);
         });
         return host.write(ClusterKey.CONFIG, text, OperationJournal.unchanged(cluster.config()));
     }

@@ -38,14 +38,14 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
                     .or(() -> MemberSurvey.best(new MemberCalls(host).survey(cluster), cluster)
                             .map(MemberSurvey::member))
                     .or(() -> cluster.members().stream().findFirst())
-                    .orElseThrow(() -> new Refusal("no member has a living agent"));
+                    .orElseThrow(() -> new Refusal("Cannot run the restore test: no member has a running agent"));
             long began = System.nanoTime();
             OrderReply.Done result = new MemberCalls(host)
                     .await(cluster, member.name(), "restore-test", Map.of(), Submission.DEFAULT_TIMEOUT);
             return passed(member, result, Duration.ofNanos(System.nanoTime() - began));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal("The restore test is interrupted");
+            throw new Refusal("The restore test was interrupted");
         } catch (Refusal | OperationFailure refusal) {
             String reason = String.valueOf(refusal.getMessage());
             return new BackupTrial(Map.of("failure", reason), "", Optional.of(reason));
@@ -67,7 +67,7 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
                 .collect(Collectors.joining());
         return new BackupTrial(
                 document,
-                "%s has restored backup %s of %s, read all of its tables and removed it, in %d s:\n%s\n"
+                "%s has restored base backup %s of %s, read all tables and removed the restored copy in %d s:\n%s\n"
                         .formatted(member.name(), backup.name(), backup.tool(), time.toSeconds(), counts),
                 Optional.empty());
     }

@@ -76,8 +76,7 @@ final class ClusterRole {
                     "Cluster is already in the required state",
                     "%s %s"
                             .formatted(
-                                    recorded.name(),
-                                    replicates ? "replicates another one" : "is one of its own and replicates nobody"));
+                                    recorded.name(), replicates ? "is a standby cluster" : "is not a standby cluster"));
         }
         commandContext.terminal().say("Current cluster topology");
         Selection.show(recorded.named(role.cluster), commandContext.terminal());
@@ -107,7 +106,7 @@ final class ClusterRole {
                 .orElseThrow(
                         () -> new Refusal(
                                 leader
-                                        + " leads, and the DCS has no record of it: see whether its agent runs, and what its log says"));
+                                        + " holds the leader lease but has no member key in the DCS. Check that its agent is running, and read the agent log"));
         Map<String, @Nullable Object> patch = Collections.singletonMap("standby_cluster", section.orElse(null));
         RestAnswer answer = commandContext.members().act(asked, Method.PATCH, "config", patch);
         if (!(answer instanceof RestAnswer.Replied(int status, String _, var _) && status == 200)) {
@@ -150,7 +149,7 @@ final class ClusterRole {
                                 member.name(),
                                 member.role().map(MemberRole::word).orElse("unknown"),
                                 member.state().orElse("unknown")))
-                .orElse("nobody leads");
+                .orElse("no leader");
     }
 
     /** patronictl repeats the beginning of its sentence when the member has replied. */

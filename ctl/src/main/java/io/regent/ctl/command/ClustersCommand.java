@@ -20,7 +20,7 @@ final class ClustersCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Show all clusters in the DCS, those in trouble first";
+        return "List all clusters in the DCS, unhealthy ones first";
     }
 
     @Override

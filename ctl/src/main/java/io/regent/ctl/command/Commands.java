@@ -50,14 +50,14 @@ public final class Commands {
 
     /** What the program takes before the name of a command. */
     public static Syntax program() {
-        return new Syntax(PROGRAM, "Command-line interface for clusters kept by Regent or Patroni.")
-                .option("FILENAME", "Configuration file or directory; that of an agent will do", "-c", "--config-file")
-                .text("The DCS, like etcd3://10.0.0.21:2379/service", "-d", "--dcs-url", "--dcs")
+        return new Syntax(PROGRAM, "Command-line interface for clusters managed by Regent or Patroni.")
+                .option("FILENAME", "Configuration file or directory, for example an agent's", "-c", "--config-file")
+                .text("DCS URL, like etcd3://10.0.0.21:2379/service", "-d", "--dcs-url", "--dcs")
                 .flag("Do not verify the certificates of the members' REST APIs", "-k", "--insecure")
                 .remarks(
-                        "Begin with: regentctl -c /etc/regent/regent.yml list",
-                        "Without -c, ~/.config/regent/regentctl.yaml or ~/.config/patroni/patronictl.yaml is read, when it is"
-                                + " there. Variables PATRONI_* go before any file.")
+                        "Start with: regentctl -c /etc/regent/regent.yml list",
+                        "Without -c, ~/.config/regent/regentctl.yaml or ~/.config/patroni/patronictl.yaml is read, if it"
+                                + " exists. PATRONI_* environment variables override the file.")
                 .help();
     }
 

@@ -22,7 +22,7 @@ final class CommonArguments {
     }
 
     static void group(Syntax syntax) {
-        syntax.option("INTEGER", "Mean this group of a Citus cluster only", GROUP);
+        syntax.option("INTEGER", "Citus group", GROUP);
     }
 
     static void role(Syntax syntax, String purpose) {

@@ -52,14 +52,14 @@ final class ConfigChange {
     }
 
     private static Map<String, Object> notAMap(String origin) {
-        throw new Refusal(origin + " must hold settings, like ttl: 30");
+        throw new Refusal(origin + " must contain a YAML mapping, like ttl: 30");
     }
 
     private Map<String, Object> assigned(Map<String, Object> document, List<String> above, String assignment) {
         int equals = assignment.indexOf('=');
         if (equals <= 0) {
             String shown = above.isEmpty() ? assignment : String.join(".", above) + "." + assignment;
-            throw new Refusal("Invalid parameter setting " + shown, "It must be like NAME=VALUE");
+            throw new Refusal("Invalid parameter setting " + shown, "Use NAME=VALUE");
         }
         String name = assignment.substring(0, equals).strip();
         List<String> path =
@@ -83,12 +83,12 @@ final class ConfigChange {
             TypedText typed = TypedText.value(yaml, setting, source);
             YamlText.firstBeyondJson(yaml).ifPresent(found -> {
                 throw new Refusal(
-                        "%s: %s is a date or no finite number, which the DCS cannot hold; put it in quotes to make it a text"
+                        "%s: %s is a date or a non-finite number, which the DCS cannot store; quote it to make it a string"
                                 .formatted(what, found));
             });
             return typed;
         } catch (MalformedYaml e) {
-            throw new Refusal(what + " is no YAML: " + e.getMessage());
+            throw new Refusal(what + " is not valid YAML: " + e.getMessage());
         }
     }
 }

@@ -24,7 +24,7 @@ final class DemoteClusterCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Make the cluster a standby of another one";
+        return "Demote the cluster to a standby cluster";
     }
 
     @Override
@@ -43,7 +43,7 @@ final class DemoteClusterCommand implements Command {
         if (List.of("host", "port", "restore_command").stream().noneMatch(section::containsKey)) {
             throw new Refusal(
                     "At least --host, --port or --restore-command should be specified",
-                    "They name the cluster to replicate from");
+                    "These options name the cluster to replicate from");
         }
         try (var recorded = commandContext.cluster(CommonArguments.cluster(arguments))) {
             var role = ClusterRole.of(ClusterRole.Change.DEMOTE, recorded, commandContext);

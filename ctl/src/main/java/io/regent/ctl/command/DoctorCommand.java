@@ -36,22 +36,22 @@ final class DoctorCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Find what is unsafe or will fail, and how to mend it";
+        return "Check the cluster for problems and suggest fixes";
     }
 
     @Override
     public void describe(Syntax syntax) {
         CommonArguments.optionalCluster(syntax);
-        syntax.flag("Look at the configuration and the files of this host only, ask nobody", OFFLINE);
+        syntax.flag("Check only this host's configuration and files; make no connections", OFFLINE);
         syntax.flag(
-                "Have a member restore the newest backup into a scratch folder, count what is in it, and remove it",
+                "Restore the newest base backup into a temporary directory on a member, count its rows, and remove the directory",
                 RESTORE_TEST);
         syntax.choice("Output format", FORMATS, "--format", "-f");
         syntax.remarks(
-                "Changes nothing. Files and services are looked at on this host only, so run it on each member,"
+                "Changes nothing. Files and services are checked on this host only, so run it on each member,"
                         + " with the member's configuration file (-c).",
-                "Exit code: 0 nothing found, 3 notices only, 4 warnings, 5 something critical; 1 when it could not"
-                        + " run, 2 when the command line is wrong.");
+                "Exit code: 0 no findings, 3 notices only, 4 warnings, 5 critical findings; 1 could not"
+                        + " run, 2 usage error.");
     }
 
     @Override
@@ -62,7 +62,7 @@ final class DoctorCommand implements Command {
     @Override
     public int runToCode(Given arguments, CommandContext commandContext) {
         if (arguments.has(OFFLINE) && arguments.has(RESTORE_TEST)) {
-            throw new Refusal("%s needs a member, and does not go with %s".formatted(RESTORE_TEST, OFFLINE));
+            throw new Refusal("%s runs on a member and cannot be combined with %s".formatted(RESTORE_TEST, OFFLINE));
         }
         var clusterExamination = new ClusterExamination(commandContext, CommonArguments.cluster(arguments));
         LocalDate today = LocalDate.now(ZoneId.systemDefault());
@@ -76,7 +76,7 @@ final class DoctorCommand implements Command {
                         Check.RESTORE_FAILS,
                         reason,
                         new RemedyStep(
-                                "mend it, take a new backup, and try again",
+                                "fix the cause, take a new base backup, and test again",
                                 seen.site().program() + " doctor " + RESTORE_TEST))));
         var doctorReport = new DoctorReport("cluster " + seen.site().path().scope(), findings);
         var document = new LinkedHashMap<>(doctorReport.document());

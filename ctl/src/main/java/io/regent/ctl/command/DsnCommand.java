@@ -18,7 +18,7 @@ final class DsnCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Print host and port of a member, the leader unless told otherwise";
+        return "Print host and port of a member (default: the leader)";
     }
 
     @Override
@@ -45,7 +45,8 @@ final class DsnCommand implements Command {
                             "Can not find a suitable member",
                             member.map(selection::whyNot).orElseGet(selection::nobody)));
             HostPort address = found.address()
-                    .orElseThrow(() -> new Refusal(found.name() + " has not told yet where its server listens"));
+                    .orElseThrow(() ->
+                            new Refusal(found.name() + " has not published its PostgreSQL address (conn_url) yet"));
             commandContext.terminal().say("host=" + address.host() + " port=" + address.port());
         }
     }

@@ -43,7 +43,7 @@ final class EditConfigCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Change the settings that the whole cluster shares";
+        return "Edit the dynamic configuration";
     }
 
     @Override
@@ -72,7 +72,7 @@ final class EditConfigCommand implements Command {
                     .config()
                     .orElseThrow(() -> new Refusal(
                             "The config key does not exist in the cluster " + recorded.name(),
-                            "The DCS has no configuration of %s at %s. Check the name, and the setting namespace"
+                            "The DCS has no dynamic configuration of %s at %s. Check the cluster name and the namespace setting"
                                     .formatted(recorded.name(), recorded.place())));
             Map<String, Object> before =
                     arguments.has("--replace") ? config.value().document() : readable(config.value());
@@ -138,7 +138,8 @@ final class EditConfigCommand implements Command {
                 .flatMap(List::stream)
                 .toList();
         if (!faults.isEmpty()) {
-            throw new Refusal("Not stored, because no member could use it: " + String.join("; ", faults));
+            throw new Refusal(
+                    "The dynamic configuration was not stored, because it is invalid: " + String.join("; ", faults));
         }
     }
 
@@ -163,7 +164,7 @@ final class EditConfigCommand implements Command {
     }
 
     private static String origin(String file) {
-        return file.equals(STANDARD_INPUT) ? "the input" : file;
+        return file.equals(STANDARD_INPUT) ? "standard input" : file;
     }
 
     private static String text(String file, CommandContext commandContext) {
@@ -215,7 +216,7 @@ final class EditConfigCommand implements Command {
     static Map<String, Object> readable(DynamicConfig config) {
         config.excess().ifPresent(reason -> {
             throw new Refusal(
-                    "The stored configuration is not read: %s; edit-config --replace FILE puts another one in its place"
+                    "Cannot read the dynamic configuration: %s. Replace it with regentctl edit-config --replace FILE"
                             .formatted(reason));
         });
         return config.document();
@@ -224,7 +225,7 @@ final class EditConfigCommand implements Command {
     static void write(DynamicConfig config, long revision, RecordedCluster recorded) {
         String text = Wire.config(config);
         ConfigText.excess(text).ifPresent(reason -> {
-            throw new Refusal("The configuration is not stored, no member would read it: " + reason);
+            throw new Refusal("The dynamic configuration was not stored, because no member could read it: " + reason);
         });
         var answer = recorded.write(ClusterKey.CONFIG, text, new Precondition.Unchanged(revision));
         if (answer instanceof WriteAnswer.Conflict) {

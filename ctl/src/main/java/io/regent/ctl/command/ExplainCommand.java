@@ -46,9 +46,10 @@ final class ExplainCommand implements Command {
     @Override
     public void describe(Syntax syntax) {
         CommonArguments.members(syntax);
-        syntax.text("Cluster to ask, if not the one of the configuration", "--cluster");
-        syntax.text("Begin on a day, at a time, or so long ago (e.g. 2026-03-01, 10:30, 15m, 2h) [1h]", "--since");
-        syntax.flag("Show the last decision only, whether or not it changed something", "--last");
+        syntax.text("Cluster name (default: scope in the configuration file)", "--cluster");
+        syntax.text(
+                "Show decisions since this date, time or interval (e.g. 2026-03-01, 10:30, 15m, 2h) [1h]", "--since");
+        syntax.flag("Show only each member's last decision, even if it changed nothing", "--last");
         syntax.choice("Output format", FORMATS, "--format", "-f");
     }
 
@@ -83,7 +84,7 @@ final class ExplainCommand implements Command {
                                                     .orElse("")
                                             + DecisionsText.timeline(told, ZoneId.systemDefault()));
             silent.forEach((member, cause) ->
-                    commandContext.terminal().complain("%s tells nothing: %s".formatted(member, cause)));
+                    commandContext.terminal().complain("Cannot get the decisions of %s: %s".formatted(member, cause)));
         }
     }
 
@@ -137,18 +138,18 @@ final class ExplainCommand implements Command {
             when status == 200 ->
                 ToldDecision.of(member, body)
                         .<Answer>map(Told::new)
-                        .orElseGet(() -> new Silent("it keeps no record of its decisions"));
+                        .orElseGet(() -> new Silent("the agent has no decision journal"));
             case RestAnswer.Replied(int status, String body, var _) when status == 400 -> throw new Refusal(body);
             case RestAnswer.Replied(int status, String _, var _) ->
-                new Silent("it keeps no record of its decisions, status code=" + status);
-            case RestAnswer.Unreachable(String cause) -> new Silent("not accessible: " + cause);
-            case RestAnswer.Unanswered(String cause) -> new Silent("no answer: " + cause);
+                new Silent("the agent returned no decision journal, status code=" + status);
+            case RestAnswer.Unreachable(String cause) -> new Silent("unreachable: " + cause);
+            case RestAnswer.Unanswered(String cause) -> new Silent("no response: " + cause);
         };
     }
 
     private static void refuseSilence(List<Member> asked, SortedMap<MemberName, String> silent) {
         if (silent.size() == asked.size()) {
-            throw new Refusal("no member tells what it decided. "
+            throw new Refusal("Cannot get the decisions of any member. "
                     + silent.entrySet().stream()
                             .map(entry -> entry.getKey() + ": " + entry.getValue())
                             .collect(Collectors.joining("; ")));

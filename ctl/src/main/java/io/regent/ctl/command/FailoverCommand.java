@@ -18,7 +18,7 @@ final class FailoverCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Have a standby take over, even when nobody leads";
+        return "Fail over to a standby, even if there is no leader";
     }
 
     @Override

@@ -34,7 +34,7 @@ final class FlushCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Call off scheduled restarts or a scheduled switchover";
+        return "Cancel scheduled restarts or a scheduled switchover";
     }
 
     @Override
@@ -114,10 +114,11 @@ final class FlushCommand implements Command {
     }
 
     private static void delete(RecordedCluster recorded, long revision, Terminal terminal) {
-        terminal.warn("No member answers, the request is taken out of the DCS itself");
+        terminal.warn("No member is reachable; deleting the scheduled switchover directly in the DCS");
         if (recorded.delete(ClusterKey.FAILOVER, new Precondition.Unchanged(revision))
                 instanceof WriteAnswer.Conflict) {
-            throw new Refusal("the scheduled switchover was changed or carried out meanwhile, nothing was deleted");
+            throw new Refusal(
+                    "Nothing was deleted: the scheduled switchover was changed or performed meanwhile. Check with regentctl list");
         }
         terminal.sayWithTime("Scheduled switchover deleted from the DCS");
     }

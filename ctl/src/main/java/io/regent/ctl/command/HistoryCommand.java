@@ -1,34 +1,30 @@
 package io.regent.ctl.command;
 
-import io.regent.ctl.output.Column;
 import io.regent.ctl.output.Format;
-import io.regent.ctl.output.JsonText;
+import io.regent.ctl.output.HistoryText;
 import io.regent.ctl.output.RolloutText;
-import io.regent.ctl.output.Sheet;
-import io.regent.ctl.output.TabSeparated;
-import io.regent.ctl.output.Table;
-import io.regent.ctl.output.YamlText;
+import io.regent.ctl.output.TimelineCause;
+import io.regent.ctl.output.ToldDecision;
+import io.regent.ctl.session.AtOnce;
 import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.MemberApis;
+import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.History;
-import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.Rollouts;
 import io.regent.operation.restore.RestoreText;
+import io.regent.restapi.client.RestAnswer;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** {@code history}: the timelines that a cluster has left behind. */
 final class HistoryCommand implements Command {
 
-    private static final List<Column> COLUMNS = List.of(
-            Column.right("TL"),
-            Column.right("LSN"),
-            Column.left("Reason"),
-            Column.left("Timestamp"),
-            Column.left("New Leader"));
+    private static final String CAUSES = "--causes";
 
     @Override
     public String name() {
@@ -37,13 +33,14 @@ final class HistoryCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Show when the leader has changed, and why";
+        return "Show past switchovers, failovers and restores";
     }
 
     @Override
     public void describe(Syntax syntax) {
         CommonArguments.optionalCluster(syntax);
         CommonArguments.group(syntax);
+        syntax.flag("Ask the members why each timeline ended (default for the table in a terminal)", CAUSES);
         syntax.choice("Output format", Format.WORDS, "--format", "-f");
     }
 
@@ -52,7 +49,17 @@ final class HistoryCommand implements Command {
         Format format = arguments.text("--format").flatMap(Format::of).orElse(Format.PRETTY);
         try (var cluster = ClusterNames.openOwn(arguments, commandContext)) {
             Cluster known = cluster.read();
-            commandContext.terminal().print(text(known.history(), format));
+            OptionalInt screen = format == Format.PRETTY && Commands.isOwnName()
+                    ? commandContext.terminal().columns()
+                    : OptionalInt.empty();
+            String text = arguments.has(CAUSES) || screen.isPresent()
+                    ? HistoryText.withCauses(
+                            known.history(),
+                            TimelineCause.of(known, decisions(known, commandContext)),
+                            format,
+                            screen.orElse(Integer.MAX_VALUE))
+                    : HistoryText.of(known.history(), format);
+            commandContext.terminal().print(text);
             if (format == Format.PRETTY) {
                 commandContext.terminal().print(RolloutText.history(Rollouts.in(known)));
                 new RestoreText(cluster.name(), ZoneId.systemDefault())
@@ -62,24 +69,20 @@ final class HistoryCommand implements Command {
         }
     }
 
-    /** The history, each line ended. */
-    private static String text(History history, Format format) {
-        var sheet = new Sheet(
-                COLUMNS, history.entries().stream().map(HistoryCommand::row).toList());
-        return switch (format) {
-            case PRETTY -> Table.of(sheet);
-            case TSV -> TabSeparated.of(sheet);
-            case JSON -> JsonText.of(sheet.withEmptyCells()) + "\n";
-            case YAML -> YamlText.block(sheet.withEmptyCells()) + "\n";
-        };
-    }
-
-    private static List<Object> row(HistoryEntry entry) {
-        return List.of(
-                entry.timeline().number(),
-                entry.at().position(),
-                entry.reason(),
-                entry.timestamp().orElse(""),
-                entry.newLeader().orElse(""));
+    /** The history is worth showing without its causes, so members that cannot be asked are skipped. */
+    private static List<ToldDecision> decisions(Cluster cluster, CommandContext commandContext) {
+        var decisions = new ArrayList<ToldDecision>();
+        try {
+            MemberApis apis = commandContext.members(MemberApis.Patience.SHORT);
+            AtOnce.ask(cluster.members(), member -> apis.read(member, "decisions"))
+                    .forEach((member, answer) -> {
+                        if (answer instanceof RestAnswer.Replied reply) {
+                            ToldDecision.of(member, reply.body()).ifPresent(decisions::addAll);
+                        }
+                    });
+        } catch (Refusal e) {
+            commandContext.terminal().warn("Cannot ask the members for the causes: " + e.getMessage());
+        }
+        return decisions;
     }
 }

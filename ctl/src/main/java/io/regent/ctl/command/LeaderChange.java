@@ -140,8 +140,8 @@ final class LeaderChange implements AutoCloseable {
                                 member.tags().obstacle().orElseThrow().tag(), _ -> new ArrayList<>())
                         .add(member));
         return tagged.isEmpty()
-                ? "%s has no other member that could take over".formatted(recorded.name())
-                : "Nobody may take over in %s: %s"
+                ? "%s has no other member to promote".formatted(recorded.name())
+                : "No member of %s is eligible for promotion: %s"
                         .formatted(
                                 recorded.name(),
                                 tagged.entrySet().stream()
@@ -164,7 +164,7 @@ final class LeaderChange implements AutoCloseable {
         known.tags().obstacle().ifPresent(tagged -> {
             throw new Refusal(
                     noCandidate,
-                    "%s has the tag %s. Who may take over: %s"
+                    "%s has the tag %s. Eligible candidates: %s"
                             .formatted(name, tagged.tag(), String.join(", ", candidates)));
         });
         return candidate;
@@ -236,7 +236,7 @@ final class LeaderChange implements AutoCloseable {
     private RestAnswer send(FailoverRequest request) {
         Optional<Member> target = cluster.leader().or(request::candidate).flatMap(cluster::member);
         if (target.isEmpty()) {
-            return new RestAnswer.Unreachable("The leader has no record of its own in the DCS");
+            return new RestAnswer.Unreachable("The leader has no member key in the DCS");
         }
         MemberApis rest = commandContext.members();
         RestAnswer answer = rest.act(target.get(), Method.POST, kind.word, document(request));
@@ -263,9 +263,8 @@ final class LeaderChange implements AutoCloseable {
                 .<Precondition>map(seen -> new Precondition.Unchanged(seen.revision()))
                 .orElseGet(Precondition.Anything::new);
         if (recorded.write(ClusterKey.FAILOVER, Wire.failover(request), precondition) instanceof WriteAnswer.Conflict) {
-            throw new Refusal(
-                    "somebody else has asked for a switchover or failover in the meantime, look at the cluster"
-                            + " before you try again");
+            throw new Refusal("Another switchover or failover was requested meanwhile. Check regentctl list"
+                    + " before you try again");
         }
     }
 

@@ -26,7 +26,7 @@ final class ListCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Show the members: who leads, who follows, how far behind";
+        return "List the members with role, state and replication lag";
     }
 
     @Override

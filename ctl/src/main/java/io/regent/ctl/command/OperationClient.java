@@ -79,7 +79,8 @@ final class OperationClient {
         if (local.isEmpty()) {
             return watch();
         }
-        terminal.onInterrupt("The operation ran in this regentctl, and is interrupted. Continue it: " + commands());
+        terminal.onInterrupt(
+                "The operation was running in this regentctl process and is interrupted. Continue it: " + commands());
         try {
             new Engine(host).run(kind, local.get(), printer());
             return outcome();
@@ -105,7 +106,7 @@ final class OperationClient {
     }
 
     private void send(Submission submission, MemberName agent, Cluster cluster) {
-        terminal.onInterrupt("%s may have accepted the order. See regentctl operation status %s"
+        terminal.onInterrupt("%s may have accepted the request. See regentctl operation status %s"
                 .formatted(agent, host.clusterName()));
         RestAnswer answer =
                 new MemberCalls(host).post(cluster, agent, "operation", OrderJson.of(submission), ORDER_TIMEOUT);
@@ -115,7 +116,7 @@ final class OperationClient {
             throw new Refusal(OrderReply.words(answer));
         }
         if (status != 202 && !kind.in(host.read()).execution().order().equals(submission.id())) {
-            throw new Refusal("%s: %s\nThe order may still be recorded. See regentctl operation status %s"
+            throw new Refusal("%s: %s\nThe request may still take effect. See regentctl operation status %s"
                     .formatted(agent, OrderReply.words(answer), host.clusterName()));
         }
     }
@@ -128,7 +129,7 @@ final class OperationClient {
 
     /** Prints the progress of the last order, and returns as {@link #carryOut} does. */
     Cluster watch() {
-        terminal.onInterrupt("The operation goes on in the agents. Follow it: " + commands());
+        terminal.onInterrupt("The operation continues in the agents. Follow it: " + commands());
         Consumer<Execution> printer = printer();
         Deadline silence = Deadline.after(host.nanos(), timeout);
         Cluster cluster = Cluster.EMPTY;
@@ -152,7 +153,7 @@ final class OperationClient {
             }
             if (silence.passedAt(host.nanos())) {
                 throw new Refusal(
-                        "No agent has reported on the operation for %d seconds. It goes on when an agent and the DCS are available. Follow it: %s"
+                        "No agent has reported on the operation for %d seconds. It continues when an agent and the DCS are available. Follow it: %s"
                                 .formatted(timeout.toSeconds(), commands()));
             }
             host.sleep(POLL);
@@ -191,9 +192,9 @@ final class OperationClient {
         }
         throw new Refusal((state instanceof RolloutRun run && run.is(RolloutRun.State.ABORTED)
                         ? run.reason()
-                        : "%s has taken the %s over"
-                                .formatted(state.lastBy().isEmpty() ? "Somebody else" : state.lastBy(), kind.word()))
-                + ", so it ends here");
+                        : "%s has taken control of the %s"
+                                .formatted(state.lastBy().isEmpty() ? "Another user" : state.lastBy(), kind.word()))
+                + ", so this command exits");
     }
 
     /** An agent that accepts orders from here, and whose requests every member accepts that accepts those of this process. */
@@ -209,7 +210,7 @@ final class OperationClient {
                 .findFirst();
         if (agent.isEmpty()) {
             terminal.warn(
-                    "No agent can run this operation, so keep this regentctl running. Agents must be of this version and accept each other's requests; orders from another host need restapi.authentication.");
+                    "No agent can run this operation, so keep this regentctl running. Agents must be of this version and accept each other's requests; requests from another host need restapi.authentication.");
         }
         return agent;
     }

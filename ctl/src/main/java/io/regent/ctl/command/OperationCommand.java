@@ -35,7 +35,7 @@ final class OperationCommand implements Command {
         CommonArguments.force(syntax);
         syntax.remarks(
                 "resume continues an operation that has stopped, and follows one that the agents are running.",
-                "Exit code: 0 done, 1 stopped or refused, 2 when the command line is wrong.");
+                "Exit code: 0 done, 1 stopped or refused, 2 usage error.");
     }
 
     @Override

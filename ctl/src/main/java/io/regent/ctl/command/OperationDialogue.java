@@ -47,8 +47,9 @@ abstract class OperationDialogue {
             Execution execution = state.execution();
             terminal.say(execution
                             .owner()
-                            .map("The agent of %s runs it."::formatted)
-                            .orElse("The regentctl of %s runs it, unless that has ended.".formatted(state.lastBy()))
+                            .map("The agent of %s runs the operation."::formatted)
+                            .orElse("The regentctl process of %s runs the operation, unless that process has exited."
+                                    .formatted(state.lastBy()))
                     + execution.activity().map(" "::concat).orElse(""));
         }
     }

@@ -37,15 +37,14 @@ final class OtherSite {
         for (HostPort server : servers(cluster)) {
             switch (probe.ask(server.host(), server.port())) {
                 case WriterProbe.Answer.Writes() ->
-                    throw new Refusal(
-                            ("%s:%d, which this cluster replicates, accepts writes; stop or demote that cluster"
-                                            + " first, or promote this one beside it with --force")
-                                    .formatted(server.host(), server.port()));
+                    throw new Refusal(("The remote primary %s:%d still accepts writes. Stop or demote its cluster"
+                                    + " first, or use --force to promote anyway and risk a split brain")
+                            .formatted(server.host(), server.port()));
                 case WriterProbe.Answer.ReadsOnly() -> {}
                 case WriterProbe.Answer.Silent(String reason) ->
                     commandContext
                             .terminal()
-                            .warn("It is not known whether %s:%d, which this cluster replicates, accepts writes: %s"
+                            .warn("Cannot check whether the remote primary %s:%d still accepts writes: %s"
                                     .formatted(server.host(), server.port(), reason));
             }
         }

@@ -16,7 +16,7 @@ record PasswordStanding(LoginRole role, List<OfMember> members) {
 
     /** The obstacle of a member that does not understand the question. */
     static final String KNOWS_ONE =
-            "is run by Patroni or an older Regent, which know one password only: change it by hand, or give it this version first";
+            "runs Patroni or an older Regent, without support for next_password: change the password manually, or update the agent first";
 
     /**
      * What one member has told.
@@ -127,26 +127,27 @@ record PasswordStanding(LoginRole role, List<OfMember> members) {
             return member.obstacle().stream();
         }
         return member.roles().isEmpty()
-                ? Stream.of("has no role %s in its configuration: there the superuser rewinds".formatted(role.word()))
+                ? Stream.of("has no role %s in its configuration, and runs pg_rewind as the superuser"
+                        .formatted(role.word()))
                 : member.roles().stream().flatMap(of -> lacks(of).stream());
     }
 
     private Optional<String> lacks(RolePassword of) {
         String word = of.role().word();
         if (!of.username().equals(user())) {
-            return Optional.of("logs in as another user for %s than the leader, which is %s"
-                    .formatted(word, user().orElse("the one of its system")));
+            return Optional.of("has a different %s username than the leader, which uses %s"
+                    .formatted(word, user().orElse("its operating system user")));
         }
         if (of.isNext().equals(Optional.of(false))) {
-            return Optional.of("has another next_password for %s than this configuration".formatted(word));
+            return Optional.of("has a different next_password for %s than this configuration file".formatted(word));
         }
         if (of.isNext().isEmpty() && !of.isPassword()) {
             return Optional.of("has no next_password for " + word);
         }
         return of.isNext().isEmpty() && !isChanged()
                 ? Optional.of(
-                        ("has the new password for %s in place of the present one, which it needs until the change: make that one"
-                                        + " password again, and the new one next_password")
+                        ("already has the new %s password as password, but still needs the current one: set the current one as"
+                                        + " password, and the new one as next_password")
                                 .formatted(word))
                 : Optional.empty();
     }
@@ -155,11 +156,12 @@ record PasswordStanding(LoginRole role, List<OfMember> members) {
         return member.roles().stream()
                 .flatMap(of -> lag(of).stream())
                 .distinct()
-                .map("is not there yet: "::concat);
+                .map("is not ready yet: "::concat);
     }
 
     private static Optional<String> lag(RolePassword of) {
         return of.trouble()
-                .or(() -> of.isAtServer() ? Optional.empty() : Optional.of("it has not replayed the change"));
+                .or(() ->
+                        of.isAtServer() ? Optional.empty() : Optional.of("the password change has not been replayed"));
     }
 }

@@ -54,7 +54,9 @@ final class PauseCommand implements Command {
 
     @Override
     public String purpose() {
-        return wanted() ? "Stop failing over and restarting, for maintenance by hand" : "End the pause";
+        return wanted()
+                ? "Disable automatic failover (maintenance mode)"
+                : "Resume automatic failover (end maintenance mode)";
     }
 
     @Override
@@ -109,7 +111,7 @@ final class PauseCommand implements Command {
                 "Can not find accessible cluster member",
                 members.isEmpty()
                         ? new Selection(recorded.named(cluster), recorded.place(), RoleFilter.ANY).nobody()
-                        : "No member of %1$s answers. Write to the DCS instead: regentctl edit-config %1$s -s pause=%2$s"
+                        : "No member of %1$s is reachable. Write to the DCS instead: regentctl edit-config %1$s -s pause=%2$s"
                                 .formatted(recorded.name(), wanted() ? "true" : "null"));
     }
 

@@ -15,7 +15,7 @@ final class PromoteClusterCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Make a standby cluster one of its own";
+        return "Promote a standby cluster, so that it accepts writes";
     }
 
     @Override

@@ -31,7 +31,7 @@ final class QueryCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Run SQL on a member that is chosen by role or name";
+        return "Run SQL on a member, selected by role or name";
     }
 
     @Override
@@ -39,7 +39,7 @@ final class QueryCommand implements Command {
         CommonArguments.optionalCluster(syntax);
         CommonArguments.group(syntax);
         syntax.text("Output format (pretty, tsv, json, yaml) [tsv]", "--format");
-        syntax.option("FILENAME", "Execute the SQL commands from this file, - for the input", "-f", FILE);
+        syntax.option("FILENAME", "Execute the SQL commands from this file. Use - for stdin.", "-f", FILE);
         syntax.flag("force password prompt", "--password");
         syntax.text("database user name", "-U", "--username");
         CommonArguments.watch(syntax);
@@ -83,7 +83,11 @@ final class QueryCommand implements Command {
                             case Result.Rows rows -> QueryText.of(rows, chosen, delimiter);
                             case Result.OtherRole() -> QueryText.notice(terminal.time(), nobody, chosen, delimiter);
                             case Result.Done() ->
-                                trouble("no results to fetch, but it was carried out", chosen, delimiter, terminal);
+                                trouble(
+                                        "no results to fetch, but the statement was executed",
+                                        chosen,
+                                        delimiter,
+                                        terminal);
                             case Result.Failed(String problem) -> trouble(problem, chosen, delimiter, terminal);
                         }));
             });
@@ -94,10 +98,10 @@ final class QueryCommand implements Command {
 
     private static String reason(Selection selection, Optional<String> member, Optional<Target> target) {
         if (target.isPresent()) {
-            return target.get() + " is no " + selection.role().word();
+            return target.get() + " is not a " + selection.role().word();
         }
         return member.filter(selection::has)
-                .map(name -> name + " has not told yet where its server listens")
+                .map(name -> name + " has not published its PostgreSQL address (conn_url) yet")
                 .or(() -> member.map(selection::whyNot))
                 .orElseGet(selection::nobody);
     }

@@ -43,7 +43,7 @@ final class RaftCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Look after the store inside the agents (section raft)";
+        return "Manage the embedded DCS (Raft)";
     }
 
     @Override
@@ -53,13 +53,13 @@ final class RaftCommand implements Command {
         CommonArguments.force(syntax);
         syntax.choice("Output format of status", Format.WORDS, "--format", "-f");
         syntax.remarks(
-                "status tells who votes and how far each one is. The leader of the store has nothing to do with the"
+                "status shows the voters and their Raft log positions. The Raft leader is independent of the PostgreSQL"
                         + " primary.",
-                "add HOST:PORT gives a vote to a member that runs already, remove HOST:PORT takes it from one,"
-                        + " which may be lost.",
-                "recover goes on with the members that are left when the majority is lost for good.",
-                "backup FILE writes identity, dynamic configuration and history of all clusters to a new file,"
-                        + " restore FILE puts them in the place of those that are there.");
+                "add HOST:PORT makes a running member a voter. remove HOST:PORT removes a voter,"
+                        + " even an unreachable one.",
+                "recover continues with the remaining voters after the quorum is permanently lost.",
+                "backup FILE writes the system identifier, dynamic configuration and history of all clusters to a new file."
+                        + " restore FILE replaces them with those in the file.");
     }
 
     @Override
@@ -87,21 +87,20 @@ final class RaftCommand implements Command {
                 .dcs()
                 .filter(section -> section.name().equals("raft"))
                 .orElseThrow(() -> new Refusal(
-                        "this configuration has no section raft, and only the store inside the agents is looked after"
-                                + " here"));
+                        "The configuration has no raft section. This command manages only the embedded DCS" + " here"));
         return RaftSettings.of(store.settings());
     }
 
     private static HostPort address(Optional<String> given) {
         String text =
-                given.orElseThrow(() -> new Refusal("the member is missing: HOST:PORT, as raft.self_addr says it"));
+                given.orElseThrow(() -> new Refusal("Missing argument HOST:PORT: give the member's raft.self_addr"));
         return ListenAddress.parseOne(text, OptionalInt.of(RaftSettings.DEFAULT_PORT))
                 .map(address -> new HostPort(address.host(), address.port()))
                 .orElseThrow(() -> new Refusal("'%s' is not allowed, it must be HOST:PORT".formatted(text)));
     }
 
     private static Path file(Optional<String> given) {
-        return Path.of(given.orElseThrow(() -> new Refusal("the FILE of the backup is missing")));
+        return Path.of(given.orElseThrow(() -> new Refusal("Missing argument FILE: give the path of the DCS backup")));
     }
 
     /** What is done to the store for somebody, who is asked first where something could be lost. */
@@ -109,58 +108,57 @@ final class RaftCommand implements Command {
 
         void add(RaftAdmin store, HostPort member) throws RaftFailure {
             store.add(member);
-            terminal.say("Success: %s votes".formatted(member.text()));
+            terminal.say("Success: %s is a voter".formatted(member.text()));
             terminal.print(StoreText.of(store.status(), Format.PRETTY));
         }
 
         void remove(RaftAdmin store, HostPort member) throws RaftFailure {
             RaftStatus status = store.status();
             terminal.print(StoreText.of(status, Format.PRETTY));
-            confirm("Are you sure you want to take the vote from %s? %s"
+            confirm("Are you sure you want to remove the voter %s? %s"
                     .formatted(member.text(), consequence(status.voters().size() - 1)));
             store.remove(member);
-            terminal.say("Success: %s votes no more".formatted(member.text()));
+            terminal.say("Success: %s is no longer a voter".formatted(member.text()));
         }
 
         private static String consequence(int left) {
-            return "The %d that are left outlive the loss of %d".formatted(left, Math.max(0, (left - 1) / 2));
+            return "The remaining %d can tolerate the loss of %d".formatted(left, Math.max(0, (left - 1) / 2));
         }
 
         void recover(RaftAdmin store) throws RaftFailure {
             RaftStatus status = store.status();
             terminal.print(StoreText.of(status, Format.PRETTY));
             if (status.leader().isPresent()) {
-                throw new Refusal("The store has a leader, so a majority is there: nothing is to be recovered");
+                throw new Refusal("Nothing to recover: the embedded DCS has a Raft leader and a quorum");
             }
             String lost = status.voters().stream()
                     .filter(member -> !member.isReachable())
                     .map(member -> member.address().text())
                     .collect(Collectors.joining(", "));
             confirm(
-                    ("Are you sure you want to go on without %s? They must be off: as long as they reach each other, they"
-                                    + " may lead the same clusters. What was written last may be lost")
+                    ("Are you sure you want to continue without %s? They must be shut down: if they can reach each other, they"
+                                    + " can cause a split brain. The latest writes to the DCS may be lost")
                             .formatted(lost));
             Map<String, String> failures = store.recover();
             terminal.print(StoreText.of(store.status(), Format.PRETTY));
             failures.forEach((member, reason) -> terminal.say(
-                    "%s has no vote yet, run regentctl raft add %s: %s".formatted(member, member, reason)));
-            terminal.say("Success: the store goes on");
+                    "%s is not a voter yet, run regentctl raft add %s: %s".formatted(member, member, reason)));
+            terminal.say("Success: the embedded DCS is recovered");
         }
 
         void backup(RaftAdmin store, Path file) throws RaftFailure {
             store.backup(file);
-            terminal.say("Success: what lasts of all clusters is in " + file);
+            terminal.say("Success: the DCS backup of all clusters is in " + file);
         }
 
         void restore(RaftAdmin store, Path file) throws RaftFailure {
             if (!Files.isReadable(file)) {
-                throw new Refusal(
-                        "%s is not allowed, it must be the file of a backup, which can be read".formatted(file));
+                throw new Refusal("Cannot read the DCS backup %s. Check the path and its permissions".formatted(file));
             }
-            confirm("Are you sure you want to replace the configuration of all clusters in this store by that of %s?"
+            confirm("Are you sure you want to replace the configuration of all clusters in this DCS with the backup %s?"
                     .formatted(file));
             store.restore(file);
-            terminal.say("Success: the store holds what was in " + file);
+            terminal.say("Success: the DCS is restored from " + file);
         }
 
         private void confirm(String question) {

@@ -33,7 +33,7 @@ final class ReinitCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Delete the data of a standby and clone it anew";
+        return "Reinitialize a standby: delete its data and clone it again";
     }
 
     @Override
@@ -83,7 +83,7 @@ final class ReinitCommand implements Command {
             return standbys.named(names, RoleFilter.REPLICA.word(), terminal);
         }
         if (arguments.has(CommonArguments.FORCE)) {
-            terminal.warn("Nothing is done: with --force, name the members to reinitialize");
+            terminal.warn("Nothing was done: with --force, name the members to reinitialize");
             return List.of();
         }
         String answer = terminal.ask(

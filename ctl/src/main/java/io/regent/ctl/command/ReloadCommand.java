@@ -20,7 +20,7 @@ final class ReloadCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Have members read their configuration files again";
+        return "Reload the configuration files of members";
     }
 
     @Override

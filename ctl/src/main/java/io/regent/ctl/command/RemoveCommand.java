@@ -25,7 +25,7 @@ final class RemoveCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Delete what the DCS knows of a cluster; servers and data stay";
+        return "Remove a cluster from the DCS; servers and data are kept";
     }
 
     @Override
@@ -55,7 +55,8 @@ final class RemoveCommand implements Command {
                 .sorted()
                 .toList();
         if (!strangers.isEmpty()) {
-            terminal.say("Also removed, though no keys of this cluster: " + String.join(", ", strangers));
+            terminal.say(
+                    "These keys do not belong to the cluster, but are removed too: " + String.join(", ", strangers));
         }
     }
 

@@ -23,7 +23,8 @@ final class Replies {
             case RestAnswer.Unreachable(String cause) ->
                 missing("Member " + member.name() + " is not accessible: " + cause);
             case RestAnswer.Unanswered(String cause) ->
-                missing("Member " + member.name() + " was asked, but it is not known what came of it: " + cause);
+                missing("Member " + member.name() + " did not respond, so the result of the request is unknown: "
+                        + cause);
         };
     }
 

@@ -47,7 +47,7 @@ final class RestartCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Restart PostgreSQL on members, now or later";
+        return "Restart PostgreSQL on members, now or at a scheduled time";
     }
 
     @Override
@@ -78,7 +78,7 @@ final class RestartCommand implements Command {
             if (pending && at.isEmpty()) {
                 members = members.stream().filter(Member::pendingRestart).toList();
                 if (members.isEmpty()) {
-                    terminal.say("No member waits for a restart");
+                    terminal.say("No member has a pending restart");
                     return;
                 }
             }
@@ -138,7 +138,7 @@ final class RestartCommand implements Command {
                     return;
                 }
                 if (end.passedAt(host.nanos())) {
-                    throw new Refusal("%s, after %d seconds".formatted(problem.get(), REPLAY.toSeconds()));
+                    throw new Refusal("%s (timed out after %d seconds)".formatted(problem.get(), REPLAY.toSeconds()));
                 }
                 host.sleep(Duration.ofMillis(300));
             }
@@ -161,7 +161,7 @@ final class RestartCommand implements Command {
                 && cluster.parts().stream().map(Part::cluster).map(Roles::new).anyMatch(Roles::isPaused)) {
             throw new Refusal(
                     "Can't schedule restart in the paused state",
-                    "End the pause first: regentctl resume " + cluster.name());
+                    "Resume the cluster first: regentctl resume " + cluster.name());
         }
     }
 

@@ -39,27 +39,30 @@ final class RestoreCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Bring the cluster back to a point in time";
+        return "Point-in-time recovery (PITR) of the cluster";
     }
 
     @Override
     public void describe(Syntax syntax) {
         CommonArguments.optionalCluster(syntax);
-        syntax.option("TARGET", "Make a copy as of then, beside the data: " + RestoreTarget.ALLOWED, TO);
-        syntax.flag("Only tell whether the target can be reached, and which commits are near it", CHECK);
-        syntax.flag("Let the old cluster accept writes until the confirmation", BESIDE);
-        syntax.text("Restore on this member, which leads afterwards", MEMBER);
-        syntax.option("INTEGER", "Follow the history of this timeline, and not the cluster's", TIMELINE);
-        syntax.flag("Put the copy in the place of the data of all members", CONFIRM);
-        syntax.flag("Remove the copy, and let the old cluster go on", ABORT);
-        syntax.flag("Go on with a restore that was broken off", RESUME);
-        syntax.option("RESTORE", "Delete the old data that members keep of this restore", REMOVE);
-        syntax.option("INTEGER", "Seconds that a member may be silent [" + USUAL_TIMEOUT + "]", TIMEOUT);
+        syntax.option(
+                "TARGET",
+                "Restore a copy to this recovery target, beside the data directory: " + RestoreTarget.ALLOWED,
+                TO);
+        syntax.flag("Only check that the recovery target can be reached, and show the commits near it", CHECK);
+        syntax.flag("Keep accepting writes until --confirm", BESIDE);
+        syntax.text("Restore on this member, which becomes the primary", MEMBER);
+        syntax.option("INTEGER", "Recovery target timeline (default: the cluster's current timeline)", TIMELINE);
+        syntax.flag("Replace the data of all members with the restored copy", CONFIRM);
+        syntax.flag("Remove the restored copy and continue with the old data", ABORT);
+        syntax.flag("Continue an interrupted restore", RESUME);
+        syntax.option("RESTORE", "Delete the old data directories kept by this restore", REMOVE);
+        syntax.option("INTEGER", "Seconds to wait for an unresponsive member [" + USUAL_TIMEOUT + "]", TIMEOUT);
         CommonArguments.force(syntax);
         syntax.remarks(
-                "Without an option it tells how far the last restore has come, and which old data are kept. A time without"
-                        + " a zone is that of this host. No backup is ever changed.",
-                "Exit code: 0 done, 1 stopped or refused, 2 when the command line is wrong.");
+                "Without options, shows the state of the last restore and the old data directories. A time without"
+                        + " a zone is in this host's time zone. Backups are never changed.",
+                "Exit code: 0 done, 1 stopped or refused, 2 usage error.");
     }
 
     @Override
@@ -71,7 +74,7 @@ final class RestoreCommand implements Command {
             if (commandContext.config().group().isPresent() || recorded.readAll() instanceof NamedCluster.AllGroups) {
                 throw new Refusal(
                         recorded.name()
-                                + " is a Citus cluster, which Regent does not restore: a group that goes back alone does not fit the others any more");
+                                + " is a Citus cluster, which Regent does not restore: a group restored alone would be inconsistent with the others");
             }
             var dialogue =
                     new RestoreDialogue(recorded, patience, arguments.has(CommonArguments.FORCE), commandContext);
@@ -94,7 +97,7 @@ final class RestoreCommand implements Command {
                 .filter(arguments::has)
                 .toList();
         if (actions.size() > 1) {
-            throw new Refusal("%s do not go together, give one of them".formatted(String.join(" and ", actions)));
+            throw new Refusal("%s are mutually exclusive options".formatted(String.join(" and ", actions)));
         }
         Stream.of(CHECK, BESIDE, MEMBER, TIMELINE)
                 .filter(option -> arguments.has(option) && !arguments.has(TO))
@@ -110,7 +113,7 @@ final class RestoreCommand implements Command {
                 .orElseThrow(() -> new Refusal(
                         "%s: '%s' is not allowed, it must be %s".formatted(TO, written, RestoreTarget.ALLOWED)));
         if (arguments.text(MEMBER).filter(String::isBlank).isPresent()) {
-            throw new Refusal(MEMBER + ": an empty name is not allowed, it must be that of a member");
+            throw new Refusal(MEMBER + ": the member name must not be empty");
         }
         return new Order.StartRestore(
                 target,

@@ -40,19 +40,19 @@ final class RestoreDialogue extends OperationDialogue {
     static void refuseBeside(String name, Cluster cluster, Predicate<RestoreRecord> isInTheWay) {
         RestoreRecord record = RestoreRecord.in(cluster);
         if (isInTheWay.test(record)) {
-            throw new Refusal("%s Bring it to an end first: regentctl restore %s"
+            throw new Refusal("%s Finish or abort it first: regentctl restore %s"
                     .formatted(record.underWay().orElse(""), name));
         }
     }
 
     @Override
     void status() {
-        terminal.say(text.standing(seen).orElse("Nothing was restored in %s yet".formatted(name)));
+        terminal.say(text.standing(seen).orElse("No restore of %s is recorded".formatted(name)));
         showRunner(seen);
         seen.execution()
                 .failure()
                 .filter(_ -> seen.isOpen())
-                .map("It has stopped: "::concat)
+                .map("The restore has stopped: "::concat)
                 .ifPresent(terminal::say);
         terminal.print(text.kept(survey(cluster)));
     }
@@ -82,7 +82,7 @@ final class RestoreDialogue extends OperationDialogue {
                     text));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal("The check is interrupted");
+            throw new Refusal("The check was interrupted");
         }
     }
 
@@ -115,8 +115,8 @@ final class RestoreDialogue extends OperationDialogue {
         }
         ask(
                 record.isBeside()
-                        ? "Restore a copy, while the cluster goes on?"
-                        : "Restore a copy? Nobody can write until it is confirmed or aborted");
+                        ? "Restore a copy while the cluster keeps accepting writes?"
+                        : "Restore a copy? The cluster is read-only until you confirm or abort the restore");
     }
 
     /** The restore that was open before the check is not waited for. */
@@ -139,8 +139,8 @@ final class RestoreDialogue extends OperationDialogue {
         client.check(OnRestore.CONFIRM, cluster);
         terminal.say(
                 """
-                %s goes back to the target %s. All that was written after it is gone from the cluster.
-                The servers of %s stop, and their old data are kept. %s leads on a new timeline, and the others clone it.
+                %s is restored to the recovery target %s. All later commits are removed from the cluster.
+                PostgreSQL stops on %s, and the old data directories are kept. %s becomes the primary on a new timeline, and the others clone it.
                 All members get the ALTER SYSTEM settings that %4$s has now.""".formatted(name, text.target(seen.target()), Selection.names(cluster.members()), seen.member()));
         cluster.leaderMember()
                 .flatMap(Member::timeline)
@@ -150,18 +150,18 @@ final class RestoreDialogue extends OperationDialogue {
                         cluster,
                         "When it returns it has to be rewound or reinitialized, and its old data are not kept.")
                 .forEach(terminal::warn);
-        ask("Put the copy in the place of the data?");
+        ask("Replace the cluster's data with the restored copy?");
         conclude(client.carryOut(OnRestore.CONFIRM));
     }
 
     @Override
     void abort() {
         client.check(OnRestore.ABORT, cluster);
-        ask("Give up the restore to %s?".formatted(text.target(seen.target())));
+        ask("Abort the restore to %s?".formatted(text.target(seen.target())));
         Cluster now = client.carryOut(OnRestore.ABORT);
         RestoreRecord record = RestoreRecord.in(now);
         if (!seen.hasCopy() && !record.isOpen()) {
-            terminal.say("Success: the restore is given up, and %s has its old data".formatted(name));
+            terminal.say("Success: the restore is aborted, and %s has its old data".formatted(name));
         } else if (record.step()
                 .filter(step -> step.isConfirming() || step == Step.DONE)
                 .isPresent()) {
@@ -187,16 +187,17 @@ final class RestoreDialogue extends OperationDialogue {
         RestoreRecord record = RestoreRecord.in(now);
         refuseFailure(
                 record,
-                "\nThe restore has stopped. Go on with %s --resume%s"
-                        .formatted(text.command(), record.mayBeAborted() ? ", or leave it with --abort" : ""));
+                "\nThe restore has stopped. Continue with %s --resume%s"
+                        .formatted(text.command(), record.mayBeAborted() ? ", or undo it with --abort" : ""));
         if (record.isAt(Step.ABORTED)) {
-            terminal.say("Success: the restore is given up, and %s has its old data".formatted(name));
+            terminal.say("Success: the restore is aborted, and %s has its old data".formatted(name));
         } else if (record.isAt(Step.DONE)) {
-            terminal.say("Success: %s leads %s with the restored data. The others copy it now: regentctl list %2$s"
-                    .formatted(record.member(), name));
+            terminal.say(
+                    "Success: %s is the primary of %s with the restored data. The other members clone it now: regentctl list %2$s"
+                            .formatted(record.member(), name));
             terminal.print(text.kept(survey(now)));
             terminal.say("Transactions that were prepared at the target are open again: check pg_prepared_xacts.");
-            terminal.say("Take a new backup. When the old data are not needed any more: %s --remove %s"
+            terminal.say("Take a new base backup. To delete the old data directories later: %s --remove %s"
                     .formatted(text.command(), record.id()));
         }
     }
@@ -206,9 +207,9 @@ final class RestoreDialogue extends OperationDialogue {
         client.check(order, cluster);
         terminal.print(text.kept(
                 survey(cluster).stream().map(member -> member.keeping(id)).toList()));
-        ask("Delete them for good?");
+        ask("Delete these directories permanently?");
         refuseFailure(RestoreRecord.in(client.carryOut(order)), "");
-        terminal.say("Success: the old data of restore %s are deleted".formatted(id));
+        terminal.say("Success: the old data directories of restore %s are deleted".formatted(id));
     }
 
     private static void refuseFailure(RestoreRecord record, String advice) {

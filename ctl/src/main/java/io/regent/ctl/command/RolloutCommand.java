@@ -38,7 +38,7 @@ final class RolloutCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Take over what needs restarts, one member after the other";
+        return "Rolling restart: apply pending restarts one member at a time";
     }
 
     @Override
@@ -51,17 +51,17 @@ final class RolloutCommand implements Command {
                         + " times",
                 PARAMETER,
                 "-p");
-        syntax.flag("Replace the agents by those of this version, and restart no server", AGENTS);
-        syntax.flag("Hand the lead back in the end", BACK);
-        syntax.option("INTEGER", "Seconds that a member may take to be well again [" + USUAL_TIMEOUT + "]", TIMEOUT);
+        syntax.flag("Replace the agents with this version, without restarting PostgreSQL", AGENTS);
+        syntax.flag("Switch back to the original primary at the end", BACK);
+        syntax.option("INTEGER", "Seconds to wait for a member to be healthy again [" + USUAL_TIMEOUT + "]", TIMEOUT);
         CommonArguments.force(syntax);
         syntax.choice("Output format of status", List.of("pretty", "json"), "--format", "-f");
         syntax.remarks(
-                "plan shows which members restart in which order, and what clients notice. run shows it and does it: each"
-                        + " member is well again before the next one is touched, and the first failure ends it.",
-                "resume goes on with a roll-out that has stopped, or follows one that is running, from any host. abort ends"
-                        + " it after the step that is under way.",
-                "Exit code: 0 done, 1 stopped or refused, 2 when the command line is wrong.");
+                "plan shows the restart order and the effect on clients. run shows the plan and executes it: each"
+                        + " member must be healthy again before the next one restarts, and the first failure stops the run.",
+                "resume continues a stopped rolling restart, or follows a running one, from any host. abort ends"
+                        + " it after the current step.",
+                "Exit code: 0 done, 1 stopped or refused, 2 usage error.");
     }
 
     @Override

@@ -37,7 +37,7 @@ final class RolloutDialogue extends OperationDialogue {
         RolloutAdmission.refuseStart(name, cluster);
         List<String> steps = show(order).stepNames();
         if (!steps.isEmpty()) {
-            ask("Begin the roll-out?");
+            ask("Start the rolling restart?");
             conclude(client.carryOut(
                     force
                             ? order
@@ -56,7 +56,9 @@ final class RolloutDialogue extends OperationDialogue {
     @Override
     void status() {
         terminal.print(
-                last.number() == 0 ? "Nothing was rolled out in %s yet\n".formatted(name) : RolloutText.status(last));
+                last.number() == 0
+                        ? "No rolling restart of %s is recorded\n".formatted(name)
+                        : RolloutText.status(last));
         showRunner(last);
         if (last.isOpen()) {
             terminal.say("Follow or continue it: regentctl rollout resume " + name);
@@ -72,18 +74,18 @@ final class RolloutDialogue extends OperationDialogue {
             conclude(client.watch());
             return;
         }
-        AbsentMembers.warnings(cluster, "It takes no part.").forEach(terminal::warn);
-        ask("Go on with it?");
+        AbsentMembers.warnings(cluster, "It is skipped.").forEach(terminal::warn);
+        ask("Resume the rolling restart?");
         conclude(client.carryOut(Order.OnRollout.RESUME));
     }
 
     @Override
     void abort() {
         client.check(Order.OnRollout.ABORT, cluster);
-        ask("End the roll-out of %s (%s)?".formatted(last.lastBy(), last.what()));
+        ask("Abort the rolling restart started by %s (%s)?".formatted(last.lastBy(), last.what()));
         Cluster now = client.carryOut(Order.OnRollout.ABORT);
         RolloutRun ended = RolloutRun.in(now);
-        terminal.say("Success: the roll-out ends"
+        terminal.say("Success: the rolling restart ends"
                 + ended.first(RecordedStep.State.RUNNING)
                         .map(step -> " after this step: " + step.what())
                         .orElse(""));
@@ -91,30 +93,30 @@ final class RolloutDialogue extends OperationDialogue {
                 .map(member ->
                         "%s (%s)".formatted(member.getKey(), member.getValue().words()))
                 .collect(Collectors.joining(", "));
-        terminal.say((waiting.isEmpty() ? "No member waits for a restart" : "Waiting for a restart: " + waiting)
+        terminal.say((waiting.isEmpty() ? "No member has a pending restart" : "Pending restart: " + waiting)
                 + wayBack(ended));
     }
 
     private void conclude(Cluster now) {
         RolloutRun run = RolloutRun.in(now);
         if (run.is(RolloutRun.State.ABORTED)) {
-            throw new Refusal(run.reason() + ", so it ends here");
+            throw new Refusal(run.reason() + ", so this command exits");
         }
         if (!run.is(RolloutRun.State.DONE)) {
             String leader = now.leaderMember()
                     .map(
                             member -> member.name()
                                     + (member.isRunning()
-                                            ? " leads."
+                                            ? " is the leader."
                                             : " holds the leader lease, but its PostgreSQL is not running. See why: regentctl explain."))
                     .orElse("There is no leader. See why: regentctl explain.");
-            throw new Refusal("The roll-out has stopped: %s.\n%s%s\nGo on with it: regentctl rollout resume %s"
+            throw new Refusal("The rolling restart has stopped: %s.\n%s%s\nContinue it: regentctl rollout resume %s"
                     .formatted(run.reason(), leader, wayBack(run), name));
         }
-        terminal.say("Success: nothing is left to do");
+        terminal.say("Success: the rolling restart is complete");
     }
 
     private static String wayBack(RolloutRun run) {
-        return run.wayBack().map("\nTake the change back: "::concat).orElse("");
+        return run.wayBack().map("\nUndo the change: "::concat).orElse("");
     }
 }

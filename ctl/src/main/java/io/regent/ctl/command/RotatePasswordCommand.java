@@ -60,7 +60,7 @@ final class RotatePasswordCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Change the password of an agents' role while the cluster serves";
+        return "Change a PostgreSQL password of the agents without downtime";
     }
 
     @Override
@@ -68,12 +68,12 @@ final class RotatePasswordCommand implements Command {
         syntax.argument(
                 ROLE, "1", Stream.of(LoginRole.values()).map(LoginRole::word).toArray(String[]::new));
         CommonArguments.optionalCluster(syntax);
-        syntax.flag("Tell how far the members are, and change nothing", STATUS);
+        syntax.flag("Show the state of each member and change nothing", STATUS);
         CommonArguments.force(syntax);
         syntax.remarks(
                 "Before: give every member the new password as next_password, beside password in"
                         + " postgresql.authentication, and run: regentctl reload CLUSTER_NAME",
-                "Afterwards: make it password, and take next_password away. The command tells when, and may be"
+                "Afterwards: set password to the new value and remove next_password. The command says when, and can be"
                         + " interrupted and repeated at any time.");
     }
 
@@ -83,8 +83,8 @@ final class RotatePasswordCommand implements Command {
         CtlConfig config = commandContext.config();
         if (config.group().isPresent()) {
             throw new Refusal(
-                    "The nodes of a Citus cluster log in at one another as well, with what pg_dist_authinfo says:"
-                            + " change their passwords by hand");
+                    "Citus clusters are not supported, because their nodes also log in to each other with pg_dist_authinfo:"
+                            + " change the passwords manually");
         }
         ScramVerifier wanted = wanted(role, config);
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
@@ -105,7 +105,7 @@ final class RotatePasswordCommand implements Command {
                 .or(() -> credentials.flatMap(Credentials::password))
                 .map(ScramVerifier::of)
                 .orElseThrow(() -> new Refusal(
-                        "%s has no postgresql.authentication.%s.next_password; give that of an agent: -c FILE"
+                        "%s has no postgresql.authentication.%s.next_password; pass an agent's configuration file with -c FILE"
                                 .formatted(
                                         config.source()
                                                 .file()
@@ -137,7 +137,7 @@ final class RotatePasswordCommand implements Command {
                     throw new Refusal("The password was not changed");
                 case Step.Wait _ ->
                     throw new Refusal(
-                            "Not all members are there yet. Leave their files as they are, and run this again");
+                            "Not all members use the new password yet. Leave their configuration files unchanged, and run this command again");
                 case Step.Settle _, Step.Nothing _ -> {}
             }
         }
@@ -146,7 +146,7 @@ final class RotatePasswordCommand implements Command {
             Cluster cluster = recorded.read();
             if (new Roles(cluster).isStandbyCluster()) {
                 throw new Refusal(
-                        "All members have the next password, but %s gets its passwords from the cluster that it replicates: run this there"
+                        "All members have next_password, but %s is a standby cluster and replicates its passwords: run this command on the source cluster"
                                 .formatted(recorded.name()));
             }
             Member leader = cluster.leaderMember()
@@ -159,19 +159,19 @@ final class RotatePasswordCommand implements Command {
                     .forEach(terminal::warn);
             if (!isForced
                     && !terminal.confirm(
-                            ("Give %s the new password now? Whoever else logs in as %1$s, as a backup may, needs it from"
+                            ("Change the password of %s now? Other clients that log in as %1$s, such as backup tools, need the new one from"
                                             + " then on.")
                                     .formatted(user))) {
-                throw new Refusal("Aborted, the password is the old one");
+                throw new Refusal("Aborted, the password was not changed");
             }
             switch (rest.ask(leader, "password-change", question())) {
                 case Replied(int status, String _, var _)
                 when status == OK -> terminal.say("%s has the new password on %s".formatted(user, leader.name()));
                 case Replied reply -> throw new Refusal(Replies.failure("password-change", leader, reply));
                 case RestAnswer.Unreachable(String cause) ->
-                    throw new Refusal("%s is not accessible, nothing was changed: %s".formatted(leader.name(), cause));
+                    throw new Refusal("%s is unreachable, nothing was changed: %s".formatted(leader.name(), cause));
                 case RestAnswer.Unanswered(String cause) ->
-                    terminal.warn("%s does not say whether it is done: %s".formatted(leader.name(), cause));
+                    terminal.warn("%s did not confirm the password change: %s".formatted(leader.name(), cause));
             }
         }
 
@@ -207,9 +207,12 @@ final class RotatePasswordCommand implements Command {
                 when status == UNKNOWN_REQUEST || status == NOT_FOUND ->
                     silent(member, leads, PasswordStanding.KNOWS_ONE);
                 case Replied(int status, String body, var _) ->
-                    silent(member, leads, "does not tell: status code=%d, (%s)".formatted(status, body));
-                case RestAnswer.Unreachable(String cause) -> silent(member, leads, "is not accessible: " + cause);
-                case RestAnswer.Unanswered(String cause) -> silent(member, leads, "does not answer: " + cause);
+                    silent(
+                            member,
+                            leads,
+                            "did not report its password state: status code=%d, (%s)".formatted(status, body));
+                case RestAnswer.Unreachable(String cause) -> silent(member, leads, "is unreachable: " + cause);
+                case RestAnswer.Unanswered(String cause) -> silent(member, leads, "did not respond: " + cause);
             };
         }
 
@@ -244,22 +247,24 @@ final class RotatePasswordCommand implements Command {
             String user = standing.user().orElse(role.word());
             if (standing.next() instanceof Step.Prepare || standing.next() instanceof Step.Change) {
                 standing.others()
-                        .forEach(other -> say("%s logs in as %s, too, and changes with it".formatted(other, user)));
+                        .forEach(other ->
+                                say("%s also uses the role %s, so its password changes too".formatted(other, user)));
             }
             switch (standing.next()) {
                 case Step.Prepare(List<String> lacks) -> {
                     lacks.forEach(this::say);
                     say(
-                            "Give every member the same next_password in postgresql.authentication.%s, reload it, and run this again"
+                            "Give every member the same next_password in postgresql.authentication.%s, reload it, and run this command again"
                                     .formatted(role.word()));
                 }
-                case Step.Leaderless() -> say("Nobody leads %s. See why: regentctl explain".formatted(recorded.name()));
-                case Step.Change() -> say("All members have the next password of %s".formatted(user));
+                case Step.Leaderless() ->
+                    say("%s has no leader. See why: regentctl explain".formatted(recorded.name()));
+                case Step.Change() -> say("All members have the next_password of %s".formatted(user));
                 case Step.Wait(List<String> lags) -> lags.forEach(this::say);
                 case Step.Settle(List<MemberName> where) ->
                     say(
-                            ("All members log in as %s with the new password. Now make it password in the configuration of %s, take"
-                                            + " next_password away, and run this again to see that it is done")
+                            ("All members log in as %s with the new password. Now set password to it in the configuration of %s, remove"
+                                            + " next_password, and run this command again to verify")
                                     .formatted(
                                             user,
                                             where.stream()
@@ -267,7 +272,7 @@ final class RotatePasswordCommand implements Command {
                                                     .collect(Collectors.joining(", "))));
                 case Step.Nothing() ->
                     say(
-                            ("All members log in as %s with the same password, and there is no next one. To change it, give them"
+                            ("All members log in as %s with the same password, and next_password is not set. To change the password, give them"
                                             + " the new one as next_password first")
                                     .formatted(user));
             }

@@ -96,20 +96,23 @@ record Selection(NamedCluster cluster, String place, RoleFilter role) {
             return "%s is not a member of %s, which has %s".formatted(name, cluster.name(), names(all));
         }
         return isAmong(leaders, name)
-                ? "%s leads %s; switch over first".formatted(name, cluster.name())
-                : "%s does not lead %s, %s"
-                        .formatted(name, cluster.name(), leaders.isEmpty() ? "nobody does" : names(leaders) + " does");
+                ? "%s is the leader of %s; switch over first".formatted(name, cluster.name())
+                : "%s is not the leader of %s, %s"
+                        .formatted(
+                                name,
+                                cluster.name(),
+                                leaders.isEmpty() ? "which has no leader" : "whose leader is " + names(leaders));
     }
 
     /** Why there is no member of the role. */
     String nobody() {
         List<Member> all = cluster.members(Cluster::members);
         if (all.isEmpty()) {
-            return "The DCS knows no member of %s at %s. Check the name, and the setting namespace"
+            return "The DCS has no member of %s at %s. Check the cluster name and the namespace setting"
                     .formatted(cluster.name(), place);
         }
         return leaders().isEmpty()
-                ? "Nobody leads %s, which has %s. See why: regentctl explain; have one take over: regentctl failover"
+                ? "%s has no leader; its members are %s. See why: regentctl explain; promote a member: regentctl failover"
                         .formatted(cluster.name(), names(all))
                 : "%s has no %s, only %s".formatted(cluster.name(), role.word(), names(all));
     }

@@ -15,7 +15,7 @@ final class ShowConfigCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Show the settings that the whole cluster shares";
+        return "Show the dynamic configuration";
     }
 
     @Override

@@ -20,7 +20,7 @@ final class SwitchoverCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Hand the lead over to a standby, now or later";
+        return "Switch over to a standby, now or at a scheduled time";
     }
 
     @Override
@@ -78,7 +78,7 @@ final class SwitchoverCommand implements Command {
         if (at.isPresent() && new Roles(leaderChange.cluster()).isPaused()) {
             throw new Refusal(
                     "Can't schedule switchover in the paused state",
-                    "End the pause first: regentctl resume " + leaderChange.name());
+                    "Resume the cluster first: regentctl resume " + leaderChange.name());
         }
         return at;
     }

@@ -18,7 +18,7 @@ final class TopologyCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Show the members as a tree: who follows whom";
+        return "Show the replication topology as a tree";
     }
 
     @Override

@@ -27,7 +27,7 @@ final class VersionCommand implements Command {
 
     @Override
     public String purpose() {
-        return "Show the versions of this program and of the members";
+        return "Show the versions of regentctl and of the members";
     }
 
     @Override
@@ -62,7 +62,7 @@ final class VersionCommand implements Command {
             case RestAnswer.Replied(int _, String body, var _) ->
                 Json.parseObject(body)
                         .map(VersionCommand::told)
-                        .orElse("failed to get version: the answer is no JSON object");
+                        .orElse("failed to get version: the response is not a JSON object");
             case RestAnswer.Unreachable(String cause) -> "failed to get version: " + cause;
             case RestAnswer.Unanswered(String cause) -> "failed to get version: " + cause;
         };

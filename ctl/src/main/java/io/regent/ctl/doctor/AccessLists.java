@@ -61,12 +61,12 @@ record AccessLists(Observations seen, Map<String, List<AccessRule>> byPlace) {
     RemedyStep replace(Iterable<AccessRule> rules, UnaryOperator<AccessRule> better) {
         var lines = new StringBuilder();
         rules.forEach(rule -> lines.append(better.apply(rule).text()).append('\n'));
-        return new RemedyStep(owner() + ", in place of these lines", lines.toString());
+        return new RemedyStep(owner() + ", replace these lines with", lines.toString());
     }
 
     /** Puts lines before all others. */
     RemedyStep add(List<String> lines) {
-        return new RemedyStep(owner() + ", before the other lines", String.join("\n", lines));
+        return new RemedyStep(owner() + ", add before the other lines", String.join("\n", lines));
     }
 
     /** What has to be done for a change of the lists to be in force. */
@@ -75,21 +75,44 @@ record AccessLists(Observations seen, Map<String, List<AccessRule>> byPlace) {
     }
 
     private boolean isShared() {
-        return !seen.file().has(SETTING) && seen.shared().has(SETTING);
+        return settingsIn(seen.file()).isEmpty() && !settingsIn(seen.shared()).isEmpty();
+    }
+
+    /** Includes the lists for single roles, like {@code pg_hba_primary}. */
+    private static List<String> settingsIn(Document document) {
+        return document.below("postgresql").values().keySet().stream()
+                .map("postgresql."::concat)
+                .filter(setting -> setting.startsWith(SETTING) && document.has(setting))
+                .toList();
     }
 
     /** Where the lists are kept, so that a change is not overwritten. */
     private String owner() {
-        if (isShared() && seen.exists()) {
-            return "in %s of the shared settings (%s edit-config %s)"
-                    .formatted(
-                            SETTING, seen.site().program(), seen.site().path().scope());
+        List<String> places = Stream.concat(
+                        settingsIn(seen.file()).stream()
+                                .map(setting ->
+                                        "under %s %s".formatted(setting, new Remedies(seen).onEveryMember(setting))),
+                        settingsIn(seen.shared()).stream()
+                                .filter(setting -> !seen.file().has(setting))
+                                .map(this::inDynamicConfiguration))
+                .toList();
+        if (!places.isEmpty()) {
+            return String.join(" and ", places);
         }
-        if (isShared()) {
-            return "in bootstrap.dcs.%s of %s".formatted(SETTING, seen.site().file());
-        }
-        return seen.file().has(SETTING)
-                ? "in %s of %s of every member".formatted(SETTING, seen.site().file())
-                : "in pg_hba.conf of every member";
+        return seen.exists() ? "in pg_hba.conf of every member" : inLocalFile("bootstrap.pg_hba");
+    }
+
+    private String inDynamicConfiguration(String setting) {
+        return seen.exists()
+                ? "under %s in the dynamic configuration (%s edit-config %s)"
+                        .formatted(
+                                setting,
+                                seen.site().program(),
+                                seen.site().path().scope())
+                : inLocalFile("bootstrap.dcs." + setting);
+    }
+
+    private String inLocalFile(String setting) {
+        return "under %s in %s".formatted(setting, seen.site().source(setting));
     }
 }

@@ -50,7 +50,7 @@ final class BackupRules {
 
     private static RemedyStep takeOne(Observations seen) {
         return new RemedyStep(
-                "take a backup with the tool, unless a member does so by backup.schedule; that shows here",
+                "take a base backup with the backup tool, or wait for backup.schedule; then check",
                 new Remedies(seen).run("list", "-e").change());
     }
 
@@ -71,7 +71,7 @@ final class BackupRules {
                                                 BackupText.time(since),
                                                 archive.words().orElse("")),
                                 new RemedyStep(
-                                        "on the primary, make this command work; PostgreSQL tries again by itself",
+                                        "on the primary, fix archive_command; PostgreSQL retries automatically",
                                         "psql -c 'SHOW archive_command'"))));
     }
 
@@ -84,7 +84,7 @@ final class BackupRules {
                         RESTORE_UNSUPPORTED,
                         obstacles,
                         List.of(new RemedyStep(
-                                "rehearse a restore with bootstrap.method (docs/restore.md, \"Restore by hand\"), or remove the cause and check",
+                                "rehearse a manual restore with bootstrap.method, or remove the cause and check",
                                 new Remedies(seen)
                                         .run("restore", "--to latest --check")
                                         .change()))));
@@ -100,7 +100,7 @@ final class BackupRules {
                         own.filter(timeline -> timeline.number() >= foreign).isEmpty())
                 .map(foreign -> new Finding(
                         ARCHIVE_FOREIGN_TIMELINE,
-                        "a clone, a test restore or a standby promoted by hand has archived timeline %d. Archiving can fail when this cluster gets the same number"
+                        "a clone, a test restore or a manually promoted standby has archived timeline %d. WAL archiving can fail when this cluster reaches the same timeline"
                                 .formatted(foreign),
                         new RemedyStep(
                                 "find that server and give it an archive of its own, then move the files %08X* out of this archive"
@@ -114,7 +114,7 @@ final class BackupRules {
                 .flatMap(Catalogue::newest)
                 .map(finished -> new Finding(
                         BACKUP_OLD,
-                        "it was finished at %s, longer ago than backup.maximum_age"
+                        "the newest base backup finished at %s, longer ago than backup.maximum_age"
                                 .formatted(BackupText.time(finished)),
                         takeOne(seen)));
     }
@@ -138,22 +138,22 @@ final class BackupRules {
 
     private static RemedyStep agentsLog(String where) {
         return new RemedyStep(
-                where + ", mend what the tool complains of; it is tried again by itself",
+                where + ", fix the error that the backup tool reports; the agent retries automatically",
                 "journalctl -u regent | grep -i backup");
     }
 
     private static Optional<Finding> unknown(Observations seen) {
         Optional<Finding> unanswered = catalogue(seen)
                 .flatMap(Catalogue::error)
-                .map(words -> new Finding(BACKUPS_UNKNOWN, words, agentsLog("on the member that looks after them")));
+                .map(words -> new Finding(BACKUPS_UNKNOWN, words, agentsLog("on the member that manages backups")));
         return unanswered.or(() -> backups(seen)
                 .filter(backups -> backups.entitled().isEmpty())
                 .flatMap(ClusterBackups::leader)
                 .map(leader -> new Finding(
                         BACKUPS_UNKNOWN,
-                        "no standby looks after them, and the leader %s has no section backup".formatted(leader),
+                        "no standby manages backups, and the leader %s has no backup section".formatted(leader),
                         new RemedyStep(
-                                "give %s the section backup of the other members, then".formatted(leader),
+                                "copy the backup section of the other members to %s, then run".formatted(leader),
                                 new Remedies(seen).run("reload", "").change()))));
     }
 
@@ -163,9 +163,9 @@ final class BackupRules {
                         .olderGap()
                         .map(gap -> new Finding(
                                 ARCHIVE_GAP,
-                                "it lacks " + gap,
+                                "the WAL archive lacks " + gap,
                                 new RemedyStep(
-                                        "put that back if there is a copy; how far back one can go shows here",
+                                        "put the missing WAL back if you have a copy; then check the recovery window",
                                         new Remedies(seen).run("list", "-e").change()))));
     }
 }

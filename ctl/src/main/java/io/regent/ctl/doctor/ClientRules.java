@@ -9,8 +9,11 @@ import io.regent.ctl.doctor.finding.Check;
 import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.WritesBlocked;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -43,16 +46,19 @@ final class ClientRules {
                 .seen()
                 .flatMap(WritesBlocked::in)
                 .filter(blocked -> blocked.cause() == WritesBlocked.Cause.READ_ONLY)
-                .map(blocked -> new Finding(
-                        READ_ONLY,
-                        List.of(blocked.detail()),
-                        List.of(
-                                new Remedies(seen).run("edit-config", "-p default_transaction_read_only=off"),
-                                new RemedyStep("or, if it was set with SQL, on the primary", """
-                                        SET default_transaction_read_only = off;
-                                        ALTER ROLE ALL RESET default_transaction_read_only;
-                                        ALTER SYSTEM RESET default_transaction_read_only;
-                                        SELECT pg_reload_conf();"""))));
+                .map(blocked -> new Finding(READ_ONLY, List.of(blocked.detail()), allowWrites(seen)));
+    }
+
+    private static List<RemedyStep> allowWrites(Observations seen) {
+        List<MemberName> primary =
+                seen.cluster().seen().flatMap(Cluster::leader).stream().toList();
+        var steps = new ArrayList<>(new ParameterRemedy(seen, "default_transaction_read_only", "off").on(primary));
+        steps.add(new RemedyStep("if it is still on, it was set with SQL; on the primary", """
+                SET default_transaction_read_only = off;
+                ALTER ROLE ALL RESET default_transaction_read_only;
+                ALTER SYSTEM RESET default_transaction_read_only;
+                SELECT pg_reload_conf();"""));
+        return steps;
     }
 
     private static Optional<Finding> connectionsExhausted(Observations seen) {

@@ -49,7 +49,7 @@ final class DiskRules {
                         .filter(applies)
                         .forEach(space -> evidence.addAll(words(member, space))));
         var remedy = new RemedyStep(
-                "free or add space, and never delete files in pg_wal; on that host, in the data directory",
+                "free or add disk space, but never delete files in pg_wal; on that host, in the data directory",
                 "df -h . pg_wal/ && df -i . pg_wal/ && du -sh -- *");
         return Finding.ifAny(check, evidence, List.of(remedy));
     }

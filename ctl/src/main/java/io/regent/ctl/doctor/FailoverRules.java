@@ -49,11 +49,11 @@ final class FailoverRules {
                 .map(cluster -> new Finding(
                         NO_LEADER,
                         cluster.members().isEmpty()
-                                ? "the DCS knows no member at "
+                                ? "the DCS has no member at "
                                         + seen.site().path().prefix()
                                 : cluster.leader()
-                                        .map(name -> name + " holds the lease and is no member")
-                                        .orElse("nobody holds the lease"),
+                                        .map(name -> name + " holds the leader lease but has no member key in the DCS")
+                                        .orElse("no member holds the leader lease"),
                         new RemedyStep("see why", seen.site().program() + " explain --since 15m")));
     }
 
@@ -82,7 +82,7 @@ final class FailoverRules {
         if (evidence.isEmpty()) {
             evidence.add(led.get().leader().orElseThrow() + " is the only member");
             remedy.add(new RemedyStep(
-                    "on another host, with a configuration of the same scope and another name",
+                    "add a replica on another host, with the same scope and a different name",
                     "systemctl enable --now regent"));
         }
         return Optional.of(new Finding(NO_CANDIDATE, evidence, remedy));
@@ -90,7 +90,9 @@ final class FailoverRules {
 
     private static RemedyStep remedy(Member member, TakeoverObstacle obstacle, Observations seen) {
         return obstacle instanceof TakeoverObstacle.Tagged(String _, String instead)
-                ? new RemedyStep("in %s of %s".formatted(seen.site().file(), member.name()), "tags:\n  " + instead)
+                ? new RemedyStep(
+                        new Remedies(seen).on(member.name(), "tags." + instead.replaceFirst(":.*", "")),
+                        "tags:\n  " + instead)
                 : new RemedyStep(
                         "see why", "%s explain %s".formatted(seen.site().program(), member.name()));
     }
@@ -104,7 +106,8 @@ final class FailoverRules {
                         COMMITS_WAIT,
                         leader.name() + ": " + leader.problem().orElse("commits wait"),
                         new RemedyStep(
-                                "see what keeps the standbys away", seen.site().program() + " list")));
+                                "check the state of the synchronous standbys",
+                                seen.site().program() + " list")));
     }
 
     private static Optional<Finding> rollout(Observations seen) {
@@ -114,7 +117,7 @@ final class FailoverRules {
                 .map(words -> new Finding(
                         ROLLOUT_OPEN,
                         words,
-                        new RemedyStep("see its steps", seen.site().program() + " operation status")));
+                        new RemedyStep("show its steps", seen.site().program() + " operation status")));
     }
 
     private static Optional<Finding> restore(Observations seen) {
@@ -124,7 +127,9 @@ final class FailoverRules {
                 .map(words -> new Finding(
                         RESTORE_OPEN,
                         words,
-                        new RemedyStep("see how to go on with it", seen.site().program() + " restore")));
+                        new RemedyStep(
+                                "show its state and the next command",
+                                seen.site().program() + " restore")));
     }
 
     private static Optional<Finding> paused(Observations seen) {
@@ -148,7 +153,7 @@ final class FailoverRules {
                 ? ("ttl is %d s and failsafe_mode is off: an election in the DCS, a slow disk there or a"
                                 + " defragmentation of etcd can outlast the leader lease")
                         .formatted(ttl.toSeconds())
-                : "failsafe_mode is off: without the DCS the primary goes read-only, even if all members are well";
+                : "failsafe_mode is off: without the DCS the primary becomes read-only, even if all members are healthy";
         return Optional.of(new Finding(FAILSAFE_OFF, found, remedy));
     }
 
@@ -159,7 +164,7 @@ final class FailoverRules {
                         && seen.settings().synchronous().mode() == SynchronousMode.OFF
                 ? Optional.of(new Finding(
                         LAG_LIMIT,
-                        "maximum_lag_on_failover is %s: a busy cluster writes more between two looks"
+                        "maximum_lag_on_failover is %s: a busy primary writes more WAL than that in one HA cycle"
                                 .formatted(ByteCount.words(limit)),
                         new Remedies(seen)
                                 .share(new SuggestedSetting(

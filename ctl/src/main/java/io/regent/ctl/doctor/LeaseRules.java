@@ -91,7 +91,7 @@ final class LeaseRules {
             Check check, SortedMap<MemberName, RenewalDelay> delays, Duration wanted, Observations seen) {
         var evidence = new ArrayList<>(
                 List.of("ttl is %d s".formatted(seen.settings().preferredTtl().toSeconds())));
-        delays.forEach((member, delay) -> evidence.add("%s was up to %d ms late for the DCS within %d minutes"
+        delays.forEach((member, delay) -> evidence.add("%s reached the DCS up to %d ms late in the last %d minutes"
                 .formatted(member, delay.longest().toMillis(), delay.watched().toMinutes())));
         return new Finding(
                 check, evidence, List.of(new Remedies(seen).share(new SuggestedSetting("ttl", wanted.toSeconds()))));

@@ -96,7 +96,7 @@ final class LoginRules {
                 ACCESS_RULES_BROKEN,
                 evidence,
                 List.of(new RemedyStep(
-                        "on each of them, see the lines, then correct them where they come from",
+                        "on each of these members, list the invalid lines, then fix them in postgresql.pg_hba or, if that is not set, in pg_hba.conf",
                         "SELECT * FROM pg_hba_file_rules WHERE error IS NOT NULL;")));
     }
 
@@ -110,7 +110,7 @@ final class LoginRules {
                 .ifPresent(user -> lists.byPlace()
                         .forEach((place, rules) -> others(place, seen).forEach((member, host) -> {
                             if (!admits(rules, user, host)) {
-                                evidence.add("%s refuses %s from %s".formatted(place, user, member));
+                                evidence.add("%s rejects user %s from %s".formatted(place, user, member));
                                 missing.add("host replication %s %s %s".formatted(user, host.orElse(NEIGHBOURS), SAFE));
                             }
                         })));

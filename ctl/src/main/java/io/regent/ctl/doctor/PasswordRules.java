@@ -32,7 +32,7 @@ final class PasswordRules {
                 : Optional.of(new Finding(
                         SECRETS_SHARED,
                         paths.stream()
-                                .map(path -> path + " is told to everybody who asks for GET /config")
+                                .map(path -> path + " is exposed by GET /config")
                                 .toList(),
                         List.of(
                                 new Remedies(seen)
@@ -69,7 +69,7 @@ final class PasswordRules {
                 paths.stream()
                         .map(path -> "%s is %s in %s"
                                 .formatted(
-                                        path, Document.PLACEHOLDER, seen.site().file()))
+                                        path, Document.PLACEHOLDER, seen.site().source(path)))
                         .toList(),
                 remedy));
     }

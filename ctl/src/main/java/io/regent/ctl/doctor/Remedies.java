@@ -3,8 +3,11 @@ package io.regent.ctl.doctor;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.output.YamlText;
+import io.regent.dcs.MemberName;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,18 +25,53 @@ record Remedies(Observations seen) {
                                         "-s %s=%s".formatted(suggestedSetting.path(), suggestedSetting.value()))
                                 .collect(Collectors.joining(" ")))
                 : new RemedyStep(
-                        "in " + seen.site().file(),
+                        "in " + seen.site().source("bootstrap.dcs." + settings[0].path()),
                         yaml(Arrays.stream(settings).map(suggestedSetting -> suggestedSetting.below("bootstrap.dcs"))));
     }
 
-    /** Changes settings in the file of every member, and has the members read their files again. */
+    /** Changes local settings on every member, and applies them. */
     List<RemedyStep> configure(SuggestedSetting... settings) {
-        return Stream.concat(Stream.of(write(settings)), reload().stream()).toList();
+        Map<String, List<SuggestedSetting>> bySource = Arrays.stream(settings)
+                .collect(Collectors.groupingBy(
+                        setting -> onEveryMember(setting.path()), LinkedHashMap::new, Collectors.toList()));
+        boolean needsRestart =
+                Arrays.stream(settings).map(SuggestedSetting::path).anyMatch(seen.site()::isFromEnvironment);
+        return Stream.concat(
+                        bySource.entrySet().stream()
+                                .map(group -> new RemedyStep(group.getKey(), yaml(group.getValue().stream()))),
+                        needsRestart ? restartAgents().stream() : reload().stream())
+                .toList();
     }
 
-    /** Changes settings in the file of every member, which take no notice yet. */
-    RemedyStep write(SuggestedSetting... settings) {
-        return new RemedyStep("in %s of every member".formatted(seen.site().file()), yaml(Arrays.stream(settings)));
+    /** Changes a local setting on every member, without applying it. */
+    RemedyStep write(SuggestedSetting setting) {
+        return new RemedyStep(onEveryMember(setting.path()), yaml(Stream.of(setting)));
+    }
+
+    /** Changes a local setting on one member, without applying it. */
+    RemedyStep writeOn(MemberName member, SuggestedSetting setting) {
+        return new RemedyStep(on(member, setting.path()), yaml(Stream.of(setting)));
+    }
+
+    /** Where a member has a setting. Only this host's file names are known. */
+    String on(MemberName member, String setting) {
+        return "in %s of %s"
+                .formatted(seen.isLocal(member) ? seen.site().source(setting) : "the configuration", member);
+    }
+
+    String onEveryMember(String setting) {
+        return "in %s, and likewise on every %s"
+                .formatted(seen.site().source(setting), seen.isMembersFile() ? "other member" : "member");
+    }
+
+    /** PostgreSQL keeps running only if its agent restarts while the cluster is paused. */
+    List<RemedyStep> restartAgents() {
+        return seen.exists()
+                ? List.of(
+                        run("pause", "--wait"),
+                        new RemedyStep("on the host of each member, one at a time", "systemctl restart regent"),
+                        run("resume", "--wait"))
+                : List.of();
     }
 
     /** Has the members read their files again; nobody has to when they do not run. */

@@ -40,7 +40,7 @@ final class RestApiRules {
                 : Optional.of(new Finding(
                         REST_OPEN,
                         List.of("restapi.authentication is not set in "
-                                + seen.site().file()),
+                                + seen.site().source("restapi.authentication")),
                         new Remedies(seen)
                                 .configure(
                                         new SuggestedSetting("restapi.authentication.username", "regent"),
@@ -56,7 +56,7 @@ final class RestApiRules {
                         members.stream().flatMap(RestApiRules::clearAddress).toList())
                 .orElseGet(() -> seen.file().has("restapi") && !seen.file().has("restapi.certfile")
                         ? List.of(
-                                "restapi.certfile is not set in " + seen.site().file())
+                                "restapi.certfile is not set in " + seen.site().source("restapi.certfile"))
                         : List.of());
         return evidence.isEmpty()
                 ? Optional.empty()
@@ -78,7 +78,7 @@ final class RestApiRules {
                         .filter(address -> AddressRange.of(address.host(), Optional.empty())
                                 .isThisHost())
                         .isEmpty())
-                .map(url -> member.name() + " answers at " + url)
+                .map(url -> member.name() + " serves its REST API at " + url)
                 .stream();
     }
 
@@ -91,11 +91,12 @@ final class RestApiRules {
                 : Optional.of(new Finding(
                         REST_ALLOWLIST_WIDE,
                         List.of("restapi.allowlist in %s has %s"
-                                .formatted(seen.site().file(), String.join(", ", wide))),
+                                .formatted(seen.site().source("restapi.allowlist"), String.join(", ", wide))),
                         new Remedies(seen)
                                 .configure(
                                         new SuggestedSetting(
-                                                "restapi.allowlist", List.of("the address of who gives orders")),
+                                                "restapi.allowlist",
+                                                List.of("the address of each administration host")),
                                         new SuggestedSetting("restapi.allowlist_include_members", true))));
     }
 

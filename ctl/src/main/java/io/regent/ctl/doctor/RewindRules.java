@@ -54,8 +54,7 @@ final class RewindRules {
         return seen.knowsShared() && !seen.file().flag(setting, seen.shared().flag(setting, false))
                 ? Optional.of(new Finding(
                         REWIND_OFF,
-                        List.of(setting
-                                + " is off: after a failover the former primary may need a new copy of everything"),
+                        List.of(setting + " is off: after a failover the former primary may have to be reinitialized"),
                         seen.file().has(setting)
                                 ? new Remedies(seen).configure(new SuggestedSetting(setting, true))
                                 : List.of(new Remedies(seen).share(new SuggestedSetting(setting, true)))))

@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.Month;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -53,7 +55,7 @@ final class ServerRules {
                 (member, server) -> "off".equals(server.settings().get("fsync"))
                         ? Optional.of("fsync is off on " + member)
                         : Optional.empty(),
-                new Remedies(seen).share(new SuggestedSetting("postgresql.parameters.fsync", "on")));
+                new ParameterRemedy(seen, "fsync", "on")::on);
     }
 
     private static Optional<Finding> versions(Observations seen) {
@@ -65,8 +67,8 @@ final class ServerRules {
                         .filter(major -> seen.today().isAfter(endOfSupport(major)))
                         .map(major -> "%s runs PostgreSQL %d, supported until November %d"
                                 .formatted(member, major, endOfSupport(major).getYear())),
-                new RemedyStep(
-                        "plan an upgrade to a later major version", "https://www.postgresql.org/support/versioning/"));
+                _ -> List.of(new RemedyStep(
+                        "plan an upgrade to a later major version", "https://www.postgresql.org/support/versioning/")));
     }
 
     /** Without the collector everything goes where the agent, like Patroni, sends the words of a server that starts. */
@@ -79,10 +81,10 @@ final class ServerRules {
                                         .getOrDefault("log_destination", "")
                                         .contains("stderr")
                         ? Optional.of(
-                                "logging_collector is off on %s: all goes to postgresql.startup.log in its data directory"
+                                "logging_collector is off on %s: the server log goes to postgresql.startup.log in the data directory"
                                         .formatted(member))
                         : Optional.empty(),
-                new Remedies(seen).share(new SuggestedSetting("postgresql.parameters.logging_collector", "on")));
+                new ParameterRemedy(seen, "logging_collector", "on")::on);
     }
 
     private static LocalDate endOfSupport(int major) {
@@ -93,11 +95,12 @@ final class ServerRules {
             Check check,
             Observations seen,
             BiFunction<MemberName, Survey, Optional<String>> symptom,
-            RemedyStep remedy) {
-        List<String> evidence = seen.surveys().entrySet().stream()
-                .flatMap(server -> symptom.apply(server.getKey(), server.getValue()).stream())
-                .toList();
-        return Finding.ifAny(check, evidence, List.of(remedy));
+            Function<Collection<MemberName>, List<RemedyStep>> remedy) {
+        var evidence = new TreeMap<MemberName, String>();
+        seen.surveys()
+                .forEach((member, server) ->
+                        symptom.apply(member, server).ifPresent(text -> evidence.put(member, text)));
+        return Finding.ifAny(check, List.copyOf(evidence.values()), remedy.apply(evidence.keySet()));
     }
 
     /** The log that a server keeps anyway is no trouble, whatever a slot says. */
@@ -116,34 +119,35 @@ final class ServerRules {
         if (evidence.isEmpty()) {
             return Optional.empty();
         }
-        if (seen.surveys().values().stream()
-                .anyMatch(server -> "-1".equals(server.settings().get("max_slot_wal_keep_size")))) {
-            RemedyStep limit = new Remedies(seen)
-                    .share(new SuggestedSetting("postgresql.parameters.max_slot_wal_keep_size", "64GB"));
-            remedy.add(
-                    new RemedyStep("so that no slot can fill the disk, with a size that fits yours", limit.change()));
-        }
+        List<MemberName> unlimited = seen.surveys().entrySet().stream()
+                .filter(server -> "-1".equals(server.getValue().settings().get("max_slot_wal_keep_size")))
+                .map(Map.Entry::getKey)
+                .toList();
+        new ParameterRemedy(seen, "max_slot_wal_keep_size", "64GB")
+                .on(unlimited)
+                .forEach(step -> remedy.add(new RemedyStep(
+                        "to limit retained WAL to a size that fits your disk, " + step.where(), step.change())));
         return Optional.of(new Finding(SLOT_HOLDS_LOG, evidence, remedy));
     }
 
     private static String use(SlotUse slot, MemberName member) {
         return slot.lost()
-                ? "slot %s on %s is lost: what it needs has been removed".formatted(slot.name(), member)
-                : "slot %s on %s keeps %s, %s"
+                ? "slot %s on %s is invalidated: the WAL that it needs has been removed".formatted(slot.name(), member)
+                : "slot %s on %s retains %s of WAL, %s"
                         .formatted(
                                 slot.name(),
                                 member,
                                 ByteCount.words(slot.retainedBytes()),
-                                slot.active() ? "its reader is behind" : "nobody reads from it");
+                                slot.active() ? "and its consumer lags" : "and is inactive");
     }
 
     private static RemedyStep relief(SlotUse slot, MemberName member) {
         return slot.active()
                 ? new RemedyStep(
-                        "on %s, see how far its reader is".formatted(member),
+                        "on %s, check the replication lag of the consumer".formatted(member),
                         "SELECT application_name, state, sent_lsn, replay_lsn FROM pg_stat_replication;")
                 : new RemedyStep(
-                        "start its reader again; if it is gone for good, on " + member,
+                        "restart the slot's consumer; if it is permanently gone, drop the slot on " + member,
                         "SELECT pg_drop_replication_slot('%s');".formatted(slot.name()));
     }
 
@@ -166,7 +170,7 @@ final class ServerRules {
     private static Optional<Finding> pendingRestart(Observations seen) {
         List<String> waiting = seen.cluster().seen().map(Cluster::members).orElse(List.of()).stream()
                 .filter(Member::pendingRestart)
-                .map(member -> member.name() + " waits")
+                .map(member -> member.name() + " has a pending restart")
                 .toList();
         return waiting.isEmpty()
                 ? Optional.empty()

@@ -42,9 +42,6 @@ final class StoreRules {
             StoreRules::together,
             StoreRules::beside);
 
-    private static final RemedyStep RESTART =
-            new RemedyStep("on the host of each member, one after the other", "systemctl restart regent");
-
     private StoreRules() {}
 
     private static Optional<Finding> clear(Observations seen) {
@@ -52,15 +49,15 @@ final class StoreRules {
                 .filter(store -> !store.isEncrypted() && !store.isOnThisHost())
                 .map(store -> new Finding(
                         DCS_IN_CLEAR,
-                        List.of("%s is spoken to in the clear, by %s"
-                                .formatted(store.kind(), seen.site().file())),
+                        List.of("%s is configured without TLS in %s"
+                                .formatted(store.kind(), seen.site().source(store.kind()))),
                         store.isEmbedded() ? sharedSecret(seen) : encrypted(store, seen)));
     }
 
     private static List<RemedyStep> encrypted(StoreSettings store, Observations seen) {
         var certificates = new RemedyStep(
-                "on the hosts of the DCS, before the agents ask for TLS",
-                "give %s certificates, and have it listen with TLS"
+                "on the DCS hosts, before you enable TLS in the agents",
+                "install certificates for %s and enable TLS"
                         .formatted(store.upkeep().service()));
         return Stream.concat(
                         Stream.of(certificates),
@@ -85,7 +82,7 @@ final class StoreRules {
                                         : "%s has neither a user nor a certificate in %s"
                                                 .formatted(
                                                         store.kind(),
-                                                        seen.site().file())),
+                                                        seen.site().source(store.kind()))),
                         credentials(store, seen)));
     }
 
@@ -140,7 +137,7 @@ final class StoreRules {
                 .filter(store -> !store.members().isEmpty() && store.members().size() % 2 == 0)
                 .map(store -> new Finding(
                         DCS_EVEN,
-                        List.of("%s names %d: %s. One less would outlive the loss of as many"
+                        List.of("%s lists %d members: %s. One fewer would tolerate as many failures"
                                 .formatted(store.kind(), store.members().size(), String.join(", ", store.members()))),
                         another(store, seen)));
     }
@@ -158,10 +155,10 @@ final class StoreRules {
                             DCS_MEMBERS_DIFFER,
                             store.members().stream()
                                     .filter(RaftStatus.Member::isReachable)
-                                    .map(member -> "%s %s, and names %s"
+                                    .map(member -> "%s %s, and lists %s"
                                             .formatted(
                                                     member.address().text(),
-                                                    member.isVoter() ? "votes" : "has no vote",
+                                                    member.isVoter() ? "is a voter" : "is not a voter",
                                                     String.join(", ", member.names())))
                                     .toList(),
                             Stream.concat(
@@ -181,7 +178,7 @@ final class StoreRules {
                 .filter(store -> store.members().size() == 1)
                 .map(store -> new Finding(
                         DCS_SINGLE,
-                        List.of("%s names %s only; without it no member starts"
+                        List.of("%s lists only %s; no agent can start while that server is down"
                                 .formatted(store.kind(), store.members().getFirst())),
                         another(store, seen)));
     }
@@ -211,22 +208,17 @@ final class StoreRules {
                     .findFirst()
                     .map(host -> new Finding(
                             DCS_TOGETHER,
-                            List.of("%s runs %d of %d members"
+                            List.of("%s runs %d of the %d DCS members"
                                     .formatted(host, Collections.frequency(hosts, host), hosts.size())),
                             another(store, seen)));
         });
     }
 
-    /**
-     * An agent learns where the DCS is and how to speak to it when it starts; who it is there, also from a reload. Its server runs on
-     * only when it is restarted in a pause.
-     */
+    /** A reload applies new DCS credentials, but addresses and TLS settings need an agent restart. */
     private static List<RemedyStep> reconfigured(Observations seen, SuggestedSetting suggestedSetting) {
         var remedies = new Remedies(seen);
-        RemedyStep write = remedies.write(suggestedSetting);
-        return seen.exists()
-                ? List.of(write, remedies.run("pause", "--wait"), RESTART, remedies.run("resume", "--wait"))
-                : List.of(write);
+        return Stream.concat(Stream.of(remedies.write(suggestedSetting)), remedies.restartAgents().stream())
+                .toList();
     }
 
     private static Optional<Finding> beside(Observations seen) {
@@ -252,7 +244,7 @@ final class StoreRules {
                         String.join(", ", shared)
                                 + ": a busy PostgreSQL can slow the DCS until the leader loses its lease",
                         new RemedyStep(
-                                "move the DCS to hosts of its own; until then, on these hosts",
+                                "move the DCS to dedicated hosts; until then, on these hosts",
                                 "systemctl set-property %s.service CPUWeight=1000 IOWeight=1000"
                                         .formatted(seen.store()
                                                 .map(store -> store.upkeep().service())

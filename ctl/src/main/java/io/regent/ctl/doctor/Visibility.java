@@ -47,7 +47,7 @@ final class Visibility {
             case PLATFORM -> new RemedyStep("run", store.upkeep().look());
             case SERVERS, PROXY, GUIDE ->
                 new RemedyStep(
-                        "on the hosts of the DCS, " + String.join(", ", store.hosts()),
+                        "on the DCS hosts, " + String.join(", ", store.hosts()),
                         store.upkeep().look());
         };
     }
@@ -73,7 +73,9 @@ final class Visibility {
                                 "on the host of %s, fix the settings until this passes, then reload the agent"
                                         .formatted(member.name()),
                                 "regent --validate-config --ignore-listen-port "
-                                        + seen.site().file()));
+                                        + (seen.isLocal(member.name())
+                                                ? seen.site().file()
+                                                : "CONFIG_FILE")));
                     });
         }
         return Finding.ifAny(check, evidence, remedy);
@@ -93,12 +95,12 @@ final class Visibility {
         var evidence = new ArrayList<String>();
         if (!seen.isMembersFile()) {
             evidence.add(seen.site().file()
-                    + " is not the configuration of a member: its REST API, watchdog, files and services were"
-                    + " not looked at");
+                    + " is not a member's configuration: the REST API settings, watchdog, files and services were"
+                    + " not checked");
         }
         if (seen.isLive() && seen.servers().values().stream().anyMatch(Sight.NotAsked.class::isInstance)) {
-            evidence.add("postgresql.authentication.superuser is not set in %s: PostgreSQL was not asked"
-                    .formatted(seen.site().file()));
+            evidence.add("postgresql.authentication.superuser is not set in %s: PostgreSQL was not checked"
+                    .formatted(seen.site().source("postgresql.authentication")));
         }
         return Finding.ifAny(
                 NOT_EXAMINED,

@@ -23,7 +23,7 @@ final class WatchdogRules {
         var evidence = new ArrayList<String>();
         var remedy = new ArrayList<RemedyStep>();
         if (WatchdogSettings.isOff(seen.file().below("watchdog").values())) {
-            evidence.add("watchdog.mode is off in " + seen.site().file());
+            evidence.add("watchdog.mode is off in " + seen.site().source("watchdog.mode"));
             remedy.addAll(new Remedies(seen).configure(new SuggestedSetting("watchdog.mode", "automatic")));
         }
         lookAtDevice(seen, evidence, remedy);
@@ -48,10 +48,11 @@ final class WatchdogRules {
                 """));
         }
         if (seen.host().watchdog() == WatchdogDevice.FORBIDDEN) {
-            evidence.add("the owner of the data directory may not write to " + device);
+            evidence.add("the owner of the data directory has no write permission on " + device);
         }
         if (seen.host().watchdog() == WatchdogDevice.ABSENT || seen.host().watchdog() == WatchdogDevice.FORBIDDEN) {
-            remedy.add(new RemedyStep("on this host, with the agent's user", """
+            remedy.add(new RemedyStep(
+                    "on this host (replace postgres if the agent runs as another user)", """
                 echo 'KERNEL=="watchdog", OWNER="postgres"' > /etc/udev/rules.d/61-watchdog.rules
                 chown postgres %s\
                 """.formatted(device)));

@@ -46,12 +46,12 @@ public final class BackupText {
         String who = backups.claimants().stream().map(MemberName::value).collect(Collectors.joining(", "));
         boolean isStuck = backups.archive().flatMap(Archiving::stuckSince).isPresent();
         Optional<Catalogue> catalogue = backups.catalogue();
-        lines.add("Backups: %slooked after by %s"
-                .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "nobody" : who));
+        lines.add("Backups: %smanaged by %s"
+                .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "no member" : who));
         catalogue.ifPresent(known -> lines.addAll(catalogue(known, isStuck, now)));
         ClusterBackups.restoreObstacles(cluster)
                 .forEach(obstacle ->
-                        lines.add("Only with the backup tool itself; regentctl restore refuses " + obstacle));
+                        lines.add("Restore with the backup tool itself; regentctl restore refuses " + obstacle));
         backups.failures()
                 .forEach((member, failure) -> lines.add(
                         "Failed backup: on %s, %s: %s".formatted(member, ago(failure.at(), now), failure.words())));
@@ -61,8 +61,10 @@ public final class BackupText {
 
     private static List<String> catalogue(Catalogue catalogue, boolean isStuck, Instant now) {
         var lines = new ArrayList<String>();
-        catalogue.error().ifPresent(words -> lines.add("The tool fails, what follows may be out of date: " + words));
-        String otherwise = catalogue.lack().isPresent() ? "none" : "not known";
+        catalogue
+                .error()
+                .ifPresent(words -> lines.add("The backup tool fails, so the following may be out of date: " + words));
+        String otherwise = catalogue.lack().isPresent() ? "none" : "unknown";
         lines.add("Newest backup: "
                 + catalogue.newestName().map(name -> name + ", ").orElse("")
                 + catalogue.newest().map(finished -> ago(finished, now)).orElse(otherwise)
@@ -73,25 +75,25 @@ public final class BackupText {
 
     private static String restore(Catalogue catalogue, boolean isStuck, Instant now) {
         if (catalogue.lack().isPresent()) {
-            return "not to the present, " + catalogue.lack().get();
+            return "not possible up to the present, " + catalogue.lack().get();
         }
         return catalogue
                 .backTo()
-                .map(earliest -> "to any moment since " + ago(earliest, now)
-                        + (isStuck ? ", until the archive stopped" : "")
+                .map(earliest -> "to any point in time since " + ago(earliest, now)
+                        + (isStuck ? ", until WAL archiving failed" : "")
                         + catalogue
                                 .olderGap()
-                                .map(gap -> "; before that the archive lacks " + gap)
+                                .map(gap -> "; before that the WAL archive lacks " + gap)
                                 .orElse(""))
-                .orElse("not known, the archive was not looked at");
+                .orElse("unknown, the WAL archive was not checked");
     }
 
     private static String archive(Archiving archive, Instant now) {
         return archive.stuckSince()
-                .map(since -> "takes no segments since %s: %s"
+                .map(since -> "takes no segments, WAL archiving fails since %s: %s"
                         .formatted(ago(since, now), archive.words().orElse("")))
                 .or(archive::words)
-                .orElse("takes segments");
+                .orElse("WAL archiving works");
     }
 
     /** In UTC, as the schedule is. */

@@ -74,7 +74,7 @@ public final class ClusterText {
 
     /** What stands below members that were asked themselves, because the DCS says nothing. */
     public static String silence(Optional<String> reason) {
-        return reason.map(what -> " %s. This is what the members say themselves\n".formatted(onOneLine(what)))
+        return reason.map(what -> " %s. The table shows what the members report directly\n".formatted(onOneLine(what)))
                 .orElse("");
     }
 
@@ -150,7 +150,7 @@ public final class ClusterText {
         if (!restore.isOpen() || restore.underWay().isPresent()) {
             return "";
         }
-        return " The check of a restore to %s, begun by %s, is %s. See regentctl operation status\n"
+        return " The check of a restore to %s, started by %s, is %s. See regentctl operation status\n"
                 .formatted(
                         restore.target(),
                         restore.by(),
@@ -192,7 +192,7 @@ public final class ClusterText {
         Lsn end = cluster.status().optime();
         return cluster.status().slots().entrySet().stream()
                 .filter(slot -> slot.getValue().bytesBehind(end) >= SEGMENT)
-                .map(slot -> " Slot %s keeps %d MB of the log\n"
+                .map(slot -> " Slot %s retains %d MB of WAL\n"
                         .formatted(slot.getKey(), slot.getValue().bytesBehind(end) / MEGABYTE))
                 .collect(Collectors.joining());
     }

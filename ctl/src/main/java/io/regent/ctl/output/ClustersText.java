@@ -93,7 +93,8 @@ public final class ClustersText {
     }
 
     private static Glance unknown(Map.Entry<String, String> cause) {
-        var trouble = new Trouble(Severity.WARNING, cause.getValue(), new Next("Ask one of its members."));
+        var trouble =
+                new Trouble(Severity.WARNING, cause.getValue(), new Next("Query the REST API of one of its members."));
         return new Glance(cause.getKey(), Optional.empty(), Cluster.EMPTY, List.of(trouble));
     }
 

@@ -18,7 +18,7 @@ public final class RolloutText {
             rows.add(List.of(step.what(), step.stateWord(), seconds(step)));
         }
         String reason = run.reason();
-        return "Roll-out %d of %s, begun %s: %s%n%s%s"
+        return "Rolling restart %d by %s, started %s: %s%n%s%s"
                 .formatted(
                         run.number(),
                         people(run),
@@ -26,7 +26,7 @@ public final class RolloutText {
                         run.what(),
                         Table.of(new Sheet(
                                 List.of(Column.left("Step"), Column.left("State"), Column.right("Seconds")), rows)),
-                        "It is %s%s%n".formatted(run.stateWord(), reason.isEmpty() ? "" : ": " + reason));
+                        "State: %s%s%n".formatted(run.stateWord(), reason.isEmpty() ? "" : ": " + reason));
     }
 
     /** All that are known, a line each; nothing when there is none. */
@@ -36,8 +36,8 @@ public final class RolloutText {
             return "";
         }
         var columns = List.of(
-                Column.left("Roll-out"),
-                Column.left("Begun"),
+                Column.left("Rolling restart"),
+                Column.left("Started"),
                 Column.left("By"),
                 Column.left("State"),
                 Column.right("Seconds"));

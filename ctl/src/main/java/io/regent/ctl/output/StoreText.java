@@ -34,7 +34,7 @@ public final class StoreText {
                         .map(member -> row(status, member).subList(0, columns.size()))
                         .toList());
         return switch (format) {
-            case PRETTY -> Table.of(sheet, " Embedded store, term %d ".formatted(status.term()));
+            case PRETTY -> Table.of(sheet, " Embedded DCS, term %d ".formatted(status.term()));
             case TSV -> TabSeparated.of(sheet);
             case JSON -> JsonText.of(sheet.withoutEmptyCells()) + "\n";
             case YAML -> YamlText.block(sheet.withoutEmptyCells()) + "\n";
@@ -51,7 +51,7 @@ public final class StoreText {
                 .orElse("");
         return missing
                 + status.voteless().stream()
-                        .map(member -> " %1$s has no vote in the embedded store (%2$s): run regentctl raft add %1$s\n"
+                        .map(member -> " %1$s is not a voter of the embedded DCS (%2$s): run regentctl raft add %1$s\n"
                                 .formatted(member.address().text(), voters))
                         .collect(Collectors.joining());
     }

@@ -35,9 +35,7 @@ final class TroublesText {
                 .filter(Member::pendingRestart)
                 .map(member -> member.name().value())
                 .collect(Collectors.joining(", "));
-        String pending = waiting.isEmpty()
-                ? ""
-                : Wrapped.lines(" Settings wait for a restart of %s.".formatted(waiting), columns);
+        String pending = waiting.isEmpty() ? "" : Wrapped.lines(" Pending restart: %s.".formatted(waiting), columns);
         RolloutRun rollout = RolloutRun.in(cluster);
         if (rollout.is(RolloutRun.State.RUNNING)) {
             return pending

@@ -107,7 +107,7 @@ final class ClusterFromMembers {
         members.stream().filter(member -> member.name().equals(name)).forEach(member -> record.putAll(member.data()));
         answer(answer).ifPresentOrElse(status -> tell(name, status, record), () -> {
             record.put("state", "silent");
-            record.put("problem", "its REST API does not answer: " + cause(answer));
+            record.put("problem", "REST API is unreachable: " + cause(answer));
         });
         put(ClusterKey.member(name), Json.compact(record));
     }

@@ -110,7 +110,7 @@ public final class CommandContext {
      */
     public RecordedCluster cluster(String name) {
         if (name.isBlank()) {
-            throw new Refusal("Which cluster? The name that was given is empty");
+            throw new Refusal("The cluster name must not be empty");
         }
         return cluster(name, config.dcs());
     }
@@ -195,9 +195,9 @@ public final class CommandContext {
                 "Can not find suitable configuration of distributed configuration store",
                 config.source()
                         .file()
-                        .map(file -> "Which DCS? %s names none, it needs a section %s"
+                        .map(file -> "No DCS is configured in %s. Add one of the sections %s"
                                 .formatted(file, String.join(" or ", known)))
                         .orElse(
-                                "Which DCS? Give -c FILE, that of an agent will do, or -d like etcd3://10.0.0.21:2379"));
+                                "No DCS is configured. Pass an agent's configuration file with -c FILE, or a URL like -d etcd3://10.0.0.21:2379"));
     }
 }

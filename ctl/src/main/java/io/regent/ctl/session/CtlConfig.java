@@ -9,6 +9,7 @@ import io.regent.settings.CtlConfiguration;
 import io.regent.settings.CtlSettings;
 import io.regent.settings.DcsSection;
 import io.regent.settings.InvalidSettings;
+import io.regent.settings.SettingOrigin;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -49,9 +50,14 @@ public record CtlConfig(
      * @param file a file or a directory; absent when there is nothing but the environment
      * @param document of the file, with the environment above it; holds passwords
      * @param settings the same with a word in place of each secret that stands elsewhere
+     * @param origins where each setting was read, by its path
      */
     public record Source(
-            GlobalOptions options, Optional<Path> file, Map<String, Object> document, Map<String, Object> settings) {
+            GlobalOptions options,
+            Optional<Path> file,
+            Map<String, Object> document,
+            Map<String, Object> settings,
+            Map<String, SettingOrigin> origins) {
 
         /** Values can be passwords. */
         @Override
@@ -100,8 +106,8 @@ public record CtlConfig(
      */
     public String requiredScope() {
         return scope.orElseThrow(() -> new Refusal(source.file()
-                .map("Which cluster? Name it: %s has no scope"::formatted)
-                .orElse("Which cluster? Name it, or give -c FILE")));
+                .map("No cluster name: pass it as an argument, or set scope in %s"::formatted)
+                .orElse("No cluster name: pass it as an argument, or use -c FILE")));
     }
 
     private static CtlConfig of(CtlConfiguration configuration, GlobalOptions options) {
@@ -117,7 +123,12 @@ public record CtlConfig(
                         .collect(Collectors.toMap(
                                 Function.identity(), role -> new Once<>(() -> configuration.credentials(role)))),
                 configuration.memberUrl(),
-                new Source(options, configuration.file(), configuration.source().document(), configuration.settings()));
+                new Source(
+                        options,
+                        configuration.file(),
+                        configuration.source().document(),
+                        configuration.settings(),
+                        configuration.source().origins()));
     }
 
     /** What is read only when it is needed, and only once. */

@@ -55,8 +55,8 @@ public record DcsUrl(String section, String host, int port, Optional<String> nam
         Optional<StoreDescription> store = described(scheme);
         if (store.filter(found -> found.contact() == Contact.AGENTS).isPresent()) {
             throw new Refusal(
-                    "--dcs-url cannot name the store inside the agents, which needs a password or certificates, too:"
-                            + " use --config-file with the file of an agent, or PATRONI_RAFT_PARTNER_ADDRS and PATRONI_RAFT_PASSWORD");
+                    "--dcs-url does not support the embedded DCS, which also needs a password or certificates:"
+                            + " use --config-file with an agent's configuration file, or PATRONI_RAFT_PARTNER_ADDRS and PATRONI_RAFT_PASSWORD");
         }
         return store.filter(DcsUrl::hasAddress)
                 .orElseThrow(() -> new Refusal(

@@ -1,5 +1,6 @@
 package io.regent.ctl.session;
 
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -52,15 +53,15 @@ public final class EditorAndPager {
             } catch (Refusal e) {
                 kept = Files.exists(file)
                         && !Arrays.equals(Files.readAllBytes(file), text.getBytes(StandardCharsets.UTF_8));
-                throw kept ? new Refusal("%s. What you edited is kept in %s".formatted(e.getMessage(), file)) : e;
+                throw kept ? new Refusal("%s. Your edits are saved in %s".formatted(e.getMessage(), file)) : e;
             } finally {
                 if (!kept) {
                     Files.deleteIfExists(file);
                 }
             }
         } catch (IOException e) {
-            throw new Refusal(
-                    "No file could be made for the editor: %s; change settings with -s NAME=VALUE".formatted(e));
+            throw new Refusal("Cannot create a temporary file for the editor: %s; change settings with -s NAME=VALUE"
+                    .formatted(ErrorText.of(e)));
         }
     }
 
@@ -86,7 +87,7 @@ public final class EditorAndPager {
             try (var writer = pager.outputWriter(StandardCharsets.UTF_8)) {
                 writer.write(text);
             } catch (IOException e) {
-                commandContext.terminal().warn("the pager was left before the end: " + e.getMessage());
+                commandContext.terminal().warn("The pager exited early: " + e.getMessage());
             }
             await(pager);
         } catch (IOException e) {

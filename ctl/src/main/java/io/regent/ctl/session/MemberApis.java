@@ -119,8 +119,9 @@ public final class MemberApis {
 
     private RestAnswer toldWhoIsMissing(String member, RestAnswer answer) {
         if (answer instanceof RestAnswer.Replied(int status, String _, var _) && status == UNAUTHORIZED) {
-            terminal.warn("%s wants to know who gives orders: use -c with its agent's file, or mend ctl.authentication"
-                    .formatted(member));
+            terminal.warn(
+                    "%s requires authentication: pass its agent's configuration file with -c, or fix ctl.authentication"
+                            .formatted(member));
         }
         return answer;
     }

@@ -118,7 +118,7 @@ public final class RecordedCluster implements AutoCloseable {
             return switch (backend.scopes(settings, path, DEADLINE)) {
                 case ScopesAnswer.Seen(SortedSet<String> scopes) -> scopes;
                 case ScopesAnswer.Unknown(String cause) ->
-                    throw new Refusal("The DCS (%s) does not tell which clusters are in %s/: %s"
+                    throw new Refusal("The DCS (%s) cannot list the clusters in %s/: %s"
                             .formatted(backend.section(), path.namespace(), cause));
             };
         } catch (InvalidDcsSettings e) {
@@ -129,16 +129,16 @@ public final class RecordedCluster implements AutoCloseable {
     /** Why the store shows nothing: it is silent, or does not let us in, as when the name is not the one that a user may read. */
     String complaint(String cause) {
         return isDenial(cause)
-                ? "%s does not let %s read %s: %s. Check the name of the cluster, and who you are in the section %s"
+                ? "%s denies %s read access to %s: %s. Check the cluster name, and the credentials in the %s section"
                         .formatted(backend.section(), user(), place(), cause, backend.section())
-                : "The DCS (%s) does not answer: %s".formatted(backend.section(), cause);
+                : "The DCS (%s) is unreachable: %s".formatted(backend.section(), cause);
     }
 
     Refusal nothingKnown(String cause) {
         return new Refusal(complaint(cause)
                 + (isDenial(cause)
                         ? ""
-                        : ". Nothing is known of cluster %s; ask a member: curl http://HOST:8008/patroni"
+                        : ". The state of cluster %s is unknown; query a member: curl http://HOST:8008/patroni"
                                 .formatted(name())));
     }
 
@@ -154,7 +154,7 @@ public final class RecordedCluster implements AutoCloseable {
                         .filter(Matcher::find)
                         .map(found -> found.group(1)))
                 .map("user "::concat)
-                .orElse("who has no user name");
+                .orElse("an anonymous user");
     }
 
     /** What was read, with the groups of a Citus cluster. */
@@ -214,17 +214,17 @@ public final class RecordedCluster implements AutoCloseable {
 
     private Refusal partlyRemoved(String cause) {
         return new Refusal(
-                "cluster %s is removed, but not all of what has held it in the DCS: %s".formatted(name(), cause));
+                "Cluster %s is removed, but some of its objects remain in the DCS: %s".formatted(name(), cause));
     }
 
     private static WriteAnswer answered(WriteAnswer answer, String what) {
         return switch (answer) {
             case WriteAnswer.Done _, WriteAnswer.Conflict _ -> answer;
             case WriteAnswer.Rejected(String cause) ->
-                throw new Refusal("Nothing was changed, the DCS does not take it: " + cause);
+                throw new Refusal("Nothing was changed, the write to the DCS failed: " + cause);
             case WriteAnswer.Unreachable(String cause) ->
-                throw new Refusal("The DCS does not answer: " + cause + ". It is not known whether " + what
-                        + ", look at the cluster before you try again");
+                throw new Refusal("The DCS did not respond: " + cause + ". It is unknown whether " + what
+                        + "; check the cluster before you try again");
         };
     }
 

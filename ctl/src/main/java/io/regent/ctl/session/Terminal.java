@@ -113,8 +113,8 @@ public final class Terminal {
     /** Tells of a fault of this program in one line; where it is, to those who look for it. */
     public void tellOfFault(RuntimeException fault) {
         boolean isSearched = level == LogLevel.DEBUG;
-        complain("Error: regentctl has a fault: %s%s"
-                .formatted(fault, isSearched ? "" : ". Please report it, with what LOGLEVEL=DEBUG adds"));
+        complain("Error: internal error in regentctl: %s%s"
+                .formatted(fault, isSearched ? "" : ". Please report it, with the output of LOGLEVEL=DEBUG"));
         if (isSearched) {
             fault.printStackTrace(errors);
         }
@@ -220,7 +220,7 @@ public final class Terminal {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return WrittenText.of(left.toString().getBytes(StandardCharsets.ISO_8859_1), "The input");
+        return WrittenText.of(left.toString().getBytes(StandardCharsets.ISO_8859_1), "Standard input");
     }
 
     /** Sets what Ctrl-C prints from now on in place of "Aborted!"; the empty text resets that. */

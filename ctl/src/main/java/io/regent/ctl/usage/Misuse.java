@@ -42,7 +42,7 @@ public final class Misuse extends RuntimeException {
     private static String hint(CommandSpec command, String name, List<String> similar) {
         CommandSpec program = command.parent();
         if (program != null && program.optionsMap().containsKey(name)) {
-            return " It stands before the command: %s %s%s %s"
+            return " Put it before the command: %s %s%s %s"
                     .formatted(
                             program.name(),
                             name,

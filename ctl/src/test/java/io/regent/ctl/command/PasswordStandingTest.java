@@ -26,7 +26,7 @@ class PasswordStandingTest {
         assertThat(next(PREPARED, OLD)).isEqualTo(new Step.Prepare(List.of("pg-2 has no next_password for superuser")));
         assertThat(next(PREPARED, password(false, Optional.of(false), false)))
                 .isEqualTo(new Step.Prepare(
-                        List.of("pg-2 has another next_password for superuser than this configuration")));
+                        List.of("pg-2 has a different next_password for superuser than this configuration file")));
         assertThat(next(PREPARED, PREPARED)).isEqualTo(new Step.Change());
     }
 
@@ -39,13 +39,13 @@ class PasswordStandingTest {
                         prepare -> assertThat(prepare.lacks())
                                 .singleElement()
                                 .asString()
-                                .startsWith("pg-2 has the new password for superuser in place of the present one"));
+                                .startsWith("pg-2 already has the new superuser password as password"));
     }
 
     @Test
     void after_the_change_standbys_are_waited_for_and_then_the_files() {
         assertThat(next(CHANGED, PREPARED))
-                .isEqualTo(new Step.Wait(List.of("pg-2 is not there yet: it has not replayed the change")));
+                .isEqualTo(new Step.Wait(List.of("pg-2 is not ready yet: the password change has not been replayed")));
         assertThat(next(CHANGED, CHANGED)).isEqualTo(new Step.Settle(List.of(name(1), name(2))));
         assertThat(next(SETTLED, CHANGED)).isEqualTo(new Step.Settle(List.of(name(2))));
         assertThat(next(SETTLED, SETTLED)).isEqualTo(new Step.Nothing());

@@ -67,7 +67,11 @@ class DiagnosisTest {
 
     private static List<Ill> failover() {
         return List.of(
-                new Ill(Check.NO_LEADER, Patient::leaderless, "nobody holds the lease", "explain --since 15m"),
+                new Ill(
+                        Check.NO_LEADER,
+                        Patient::leaderless,
+                        "no member holds the leader lease",
+                        "explain --since 15m"),
                 new Ill(
                         Check.NO_CANDIDATE,
                         ill -> ill.without(PG_2, PG_3),
@@ -135,7 +139,7 @@ class DiagnosisTest {
                         Check.READ_ONLY,
                         ill -> ill.member(PG_1, "writes_blocked", Map.of("cause", "read_only", "detail", "it is on")),
                         "it is on",
-                        "edit-config demo -p default_transaction_read_only=off"),
+                        "edit-config demo -s postgresql.parameters.default_transaction_read_only=off"),
                 new Ill(
                         Check.CONNECTIONS_EXHAUSTED,
                         ill -> ill.member(PG_2, "connections_problem", "all 27 slots are in use"),
@@ -183,7 +187,7 @@ class DiagnosisTest {
                 new Ill(
                         Check.ARCHIVE_GAP,
                         catalogue(Map.of("asked_at", time, "older_gap", "segment 7")),
-                        "it lacks segment 7",
+                        "the WAL archive lacks segment 7",
                         "list demo -e"),
                 new Ill(
                         Check.BACKUPS_UNKNOWN,
@@ -193,7 +197,7 @@ class DiagnosisTest {
                 new Ill(
                         Check.BACKUPS_UNKNOWN,
                         ill -> ill.member(PG_2, "backup", Map.of()),
-                        "the leader pg-1 has no section backup",
+                        "the leader pg-1 has no backup section",
                         "reload demo"),
                 new Ill(
                         Check.BACKUP_FAILED,
@@ -249,7 +253,7 @@ class DiagnosisTest {
                 new Ill(
                         Check.HOST_PAUSES,
                         ill -> ill.shared("ttl", 3).late(PG_1, 20, 600).late(PG_2, 1_100, 600),
-                        "pg-2 was up to 1100 ms late for the DCS within 10 minutes",
+                        "pg-2 reached the DCS up to 1100 ms late in the last 10 minutes",
                         "-s ttl=7"),
                 new Ill(
                         Check.HOST_PAUSES,
@@ -266,7 +270,7 @@ class DiagnosisTest {
                         ill -> ill.late(PG_1, 20, 86_400)
                                 .late(PG_2, 300, 86_400)
                                 .late(PG_3, 20, 86_400),
-                        "pg-2 was up to 300 ms late",
+                        "pg-2 reached the DCS up to 300 ms late",
                         "-s ttl=5"),
                 new Ill(Check.RESTART_PENDING, ill -> ill.member(PG_2, "pending_restart", true), "pg-2", "--pending"));
     }
@@ -285,17 +289,21 @@ class DiagnosisTest {
                         ill -> ill.offline().file("etcd3", Map.of("hosts", "a,b,c", "protocol", "https")),
                         "neither a user nor a certificate",
                         "etcdctl role grant-permission demo readwrite /service/demo/ --prefix=true"),
-                new Ill(Check.DCS_IN_CLEAR, ill -> ill.file("etcd3.protocol", "http"), "clear", "protocol: https"),
+                new Ill(
+                        Check.DCS_IN_CLEAR,
+                        ill -> ill.file("etcd3.protocol", "http"),
+                        "without TLS",
+                        "protocol: https"),
                 new Ill(
                         Check.DCS_EVEN,
                         ill -> ill.file("etcd3.hosts", List.of("a:2379", "b:2379")),
-                        "names 2: a:2379, b:2379",
+                        "lists 2 members: a:2379, b:2379",
                         "hosts: a:2379,b:2379,ANOTHER_HOST:PORT"),
-                new Ill(Check.DCS_SINGLE, ill -> ill.file("etcd3.hosts", "a:2379"), "a:2379 only", "ANOTHER_HOST"),
+                new Ill(Check.DCS_SINGLE, ill -> ill.file("etcd3.hosts", "a:2379"), "only a:2379", "ANOTHER_HOST"),
                 new Ill(
                         Check.DCS_SINGLE,
                         ill -> ill.file("etcd3.hosts", "a:2379"),
-                        "a:2379 only",
+                        "only a:2379",
                         "regentctl -c /etc/regent/regent.yml pause demo --wait"),
                 new Ill(
                         Check.DCS_BESIDE_POSTGRESQL,
@@ -344,29 +352,33 @@ class DiagnosisTest {
                 new Ill(
                         Check.DCS_EVEN,
                         ill -> ill.embedded(Map.of("partner_addrs", List.of("10.0.0.2:2222"))),
-                        "raft names 2: 10.0.0.1:2222, 10.0.0.2:2222",
+                        "raft lists 2 members: 10.0.0.1:2222, 10.0.0.2:2222",
                         "raft add ANOTHER_HOST"),
                 new Ill(
                         Check.DCS_MEMBERS_DIFFER,
                         ill -> ill.embedded(Map.of())
                                 .votes(Map.of("a", List.of("a", "b"), "b", List.of("a", "b", "c"))),
-                        "b:2222 votes, and names a, b, c",
+                        "b:2222 is a voter, and lists a, b, c",
                         "partner_addrs: a:2222,b:2222"),
                 new Ill(
                         Check.DCS_MEMBERS_DIFFER,
                         ill -> ill.embedded(Map.of()).votes(Map.of("a", List.of("a", "b"), "c", List.of("c"))),
-                        "c:2222 has no vote, and names c",
+                        "c:2222 is not a voter, and lists c",
                         "regentctl -c /etc/regent/regent.yml raft add c:2222"),
                 new Ill(
                         Check.DCS_TOGETHER,
                         ill -> ill.embedded(Map.of("partner_addrs", List.of("10.0.0.2:2222", "10.0.0.2:2223"))),
-                        "10.0.0.2 runs 2 of 3 members",
+                        "10.0.0.2 runs 2 of the 3 DCS members",
                         "regent raft-witness"),
-                new Ill(Check.DCS_IN_CLEAR, ill -> ill.embedded(Map.of("password", "")), "raft is spoken", "password:"),
                 new Ill(
                         Check.DCS_IN_CLEAR,
                         ill -> ill.embedded(Map.of("password", "")),
-                        "raft is spoken",
+                        "raft is configured without TLS",
+                        "password:"),
+                new Ill(
+                        Check.DCS_IN_CLEAR,
+                        ill -> ill.embedded(Map.of("password", "")),
+                        "raft is configured without TLS",
                         "regentctl -c /etc/regent/regent.yml pause demo --wait"),
                 new Ill(
                         Check.DCS_OPEN,
@@ -385,7 +397,7 @@ class DiagnosisTest {
                 new Ill(
                         Check.REST_IN_CLEAR,
                         ill -> ill.member(PG_2, "api_url", "http://10.0.0.2:8008/patroni"),
-                        "pg-2 answers at http://10.0.0.2:8008/patroni",
+                        "pg-2 serves its REST API at http://10.0.0.2:8008/patroni",
                         "certfile:"),
                 new Ill(
                         Check.REST_ALLOWLIST_WIDE,
@@ -402,7 +414,7 @@ class DiagnosisTest {
                         ill -> ill.withoutSection("postgresql")
                                 .withoutSection("restapi")
                                 .withoutSection("watchdog"),
-                        "is not the configuration of a member",
+                        "is not a member's configuration",
                         "regentctl -c /etc/regent/regent.yml doctor"));
     }
 
@@ -438,12 +450,12 @@ class DiagnosisTest {
                 new Ill(
                         Check.SLOT_HOLDS_LOG,
                         ill -> ill.slot(new SlotUse("etl", false, 5L << 30, false)),
-                        "slot etl on pg-1 keeps 5 GB, nobody reads from it",
+                        "slot etl on pg-1 retains 5 GB of WAL, and is inactive",
                         "SELECT pg_drop_replication_slot('etl');"),
                 new Ill(
                         Check.SLOT_HOLDS_LOG,
                         ill -> ill.slot(new SlotUse("etl", false, 0, true)),
-                        "slot etl on pg-1 is lost",
+                        "slot etl on pg-1 is invalidated",
                         "max_slot_wal_keep_size"),
                 new Ill(
                         Check.CLOCKS_DIFFER,
@@ -463,13 +475,13 @@ class DiagnosisTest {
                 new Ill(
                         Check.REPLICATION_REFUSED,
                         ill -> ill.accessRules("host all all 10.0.0.0/8 scram-sha-256"),
-                        "pg-1 refuses replicator from pg-2",
+                        "pg-1 rejects user replicator from pg-2",
                         "host replication replicator 10.0.0.2/32 scram-sha-256"),
                 new Ill(
                         Check.REPLICATION_REFUSED,
                         ill -> ill.offline()
                                 .file("bootstrap.dcs.postgresql.pg_hba", List.of("host all all 10.0.0.0/8 md5")),
-                        "postgresql.pg_hba refuses replicator from other hosts",
+                        "postgresql.pg_hba rejects user replicator from other hosts",
                         replication),
                 new Ill(
                         Check.TRUST,
@@ -528,7 +540,7 @@ class DiagnosisTest {
                 new Ill(
                         Check.SECRETS_SHARED,
                         ill -> ill.shared("postgresql.authentication.superuser.password", "canary"),
-                        "postgresql.authentication.superuser.password is told to everybody",
+                        "postgresql.authentication.superuser.password is exposed by GET /config",
                         "edit-config demo -s postgresql.authentication.superuser.password=null"),
                 new Ill(
                         Check.SECRETS_READABLE,
@@ -557,7 +569,7 @@ class DiagnosisTest {
                 new Ill(
                         Check.WATCHDOG_ABSENT,
                         ill -> ill.watchdog(WatchdogDevice.FORBIDDEN),
-                        "may not write to /dev/watchdog",
+                        "no write permission on /dev/watchdog",
                         "chown postgres /dev/watchdog"),
                 new Ill(
                         Check.WATCHDOG_ABSENT,

@@ -22,6 +22,7 @@ import io.regent.dcs.Versioned;
 import io.regent.dcs.raft.RaftStatus;
 import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.sql.survey.AccessRule;
+import io.regent.postgres.sql.survey.ParameterFiles;
 import io.regent.postgres.sql.survey.SlotUse;
 import io.regent.postgres.sql.survey.Survey;
 import io.regent.postgres.sql.survey.Survey.ClockOffset;
@@ -60,6 +61,7 @@ final class Patient {
     private final Map<MemberName, Sight<Document>> statuses = new TreeMap<>();
     private final Map<MemberName, Map<String, String>> settings = new TreeMap<>();
     private final Map<MemberName, Duration> clocks = new HashMap<>();
+    private final Map<MemberName, ParameterFiles> parameterFiles = new HashMap<>();
     private final Map<Integer, String> brokenRules = new HashMap<>();
     private final List<String> accessRules = new ArrayList<>(List.of(
             "local all all peer",
@@ -214,6 +216,11 @@ final class Patient {
         return this;
     }
 
+    Patient parameterFile(MemberName name, String parameter, String path) {
+        parameterFiles.put(name, new ParameterFiles(Map.of(parameter, path)));
+        return this;
+    }
+
     Patient serverSilent(MemberName name) {
         settings.remove(name);
         return this;
@@ -339,7 +346,8 @@ final class Patient {
                 new Site(
                         new ClusterPath("/service", "demo"),
                         "regentctl -c /etc/regent/regent.yml",
-                        "/etc/regent/regent.yml"),
+                        "/etc/regent/regent.yml",
+                        Map.of()),
                 local,
                 Stream.of("etcd3", "raft")
                         .filter(local::has)
@@ -351,6 +359,7 @@ final class Patient {
                 answers ? votes : Optional.empty(),
                 answers ? new TreeMap<>(statuses) : new TreeMap<>(),
                 answers ? servers() : new TreeMap<>(),
+                parameterFiles,
                 new HostView(
                         secrets,
                         units,

@@ -26,10 +26,10 @@ class BackupTextTest {
                 """);
 
         assertThat(BackupText.of(cluster, NOW)).isEqualTo("""
-                 Backups: pgBackRest, looked after by pg-2
+                 Backups: pgBackRest, managed by pg-2
                  Newest backup: 20270103-023000F, 2027-01-03 02:41:10 UTC (9 hours ago)
-                 Restore: to any moment since 2026-12-20 02:40:31 UTC (14 days ago)
-                 Archive: takes segments
+                 Restore: to any point in time since 2026-12-20 02:40:31 UTC (14 days ago)
+                 Archive: WAL archiving works
                 """);
     }
 
@@ -44,12 +44,12 @@ class BackupTextTest {
                 """);
 
         assertThat(BackupText.of(cluster, NOW)).isEqualTo("""
-                 Backups: Barman, looked after by nobody
-                 The tool fails, what follows may be out of date: ssh: timed out
+                 Backups: Barman, managed by no member
+                 The backup tool fails, so the following may be out of date: ssh: timed out
                  Newest backup: 2026-12-20 12:00:00 UTC (14 days ago), too old
-                 Restore: not to the present, the archive lacks segment 7
+                 Restore: not possible up to the present, the archive lacks segment 7
                  Failed backup: on pg-1, 2027-01-03 11:59:00 UTC (1 min ago): repository is full
-                 Archive: takes no segments since 2027-01-03 11:30:00 UTC (30 min ago): cp: no space
+                 Archive: takes no segments, WAL archiving fails since 2027-01-03 11:30:00 UTC (30 min ago): cp: no space
                 """);
     }
 

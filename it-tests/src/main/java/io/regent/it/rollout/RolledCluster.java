@@ -120,9 +120,9 @@ public final class RolledCluster {
         assertThat(result.code()).as(result.output()).isEqualTo(1);
         assertThat(result.output())
                 .contains(
-                        "The roll-out has stopped: pg-",
-                        leader + " leads.",
-                        "Take the change back: regentctl edit-config demo -p 'shared_buffers=16MB'");
+                        "The rolling restart has stopped: pg-",
+                        leader + " is the leader.",
+                        "Undo the change: regentctl edit-config demo -p 'shared_buffers=16MB'");
         assertThat(members.awaitLeader()).isSameAs(leader);
     }
 
@@ -155,7 +155,7 @@ public final class RolledCluster {
                         .asText("running")
                         .equals("running"));
         assertThat(rollout(members, "status").orFail())
-                .containsSubsequence("Switch over from " + leader, "Switch back from", "It is done");
+                .containsSubsequence("Switch over from " + leader, "Switch back from", "State: done");
 
         assertThat(members.ctl("show-config", members.scope()).orFail()).doesNotContain("synchronous_node_count");
         assertAll(members, "max_connections", "60");
@@ -168,7 +168,8 @@ public final class RolledCluster {
         Node leader = members.awaitLeader();
 
         assertThat(rollout(members, "run", "-p", "max_connections=70").orFail())
-                .containsSubsequence("Restart pg-", "Restart pg-", "Switch over from " + leader, "Success: ");
+                .containsSubsequence(
+                        "Restart standby pg-", "Restart standby pg-", "Switch over from " + leader, "Success: ");
 
         assertAll(members, "max_connections", "70");
         assertThat(members.awaitLeader()).isNotSameAs(leader);
@@ -179,7 +180,8 @@ public final class RolledCluster {
         Node leader = members.awaitLeader();
 
         assertThat(rollout(members, "run", "-p", "max_connections=50").orFail())
-                .containsSubsequence("Restart " + leader + ", the primary, in its place", "Restart pg-", "Success: ");
+                .containsSubsequence(
+                        "Restart primary " + leader + " without a switchover", "Restart standby pg-", "Success: ");
 
         assertFewerConnections(leader);
     }
@@ -199,7 +201,8 @@ public final class RolledCluster {
                                 .size()
                         == members.nodes().size());
         String plan = Rest.post(console, "{\"order\":\"plan rollout\"}").orFail();
-        assertThat(plan).containsSubsequence("Restart " + leader + ", the primary, in its place", "Restart pg-");
+        assertThat(plan)
+                .containsSubsequence("Restart primary " + leader + " without a switchover", "Restart standby pg-");
 
         Rest.post(console, Json.compact(Map.of("order", "run rollout", "plan", plan)))
                 .orFail();

@@ -102,7 +102,7 @@ public final class RolloutSeries {
             assertAll(west, "max_connections", "60");
             assertThat(rollout(west, "run", "-p", "max_connections=40", "--timeout", "30")
                             .output())
-                    .contains("The roll-out has stopped", "roll it out at the other site first");
+                    .contains("The rolling restart has stopped", "lower it in the source cluster first");
             measure(
                     "fewer connections at the other site",
                     () -> rollout(east, "run", "-p", "max_connections=40").orFail(),

@@ -39,7 +39,7 @@ class BackupIT {
     private static final String SCHEDULE = "schedule: every 9999d";
 
     private static final String EACH_MINUTE = "check_interval: 60";
-    private static final String RESTORABLE = "Restore: to any moment since";
+    private static final String RESTORABLE = "Restore: to any point in time since";
     private static final String IMPOSSIBLE = "regent_backup_restore_impossible";
     private static final String ROLE = "regent_backup_role";
     private static final int SEGMENT_BYTES = 16 * 1024 * 1024;
@@ -106,7 +106,7 @@ class BackupIT {
             reload(node);
         }
         awaitMetric(second, "regent_backup_earliest_time_seconds", true);
-        tells(cluster, "looked after by " + second, RESTORABLE, "Archive: takes segments");
+        tells(cluster, "managed by " + second, RESTORABLE, "Archive: WAL archiving works");
         assertThat(second.logText()).contains("Base backup completed");
         assertThat(first.logText()).doesNotContain("Starting a base backup");
     }
@@ -123,13 +123,13 @@ class BackupIT {
         WaitFor.until("the leader to say that it has archived " + kept, PATIENCE, () -> hasArchived(cluster, kept));
         reload(withRole);
         awaitMetric(withRole, IMPOSSIBLE, true);
-        tells(cluster, "not to the present, the WAL archive lacks .*" + lost);
+        tells(cluster, "not possible up to the present, the WAL archive lacks .*" + lost);
         int before = withRole.logText().length();
 
         cluster.configure("{\"pause\": null}");
 
         awaitMetric(withRole, IMPOSSIBLE, false);
-        tells(cluster, RESTORABLE + ".*before that the archive lacks .*" + lost);
+        tells(cluster, RESTORABLE + ".*before that the WAL archive lacks .*" + lost);
         assertThat(withRole.logText().substring(before)).contains("Base backup completed");
         var member = ToolOfMember.of(clusters.workspace(), withRole);
         List<Backup> backups = member.backups();
@@ -162,7 +162,9 @@ class BackupIT {
         endSegment(node);
 
         awaitMetric(node, "regent_archive_stuck_since", true);
-        tells(cluster, "takes no segments since .*: archive command failed with exit code 1: cp: .*Permission denied");
+        tells(
+                cluster,
+                "takes no segments, WAL archiving fails since .*: archive command failed with exit code 1: cp: .*Permission denied");
         assertThat(InProcessRegentctl.run(cluster, "doctor").output())
                 .contains("[archive-stuck]", "Permission denied", "Newest backup: ");
 

@@ -68,7 +68,7 @@ class StandbyClusterIT {
     private static void restartsItsLeaderInARollout(ProcessCluster west, Node leader, Node replica) throws Exception {
         assertThat(RolledCluster.rollout(west, "run", "-p", "max_connections=60")
                         .orFail())
-                .containsSubsequence("Restart " + replica, "Restart " + leader + ", the standby leader", "Success: ");
+                .containsSubsequence("Restart standby " + replica, "Restart standby leader " + leader, "Success: ");
 
         RolledCluster.assertAll(west, "max_connections", "60");
         assertThat(west.awaitStandbyLeader()).isSameAs(leader);
@@ -178,7 +178,7 @@ class StandbyClusterIT {
 
         var refused = InProcessRegentctl.run(west, "promote-cluster", west.scope());
         assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.output()).contains("accepts writes; stop or demote that cluster first");
+        assertThat(refused.output()).contains("still accepts writes. Stop or demote its cluster first");
 
         try (var writer = Writer.start(List.of(primary, leader))) {
             InProcessRegentctl.run(

@@ -77,7 +77,7 @@ class ConfirmedRestoreIT {
     private static void confirmAndRunAsStandby(RestoredCluster restored, Node restoring) throws Exception {
         Path data = restoring.dataDirectory();
         Files.writeString(data.resolve("postgresql.auto.conf"), "shared_preload_libraries = 'missing'\n");
-        assertThat(restored.refusal("--confirm", "--timeout", "30")).contains("does not lead");
+        assertThat(restored.refusal("--confirm", "--timeout", "30")).contains("is not the primary yet");
         WaitFor.until("the leader lease to be released", PATIENCE, () -> restoring.status("/leader") == 503);
         Files.writeString(data.resolve("postgresql.auto.conf"), "");
         Shell.runUnprivileged(

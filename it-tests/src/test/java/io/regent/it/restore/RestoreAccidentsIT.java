@@ -32,9 +32,9 @@ class RestoreAccidentsIT {
     /** What {@code regentctl} says when it begins each step of a confirmation. */
     private static final List<String> CONFIRMATION = List.of(
             "Pausing the cluster",
-            "Giving the copy",
-            "and setting its data aside",
-            "Putting the copy in the place",
+            "Switching the restored copy",
+            "and moving its data directory aside",
+            "Moving the restored copy",
             "as the primary");
 
     @RegisterExtension
@@ -122,10 +122,11 @@ class RestoreAccidentsIT {
 
     @Test
     void restored_data_that_do_not_start_give_way_to_the_old_ones_after_all_machines_were_lost() throws Exception {
-        confirmWhatCannotStart(restored.restore("--to", startAndMakeAMistake()).orFail(), "does not lead");
+        confirmWhatCannotStart(restored.restore("--to", startAndMakeAMistake()).orFail(), "is not the primary yet");
         loseAllMachines();
 
-        assertThat(restored.restore("--abort").orFail()).contains("Putting the old data back", "has its old data");
+        assertThat(restored.restore("--abort").orFail())
+                .contains("Moving the old data directory back", "has its old data");
 
         assertEverythingIsBack();
     }
@@ -201,7 +202,7 @@ class RestoreAccidentsIT {
     void all_machines_are_lost_at_every_step() throws Exception {
         String target = startAndMakeAMistake();
         restored.killAt("Checking on", "--to", target);
-        for (String step : List.of("Keeping writers out", "Restoring on", "The copy is ready")) {
+        for (String step : List.of("Stopping writes", "Restoring on", "The copy is ready")) {
             loseAllMachines();
             restored.killAt(step, "--resume");
         }
@@ -222,7 +223,11 @@ class RestoreAccidentsIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"Restoring on", "Giving the copy", "and setting its data aside", "Putting the copy in the place"
+            strings = {
+                "Restoring on",
+                "Switching the restored copy",
+                "and moving its data directory aside",
+                "Moving the restored copy"
             })
     @FullRun.Only
     void an_abort_after_all_machines_were_lost_brings_everything_back(String step) throws Exception {

@@ -62,7 +62,7 @@ class RestoreIT {
         String named = restored.restore("--to", "name:zwei; 'ü'", "--beside").orFail();
         Node restoring = restored.restoring(named);
         assertThat(askCopy(named, STEPS)).isEqualTo("1,2");
-        assertThat(named).containsPattern("Left out .* xid " + third).contains("goes on from here");
+        assertThat(named).containsPattern("Excluded .* xid " + third).contains("continues from here");
         restored.commit("INSERT INTO steps VALUES (6)");
 
         int before = restoring.logText().length();
@@ -76,7 +76,8 @@ class RestoreIT {
 
         assertThat(restored.refusal("--to", "xid:999999"))
                 .contains("Transaction 999999 has no commit record in the WAL");
-        assertThat(restored.restore().orFail()).contains("to backup:" + backup, "waits on " + restoring.name());
+        assertThat(restored.restore().orFail())
+                .contains("to backup:" + backup, "awaits confirmation on " + restoring.name());
         assertThat(restored.ctl("list", cluster.scope()).orFail()).contains("waits on " + restoring.name());
         restored.restore("--abort").orFail();
         assertThat(RestoredCluster.beside(restoring)).isEmpty();
@@ -84,7 +85,7 @@ class RestoreIT {
 
     private void the_newest_backup_is_tried(String backup) throws Exception {
         assertThat(restored.ctl("doctor", cluster.scope(), "--restore-test").output())
-                .contains("has restored backup " + backup, "postgres: 1 tables, 1 rows")
+                .contains("has restored base backup " + backup, "postgres: 1 tables, 1 rows")
                 .doesNotContain("restore-fails");
         for (Node node : cluster.nodes()) {
             assertThat(RestoredCluster.beside(node)).isEmpty();

@@ -63,7 +63,7 @@ class RestoreManualIT {
                                 "--member",
                                 cluster.awaitLeader().name())
                         .orFail())
-                .contains("to timeline 2, read without a gap; 1 of its segments");
+                .contains("to timeline 2, read without a gap; 1 WAL segments");
     }
 
     @Test
@@ -99,7 +99,7 @@ class RestoreManualIT {
         String ready = type(cluster, steps.remove().replace("48211", drop));
         Node restoring = restored.restoring(ready);
         assertThat(restoring).isNotSameAs(former);
-        assertThat(ready).containsPattern("Left out .* xid %s  drops".formatted(drop));
+        assertThat(ready).containsPattern("Excluded .* xid %s  drops".formatted(drop));
         for (Node node : cluster.nodes()) {
             assertThatThrownBy(() -> Sql.query(node, "SET transaction_read_only = off"))
                     .hasMessageContaining("recovery");

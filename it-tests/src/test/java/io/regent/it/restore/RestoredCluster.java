@@ -97,7 +97,7 @@ final class RestoredCluster {
 
     /** The member that an output names as the one with the copy. */
     Node restoring(String output) {
-        return cluster.node(found("Look at it on (\\S+),", output));
+        return cluster.node(found("Inspect the restored copy on (\\S+),", output));
     }
 
     /** Asks the copy, by the line that an output has for it. */

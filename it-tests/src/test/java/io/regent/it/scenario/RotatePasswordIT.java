@@ -61,7 +61,7 @@ class RotatePasswordIT {
                     PATIENCE,
                     () -> InProcessRegentctl.run(cluster, "rotate-password", "replication", cluster.scope(), "--status")
                             .output()
-                            .contains("All members have the next password"));
+                            .contains("All members have the next_password"));
 
             assertThat(rotate(cluster, "superuser")).contains("keeper has the new password on " + leader);
             assertThat(rotate(cluster, "rewind")).contains("rewinder has the new password on " + leader);
@@ -78,7 +78,7 @@ class RotatePasswordIT {
             reconnect(leader, connection);
             assertThat(rotate(cluster, "replication"))
                     .doesNotContain("has the new password on")
-                    .contains("Now make it password in the configuration of pg-1, pg-2");
+                    .contains("Now set password to it in the configuration of pg-1, pg-2");
 
             for (String secret : new String[] {"keeper-secret", "rewind-secret", "replication-secret"}) {
                 change(cluster, "password: %s, next_password: next-%1$s".formatted(secret), "password: next-" + secret);
@@ -88,7 +88,7 @@ class RotatePasswordIT {
                 WaitFor.until(
                         "every member to have reloaded the password of " + role,
                         PATIENCE,
-                        () -> rotate(cluster, role).contains("with the same password, and there is no next one"));
+                        () -> rotate(cluster, role).contains("with the same password, and next_password is not set"));
             }
             reconnect(leader, connection);
             writer.awaitProgress();

@@ -8,6 +8,7 @@ import io.regent.postgres.Upstream;
 import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import io.regent.postgres.sql.survey.AccessRule;
+import io.regent.postgres.sql.survey.ParameterFiles;
 import io.regent.postgres.sql.survey.SlotUse;
 import io.regent.postgres.sql.survey.Survey;
 import io.regent.postgres.sql.survey.SurveyAnswer;
@@ -38,6 +39,10 @@ final class SurveyedServers {
                 .extracting(AccessRule::type)
                 .contains("host");
         assertThat(survey.brokenRules()).isEmpty();
+        ParameterFiles files = ParameterFiles.read(
+                at(settings, settings.listen().port()), settings.database(), superuser(settings), LIMIT);
+        assertThat(files.isSetByAgent("fsync")).isTrue();
+        assertThat(files.autoConf("fsync")).isEmpty();
         assertThat(survey.slots()).extracting(SlotUse::name).contains("surveyed");
         assertThat(survey.slots()).noneMatch(SlotUse::lost);
         assertThat(survey.clock().aheadOf(survey.clock())).isZero();

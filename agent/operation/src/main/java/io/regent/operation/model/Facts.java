@@ -26,7 +26,7 @@ public record Facts(String name, Cluster cluster, Instant now, Duration waited) 
     public Map<String, Object> config() {
         return readableConfig()
                 .orElseThrow(() -> OperationFailure.refused(
-                        "The DCS has no configuration of %s that can be read".formatted(name)));
+                        "The DCS has no readable dynamic configuration of %s".formatted(name)));
     }
 
     public Optional<Map<String, Object>> readableConfig() {

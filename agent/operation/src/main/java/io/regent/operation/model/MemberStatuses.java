@@ -91,7 +91,7 @@ public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Lo
         return expected.stream()
                 .filter(name -> cluster.member(name).isEmpty())
                 .findFirst()
-                .map(name -> name + " has no living agent")
+                .map(name -> name + " has no running agent")
                 .or(() -> cluster.leaderMember()
                         .map(leader -> problemUnder(leader.name(), cluster, catchUp))
                         .orElse(Optional.of("there is no leader")));
@@ -105,7 +105,7 @@ public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Lo
         long mark = marks.getOrDefault(leader, leading.lsn());
         if (catchUp == CatchUp.REPLAYED && ClusterModes.of(cluster).standbyCluster()) {
             if (leading.replication().isEmpty()) {
-                return Optional.of(leader + " receives no WAL from the other site");
+                return Optional.of(leader + " receives no WAL from the remote primary");
             }
             if (leading.replayed() < mark) {
                 return Optional.of(leader + " has not caught up");

@@ -100,7 +100,7 @@ public final class OrderJson {
                         .orElse(ZoneOffset.UTC));
         body.keySet().stream().filter(name -> !known.contains(name)).findFirst().ifPresent(name -> {
             throw OperationFailure.invalid(
-                    "%s: is no field of this order, which has %s".formatted(name, String.join(", ", known)));
+                    "%s: unknown field; the fields of this order are %s".formatted(name, String.join(", ", known)));
         });
         if (submission.after().isEmpty()
                 && submission.order() instanceof OnRestore decision
@@ -158,7 +158,7 @@ public final class OrderJson {
     private Optional<List<String>> texts(String name) {
         return field(
                 name,
-                "a list of at most %d texts".formatted(LONGEST_LIST),
+                "a list of at most %d strings".formatted(LONGEST_LIST),
                 value -> value instanceof List<?> list
                                 && list.size() <= LONGEST_LIST
                                 && list.stream().allMatch(String.class::isInstance)
@@ -177,7 +177,7 @@ public final class OrderJson {
     private Optional<Integer> positive(String name) {
         return field(
                 name,
-                "a whole number from 1 to " + Integer.MAX_VALUE,
+                "an integer from 1 to " + Integer.MAX_VALUE,
                 value -> value instanceof Integer number && number > 0 ? Optional.of(number) : Optional.empty());
     }
 

@@ -31,7 +31,7 @@ public record MemberSurvey(
                 member,
                 switch (reply) {
                     case OrderReply.Done done -> done.result();
-                    case OrderReply.Running _ -> Map.of("obstacle", "It is busy");
+                    case OrderReply.Running _ -> Map.of("obstacle", "The agent is busy");
                     case OrderReply.Unavailable(String reason) -> Map.of("obstacle", reason);
                     case OrderReply.Refused(String reason) -> Map.of("obstacle", reason);
                     case OrderReply.Failed(String reason) -> Map.of("obstacle", reason);
@@ -68,12 +68,15 @@ public record MemberSurvey(
 
     /** Why it cannot be the one that restores, and leads afterwards. */
     public Optional<String> unfit() {
-        return obstacle.or(() -> tool.isPresent()
-                        ? Optional.empty()
-                        : Optional.of("It knows no backup tool: its file needs the section backup"))
+        return obstacle.or(
+                        () -> tool.isPresent()
+                                ? Optional.empty()
+                                : Optional.of(
+                                        "No backup tool is configured: add the backup section to the member's configuration file"))
                 .or(() -> member.tags().mayLead()
                         ? Optional.empty()
-                        : Optional.of("Its tags do not let it lead, as the member that restores does afterwards"));
+                        : Optional.of(
+                                "The member's tags forbid promotion, but the restoring member becomes the primary"));
     }
 
     /** Whether its data fit twice, as they have to while the old ones are kept. */

@@ -52,7 +52,7 @@ public sealed interface OrderReply {
                                 ? ProgressText.of(progress)
                                 : Optional.empty());
             case 409 -> new Refused(words(answer));
-            case 501 -> new Failed("Its agent knows no restore: it is Patroni, or an older Regent");
+            case 501 -> new Failed("The agent does not support restores: it is Patroni or an older Regent");
             case 503 -> new Unavailable(words(answer));
             default -> new Failed(words(answer));
         };
@@ -63,8 +63,8 @@ public sealed interface OrderReply {
         return switch (answer) {
             case RestAnswer.Replied(int _, String body, var reason) ->
                 body.strip() + reason.map(": "::concat).orElse("");
-            case RestAnswer.Unreachable(String cause) -> "Its REST API is unreachable: " + cause;
-            case RestAnswer.Unanswered(String cause) -> "Its REST API has not answered: " + cause;
+            case RestAnswer.Unreachable(String cause) -> "The REST API is unreachable: " + cause;
+            case RestAnswer.Unanswered(String cause) -> "The REST API did not respond: " + cause;
         };
     }
 }

@@ -65,7 +65,7 @@ public final class RestoreAdmission {
             throw wrongStep();
         }
         if (state.isExclusive() && order.beside() && !state.isBeside()) {
-            throw refused("This restore keeps writers out; abort it, and begin one with --beside");
+            throw refused("The open restore uses a write hold; abort it, and start a new one with --beside");
         }
         refuseUnsuitableCluster();
         boolean beside = state.isExclusive() ? state.isBeside() : order.beside();
@@ -91,12 +91,12 @@ public final class RestoreAdmission {
 
     private void refuseUnsuitableCluster() {
         if (facts.members().isEmpty()) {
-            throw refused("%s has no member with a living agent; start the agents, with or without data"
+            throw refused("%s has no member with a running agent; start the agents, with or without data"
                     .formatted(facts.name()));
         }
         if (ClusterModes.of(facts.cluster()).standbyCluster()) {
             throw refused(
-                    "%s is a standby cluster, and has what another one writes. Restore that one, or promote this one first"
+                    "%s is a standby cluster and cannot be restored. Restore its source cluster, or run regentctl promote-cluster first"
                             .formatted(facts.name()));
         }
     }
@@ -105,11 +105,11 @@ public final class RestoreAdmission {
     static Optional<String> obstacleToCopy(RestoreRecord state, boolean beside, Facts facts) {
         if (facts.isPaused() && !beside && !state.isExclusive()) {
             return Optional.of(
-                    "%1$s is paused, so nobody would keep writers out: regentctl resume %1$s, or restore --beside"
+                    "%1$s is paused, so the agents cannot stop writes. Run regentctl resume %1$s, or restore with --beside"
                             .formatted(facts.name()));
         }
         return Exclusion.obstacle(OperationKind.RESTORE, facts.name(), facts.cluster())
-                .map("Nothing is restored: "::concat);
+                .map("Cannot start the restore: "::concat);
     }
 
     private void refuseObstacleToCopy(boolean beside) {
@@ -121,31 +121,31 @@ public final class RestoreAdmission {
     private MemberSurvey place(Optional<MemberName> wanted, List<MemberSurvey> surveys) {
         refuseObstacles(surveys);
         if (state.isOpen() && wanted.filter(other -> !state.isOn(other)).isPresent()) {
-            throw refused(
-                    "The restore is on %s; abort it, and begin one on %s".formatted(state.member(), wanted.get()));
+            throw refused("The open restore runs on %s; abort it, and start a new one on %s"
+                    .formatted(state.member(), wanted.get()));
         }
         Optional<MemberName> named = state.isOpen() ? Optional.of(state.member()) : wanted;
         List<MemberSurvey> meant = surveys.stream()
                 .filter(member -> named.orElse(member.name()).equals(member.name()))
                 .toList();
         if (meant.isEmpty()) {
-            throw refused("%s has no member %s with a living agent; it has %s"
+            throw refused("%s has no member %s with a running agent; its members are %s"
                     .formatted(
                             facts.name(),
                             named.orElseThrow(),
                             facts.members().stream().map(MemberName::value).collect(Collectors.joining(", "))));
         }
         return MemberSurvey.best(meant, facts.cluster())
-                .orElseThrow(() -> refused("Nobody can restore:" + lines(meant, MemberSurvey::unfit)));
+                .orElseThrow(() -> refused("No member can run the restore:" + lines(meant, MemberSurvey::unfit)));
     }
 
     private static void refuseObstacles(List<MemberSurvey> surveys) {
         String obstacles = lines(surveys, MemberSurvey::obstacle);
         if (!obstacles.isEmpty()) {
             throw refused(
-                    "Nothing is done, because every member has to set its data aside in the end, and not all can:"
+                    "Cannot restore: every member must be able to move its data directory aside, and these cannot:"
                             + obstacles
-                            + "\nTo go on without a member, stop its agent and wait until regentctl list no longer shows it (up to ttl).");
+                            + "\nTo continue without a member, stop its agent and wait until regentctl list no longer shows it (up to ttl).");
         }
     }
 
@@ -190,12 +190,12 @@ public final class RestoreAdmission {
             throw wrongStep();
         }
         if (facts.isPaused()) {
-            throw refused(
-                    "%1$s is paused; the confirmation needs the agents: regentctl resume %1$s".formatted(facts.name()));
+            throw refused("%1$s is paused, so the restore cannot be confirmed. Run regentctl resume %1$s"
+                    .formatted(facts.name()));
         }
         refuseUnsuitableCluster();
         if (!facts.members().contains(state.member())) {
-            throw refused("%s has the restored copy, and no living agent. Start it, or %s --abort"
+            throw refused("%s has the restored copy, but its agent is not running. Start the agent, or run %s --abort"
                     .formatted(state.member(), text.command()));
         }
         refuseObstacles(survey.get());
@@ -215,8 +215,8 @@ public final class RestoreAdmission {
     private RestoreRecord abort() {
         return state.at(openStep()
                 .undo()
-                .orElseThrow(() ->
-                        refused("%s. Go on with %s --resume".formatted(text.tooLate(state.member()), text.command()))));
+                .orElseThrow(() -> refused(
+                        "%s. Continue with %s --resume".formatted(text.tooLate(state.member()), text.command()))));
     }
 
     private RestoreRecord remove(String id) {
@@ -230,7 +230,7 @@ public final class RestoreAdmission {
                 .toList();
         if (keepers.isEmpty()) {
             throw refused(
-                    "--remove: no member keeps old data of a restore '%s'. It is the end of a directory's name, like 20270103-140500\n%s"
+                    "--remove: no member keeps old data of restore '%s'. The restore ID is the end of the directory name, like 20270103-140500\n%s"
                             .formatted(id, text.kept(all))
                             .strip());
         }
@@ -242,8 +242,9 @@ public final class RestoreAdmission {
     }
 
     private OperationFailure wrongStep() {
-        return refused(
-                (state.isOpen() ? "That cannot be done now" : "No restore of %s is under way".formatted(facts.name()))
-                        + text.standing(state).map(". "::concat).orElse(""));
+        return refused((state.isOpen()
+                        ? "This is not possible at the current step of the restore"
+                        : "No restore of %s is in progress".formatted(facts.name()))
+                + text.standing(state).map(". "::concat).orElse(""));
     }
 }

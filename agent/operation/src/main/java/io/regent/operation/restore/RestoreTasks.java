@@ -62,7 +62,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
 
     Task check() {
         return new Task(
-                "Checking on %s whether %s can be brought to %s"
+                "Checking on %s whether %s can be restored to %s"
                         .formatted(state.member(), facts.name(), text().target(state.target())),
                 done -> order(state.member(), RestoreOrder.CHECK, reply -> {
                     RestorePlan plan = reply.plan();
@@ -79,7 +79,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
     /** Without a leader, a member that has not read the write hold yet may be about to promote. */
     Task holdWrites() {
         return new Task(
-                "Keeping writers out",
+                "Stopping writes",
                 done -> until(
                         WriteHold.writer(cluster())
                                 .map(writer -> writer.name() + " may still accept writes"
@@ -115,7 +115,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
 
     Task seal() {
         return new Task(
-                "Giving the copy a timeline of its own",
+                "Switching the restored copy to a new timeline",
                 done -> order(
                         state.member(),
                         RestoreOrder.SEAL,
@@ -129,13 +129,17 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
         return Stream.concat(state.lastLeader().stream(), participants())
                 .distinct()
                 .map(member -> ordered(
-                        "Stopping %s, and setting its data aside".formatted(member), member, RestoreOrder.SET_ASIDE))
+                        "Stopping %s and moving its data directory aside".formatted(member),
+                        member,
+                        RestoreOrder.SET_ASIDE))
                 .toList();
     }
 
     Task swap() {
         return ordered(
-                "Putting the copy in the place of the data on " + state.member(), state.member(), RestoreOrder.SWAP);
+                "Moving the restored copy into the data directory on " + state.member(),
+                state.member(),
+                RestoreOrder.SWAP);
     }
 
     /**
@@ -160,7 +164,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                 return new Move.Save<>(done);
             }
             if (cluster().isLedBy(member) || (running && !copyRunsAsStandby())) {
-                return waitFor(member + " does not lead");
+                return waitFor(member + " is not the primary yet");
             }
             return running
                     ? askToLead("failover", Map.of("candidate", member.value()))
@@ -186,7 +190,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                 endpoint,
                 body,
                 state.execution().timeout(),
-                answer -> waitFor("%s does not lead: %s".formatted(state.member(), OrderReply.words(answer))));
+                answer -> waitFor("%s is not the primary yet: %s".formatted(state.member(), OrderReply.words(answer))));
     }
 
     /** Lifts the write hold and the pause. Writes an unchanged configuration too: the new revision defeats a late write of an earlier runner. */
@@ -213,8 +217,8 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
     List<Task> putBack() {
         var tasks = new ArrayList<Task>();
         participants()
-                .forEach(member ->
-                        tasks.add(new Task("Putting the old data back on " + member, done -> putBack(member, done))));
+                .forEach(member -> tasks.add(
+                        new Task("Moving the old data directory back on " + member, done -> putBack(member, done))));
         if (state.mayHaveStarted()) {
             // Members measure their replication lag against the published LSN, which may be that of the restored data
             // by now.
@@ -235,7 +239,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                 && !state.mayHaveStarted()
                 && !state.execution().members().isEmpty()) {
             return skip(
-                    "%s has no living agent, and may have the restored data: start its agent before the next restore or check, so that it puts the old data back"
+                    "%s has no running agent and may have the restored data: start its agent before the next restore or check, so that it moves the old data directory back"
                             .formatted(member));
         }
         return order(
@@ -248,13 +252,15 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
 
     Task discard() {
         return new Task(
-                "Removing the copy on " + state.member(), state.hasCopy(), done -> cleanUp(RestoreOrder.DISCARD, done));
+                "Removing the restored copy on " + state.member(),
+                state.hasCopy(),
+                done -> cleanUp(RestoreOrder.DISCARD, done));
     }
 
     Task awaitPrimary() {
         boolean expected = state.keepsWritersOut() && state.hadLeader();
         return new Task(
-                "Letting writers in",
+                "Resuming writes",
                 expected,
                 done -> !expected
                                 || hasPrimary()
@@ -266,7 +272,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
 
     List<Task> removeOldData() {
         return state.removalMembers().stream()
-                .map(member -> ordered("Deleting on " + member, member, RestoreOrder.REMOVE))
+                .map(member -> ordered("Deleting the old data on " + member, member, RestoreOrder.REMOVE))
                 .toList();
     }
 
@@ -281,7 +287,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
     private Move<RestoreRecord> cleanUp(RestoreOrder order, RestoreRecord done) {
         return cluster().member(state.member()).isPresent()
                 ? order(state.member(), order, _ -> done)
-                : skip("%s has no living agent, so the directory of the restore stays beside its data directory"
+                : skip("%s has no running agent, so the restore's working directory stays beside its data directory"
                         .formatted(state.member()));
     }
 

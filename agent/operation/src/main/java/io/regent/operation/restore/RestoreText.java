@@ -41,8 +41,9 @@ public record RestoreText(String cluster, ZoneId zone) {
     static String capacity(MemberSurvey place, List<MemberSurvey> all) {
         String tight = all.stream()
                 .filter(other -> !other.name().equals(place.name()) && !other.hasRoomForCopy())
-                .map(other -> "%s has %s free, and needs about %s for its new copy while its old data are kept"
-                        .formatted(other.name(), ByteCount.words(other.room()), ByteCount.words(other.size())))
+                .map(other ->
+                        "%s has %s free, but needs about %s to clone the new primary while its old data directory is kept"
+                                .formatted(other.name(), ByteCount.words(other.room()), ByteCount.words(other.size())))
                 .collect(Collectors.joining("\n"));
         return rows("Member", "%s, with %s free".formatted(place.name(), ByteCount.words(place.room())))
                 + rows("Warning", tight);
@@ -51,10 +52,11 @@ public record RestoreText(String cluster, ZoneId zone) {
     /** How to inspect the copy, and what can follow. */
     String ready(RestoreRecord record, OrderReply.Done reply) {
         Map<?, ?> ready = reply.result();
-        return "The copy is ready. The old cluster %s.\n"
-                        .formatted(record.isBeside() ? "goes on as before" : "serves readers, and accepts no writes")
+        return "The copy is ready. The cluster still has its old data and %s.\n"
+                        .formatted(record.isBeside() ? "runs as before" : "is read-only")
                 + commits(reply.plan().commits())
-                + "Look at it on %s, as the user %s:\n".formatted(record.member(), ready.get("os_user"))
+                + "Inspect the restored copy on %s, as the operating system user %s:\n"
+                        .formatted(record.member(), ready.get("os_user"))
                 + "  psql -h %s -p %s -U %s\nThen:\n"
                         .formatted(ready.get("socket"), ready.get("port"), ready.get("user"))
                 + choices(Boolean.TRUE.equals(ready.get("goes_on")));
@@ -78,14 +80,14 @@ public record RestoreText(String cluster, ZoneId zone) {
                                                                 backup.bytes().getAsLong())
                                                 : ""))
                 + rows(
-                        "Log",
+                        "WAL",
                         "%s to timeline %s, read without a gap%s"
                                 .formatted(
                                         ByteCount.words(plan.log().bytes()),
                                         plan.timeline(),
                                         plan.log().unarchived() == 0
                                                 ? ""
-                                                : "; %d of its segments from members, not in the archive"
+                                                : "; %d WAL segments come from members, because they are not archived"
                                                         .formatted(plan.log().unarchived())))
                 + capacity
                 + commits(plan.commits());
@@ -94,11 +96,11 @@ public record RestoreText(String cluster, ZoneId zone) {
     /** The last commit that is restored, and what comes next. */
     public String commits(NearbyCommits commits) {
         List<Commit> last = commits.last().stream().toList();
-        return rows("Before it", lines(commits.removalsIn(), last))
+        return rows("Earlier", lines(commits.removalsIn(), last))
                 + rows("Last commit", commits.last().map(this::commit).orElse("none since the backup began"))
                 + rows(
-                        "Left out",
-                        commits.next().isEmpty() ? "no commit follows in the log" : lines(commits.next(), List.of()))
+                        "Excluded",
+                        commits.next().isEmpty() ? "no later commit in the WAL" : lines(commits.next(), List.of()))
                 + rows("Later", lines(commits.removalsOut(), commits.next()));
     }
 
@@ -123,11 +125,11 @@ public record RestoreText(String cluster, ZoneId zone) {
     /** What can be done with a copy that waits. */
     public String choices(boolean goesOn) {
         return """
-                  Another moment   %1$s --to ...%2$s
-                  It is right      %1$s --confirm
-                  Give it up       %1$s --abort
+                  Change target    %1$s --to ...%2$s
+                  Confirm          %1$s --confirm
+                  Abort            %1$s --abort
                 """.formatted(
-                        command(), goesOn ? "   (a later one goes on from here)" : "   (fetches the backup again)");
+                command(), goesOn ? "   (a later target continues from here)" : "   (fetches the base backup again)");
     }
 
     /** One line about the last restore, with what is to be done if it is open. */
@@ -145,19 +147,19 @@ public record RestoreText(String cluster, ZoneId zone) {
                                         record.member(),
                                         command());
                     case WAITING ->
-                        "waits on %s, and the cluster %s. Decide: %s --confirm, or --abort"
+                        "awaits confirmation on %s, and the cluster %s. Run %s --confirm, or --abort"
                                 .formatted(
                                         record.member(),
-                                        record.isBeside() ? "goes on" : "accepts no writes",
+                                        record.isBeside() ? "runs as before" : "accepts no writes",
                                         command());
                     case SEALING, SETTING_ASIDE, SWAPPING, STARTING, FINISHING ->
-                        "is confirmed, and %s. Follow or continue it: %s --resume"
+                        "is confirmed and at the step '%s'. Follow or continue it: %s --resume"
                                 .formatted(step.word().replace('-', ' '), command());
                     case PUTTING_BACK, ABORTING ->
                         "is being aborted. Follow or continue it: %s --resume".formatted(command());
                     case DONE -> "was confirmed by " + record.lastBy();
                     case ABORTED -> "was aborted by " + record.lastBy();
-                    case CHECKED -> "has not gone beyond its check";
+                    case CHECKED -> "was only checked";
                 })
                 .orElse("is at the step '%s', which needs a newer regentctl".formatted(record.stepWord()));
         return Optional.of(
@@ -173,7 +175,7 @@ public record RestoreText(String cluster, ZoneId zone) {
 
     /** Why an abort is refused. */
     public String tooLate(MemberName member) {
-        return "It is too late to go back: %s has started on the restored data, and clients may have written there. The old data stay where they are kept"
+        return "It is too late to abort: %s has started on the restored data, and clients may have written to it. The old data directories are kept"
                 .formatted(member);
     }
 

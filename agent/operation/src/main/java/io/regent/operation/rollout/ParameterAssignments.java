@@ -45,7 +45,8 @@ record ParameterAssignments(List<String> assignments) {
                         ParameterReview.of(review.parameters(), majorVersion).faults().stream())
                 .toList();
         if (!faults.isEmpty()) {
-            throw OperationFailure.invalid("Not stored, because no member could use it: " + String.join("; ", faults));
+            throw OperationFailure.invalid(
+                    "The dynamic configuration was not stored, because it is invalid: " + String.join("; ", faults));
         }
     }
 
@@ -100,7 +101,7 @@ record ParameterAssignments(List<String> assignments) {
 
     private static OperationFailure invalid(String assignment) {
         return OperationFailure.invalid(
-                "parameters: '%s' is not allowed, it must be NAME=VALUE, with a text, a finite number or a boolean in YAML"
+                "parameters: '%s' is not allowed, it must be NAME=VALUE, with a string, a finite number or a boolean in YAML"
                         .formatted(assignment));
     }
 

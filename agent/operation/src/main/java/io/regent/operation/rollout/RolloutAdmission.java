@@ -24,12 +24,13 @@ public record RolloutAdmission(Facts facts, String by, Execution execution, IntS
             case Order.StartRollout start -> start(start, last);
             case Order.OnRollout _
             when !last.isOpen() ->
-                throw refused("No roll-out of %s is under way or has stopped".formatted(facts.name()));
+                throw refused("No rolling restart of %s is in progress or stopped".formatted(facts.name()));
             case Order.OnRollout decision ->
                 switch (decision) {
                     case RESUME -> resume(last);
                     case ABORT ->
-                        last.ended(RolloutRun.State.ABORTED, Optional.of(by + " has aborted the roll-out"), now());
+                        last.ended(
+                                RolloutRun.State.ABORTED, Optional.of(by + " has aborted the rolling restart"), now());
                 };
         };
         return next.with(execution);
@@ -39,12 +40,13 @@ public record RolloutAdmission(Facts facts, String by, Execution execution, IntS
     public static void refuseStart(String name, Cluster cluster) {
         RolloutRun last = RolloutRun.in(cluster);
         if (last.isExclusive()) {
-            throw refused("%s has begun a roll-out (%s). Follow it with regentctl rollout resume %s, or abort it"
-                    .formatted(last.lastBy(), last.what(), name));
+            throw refused(
+                    "%s has started a rolling restart (%s). Follow it with regentctl rollout resume %s, or abort it"
+                            .formatted(last.lastBy(), last.what(), name));
         }
         List<String> hindrances = RolloutPlan.hindrances(name, cluster);
         if (!hindrances.isEmpty()) {
-            throw refused("Nothing is rolled out: " + String.join("\n", hindrances));
+            throw refused("Cannot run the rolling restart: " + String.join("\n", hindrances));
         }
     }
 
@@ -54,7 +56,7 @@ public record RolloutAdmission(Facts facts, String by, Execution execution, IntS
         if (order.steps()
                 .filter(approved -> !approved.equals(preview.stepNames()))
                 .isPresent()) {
-            throw refused("Nothing is rolled out: the plan has changed since it was shown. Review it again");
+            throw refused("Cannot run the rolling restart: the plan has changed since it was shown. Review it again");
         }
         if (preview.steps().isEmpty()) {
             throw refused(preview.text());
@@ -65,7 +67,7 @@ public record RolloutAdmission(Facts facts, String by, Execution execution, IntS
 
     private RolloutRun resume(RolloutRun last) {
         Exclusion.obstacle(OperationKind.ROLLOUT, facts.name(), facts.cluster()).ifPresent(obstacle -> {
-            throw refused("Nothing is rolled out: " + obstacle);
+            throw refused("Cannot run the rolling restart: " + obstacle);
         });
         return last.resumed(by).at(RolloutRun.Stage.PLAN);
     }

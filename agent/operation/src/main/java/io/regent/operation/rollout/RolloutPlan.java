@@ -46,7 +46,9 @@ public final class RolloutPlan {
             if (isFirst || successor.isEmpty()) {
                 steps.add(new RolloutStep.RestartPrimary(
                         member,
-                        isFirst ? "standbys must not have less than their primary" : "nobody else may take over"));
+                        isFirst
+                                ? "this parameter must be lowered on the primary first"
+                                : "no standby is eligible for promotion"));
             } else {
                 steps.add(new RolloutStep.SwitchOver(member, successor.get()));
                 leads = successor;
@@ -98,21 +100,21 @@ public final class RolloutPlan {
     public static List<String> hindrances(String name, Cluster cluster) {
         var hindrances = new ArrayList<String>();
         if (cluster.leaderMember().isEmpty()) {
-            hindrances.add("nobody leads %s; see why: regentctl explain".formatted(name));
+            hindrances.add("%s has no leader; see why: regentctl explain".formatted(name));
         }
         if (ClusterModes.of(cluster).paused()) {
-            hindrances.add("%1$s is paused; end that first: regentctl resume %1$s".formatted(name));
+            hindrances.add("%1$s is paused; resume it first: regentctl resume %1$s".formatted(name));
         }
         Exclusion.obstacle(OperationKind.ROLLOUT, name, cluster).ifPresent(hindrances::add);
         cluster.failover()
                 .map(Versioned::value)
                 .flatMap(FailoverRequest::scheduledAt)
                 .ifPresent(time ->
-                        hindrances.add("a switchover is scheduled for %s; call it off: regentctl flush %s switchover"
+                        hindrances.add("a switchover is scheduled for %s; cancel it: regentctl flush %s switchover"
                                 .formatted(Wire.timestamp(time), name)));
         for (Member member : cluster.members()) {
             if (member.data().containsKey("scheduled_restart")) {
-                hindrances.add("%s has a scheduled restart; call it off: regentctl flush %s %s restart"
+                hindrances.add("%s has a scheduled restart; cancel it: regentctl flush %s %s restart"
                         .formatted(member.name(), name, member.name()));
             }
             unfit(member)
@@ -125,7 +127,7 @@ public final class RolloutPlan {
     private static Optional<String> unfit(Member member) {
         return member.isRunning()
                 ? member.stuck().map("stuck: "::concat)
-                : Optional.of(member.state().orElse("in no known state"));
+                : Optional.of(member.state().orElse("in an unknown state"));
     }
 
     private static boolean holdsCommits(Cluster cluster, MemberName member) {

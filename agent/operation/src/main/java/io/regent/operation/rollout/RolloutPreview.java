@@ -32,12 +32,12 @@ public record RolloutPreview(
         Cluster cluster = facts.cluster();
         if (order.agents().isPresent() && (!order.parameters().isEmpty() || order.switchBack())) {
             throw OperationFailure.invalid(
-                    "--agents goes with neither --pg nor --switch-back, roll them out one after the other");
+                    "--agents cannot be combined with --pg or --switch-back; run them separately");
         }
         if (order.switchBack() && RolloutPlan.isSynchronous(cluster)) {
             cluster.leaderMember().filter(leader -> leader.tags().nosync()).ifPresent(leader -> {
                 throw OperationFailure.refused(
-                        "--switch-back is not allowed: %s has the tag nosync, and only a synchronous standby may take over"
+                        "--switch-back is not allowed: %s has the tag nosync, and only a synchronous standby can be promoted"
                                 .formatted(leader.name()));
             });
         }
@@ -84,11 +84,13 @@ public record RolloutPreview(
     public String text() {
         List<RolloutStep> steps = steps();
         if (steps.isEmpty()) {
-            return "Nothing is to be done: "
-                    + goal.agents().map("all agents of Regent are "::concat).orElse("no member waits for a restart");
+            return "Nothing to do: "
+                    + goal.agents()
+                            .map("all Regent agents have version "::concat)
+                            .orElse("no member has a pending restart");
         }
         Rollouts past = Rollouts.in(facts.cluster());
-        var text = new StringBuilder("Roll-out in %s: %s".formatted(facts.name(), what()));
+        var text = new StringBuilder("Rolling restart of %s: %s".formatted(facts.name(), what()));
         for (int i = 0; i < steps.size(); i++) {
             RolloutStep step = steps.get(i);
             text.append("\n%3d. %s.\n     %s".formatted(i + 1, step.deed(), step.effect()));
@@ -104,7 +106,7 @@ public record RolloutPreview(
         return steps().isEmpty()
                 ? List.of()
                 : AbsentMembers.warnings(
-                        facts.cluster(), "It takes no part; check it with regentctl list when it returns.");
+                        facts.cluster(), "It is skipped; check it with regentctl list when it returns.");
     }
 
     /** A line for each reason why it would be refused. */
@@ -112,7 +114,7 @@ public record RolloutPreview(
         return steps().isEmpty()
                 ? List.of()
                 : RolloutPlan.hindrances(facts.name(), facts.cluster()).stream()
-                        .map("It cannot begin now: "::concat)
+                        .map("The rolling restart cannot start now: "::concat)
                         .toList();
     }
 

@@ -104,7 +104,7 @@ record RolloutStages(RolloutRun run, Facts facts) {
                         stillPending(step.member())
                                 .or(() -> unless(
                                         synchronousStandbys() >= step.synchronousBefore(),
-                                        "commits have fewer synchronous standbys than before")));
+                                        "there are fewer synchronous standbys than before the restart")));
             case RESTART_LEADER -> doneUnless(timeout(), stillPending(step.member()));
             case SWITCH_OVER ->
                 doneUnless(
@@ -225,7 +225,7 @@ record RolloutStages(RolloutRun run, Facts facts) {
                         new Move.Retry<>("%s is unreachable: %s".formatted(member, cause));
                     case RestAnswer.Unanswered(String cause) ->
                         acted(reported.warn(
-                                "%s has not answered the request for a %s: %s".formatted(member, endpoint, cause)));
+                                "%s did not respond to the %s request: %s".formatted(member, endpoint, cause)));
                 });
     }
 
@@ -255,7 +255,7 @@ record RolloutStages(RolloutRun run, Facts facts) {
                                 .filter(Member::pendingRestart)
                                 .isEmpty())
                 .map(need -> leads && isStandbyCluster() && need.isLeftToPrimary()
-                        ? "%s must not have less than its primary (%s), roll it out at the other site first"
+                        ? "%s cannot use a lower value than its remote primary (%s); lower it in the source cluster first"
                                 .formatted(member, need.words())
                         : "%s still has a pending restart (%s)".formatted(member, need.words()));
     }

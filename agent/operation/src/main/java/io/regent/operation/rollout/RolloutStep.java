@@ -64,48 +64,49 @@ public sealed interface RolloutStep {
     default String deed() {
         return switch (this) {
             case Change(List<ParameterChange> changes) ->
-                "Change the settings of all members: "
+                "Change the dynamic configuration: "
                         + changes.stream().map(RestartNeed::words).collect(Collectors.joining(", "));
-            case RestartStandby(MemberName member, boolean _) -> "Restart %s, a standby".formatted(member);
+            case RestartStandby(MemberName member, boolean _) -> "Restart standby %s".formatted(member);
             case RestartPrimary(MemberName member, String reason) ->
-                "Restart %s, the primary, in its place: %s".formatted(member, reason);
-            case RestartStandbyLeader(MemberName member) -> "Restart %s, the standby leader".formatted(member);
+                "Restart primary %s without a switchover: %s".formatted(member, reason);
+            case RestartStandbyLeader(MemberName member) -> "Restart standby leader %s".formatted(member);
             case SwitchOver(MemberName from, MemberName to) ->
                 "Switch over from %s to %s; %s restarts as a standby".formatted(from, to, from);
             case SwitchBack(MemberName from, MemberName to, boolean _) ->
                 "Switch back from %s to %s".formatted(from, to);
             case ReplaceAgent(MemberName member, String version) ->
-                "Replace the agent of %s by %s".formatted(member, version);
+                "Replace the agent of %s with version %s".formatted(member, version);
         };
     }
 
     /** What clients notice. */
     default String effect() {
         return switch (this) {
-            case Change _, ReplaceAgent _ -> "Clients notice nothing.";
+            case Change _, ReplaceAgent _ -> "Clients are not affected.";
             case RestartStandby(MemberName member, boolean holdsCommits) ->
-                "Connections to %s end. %s"
+                "Connections to %s are closed. %s"
                         .formatted(
                                 member,
                                 holdsCommits
-                                        ? "Commits may wait until it is back, for no other standby is synchronous."
-                                        : "Writers notice nothing.");
+                                        ? "Commits may wait until it is back, because no other standby can be synchronous."
+                                        : "Writes are not affected.");
             case RestartPrimary(MemberName member, String _) ->
-                "Connections to %s end, and nobody can write until it is back.".formatted(member);
+                "Connections to %s are closed, and writes fail until it is back.".formatted(member);
             case RestartStandbyLeader(MemberName member) ->
-                "Connections to %s end, and nothing comes from the other site until it is back.".formatted(member);
+                "Connections to %s are closed, and replication from the remote primary stops until it is back."
+                        .formatted(member);
             case SwitchOver(MemberName from, MemberName _) -> ofSwitchover(from);
             case SwitchBack(MemberName from, MemberName to, boolean chosenOnly) ->
                 ofSwitchover(from)
                         + (chosenOnly
-                                ? " If %s is no synchronous standby, commits wait for all standbys until it leads."
+                                ? " If %s is not a synchronous standby, commits wait for all standbys until it is promoted."
                                         .formatted(to)
                                 : "");
         };
     }
 
     private static String ofSwitchover(MemberName from) {
-        return "Connections to %s end, and nobody can write for a moment.".formatted(from);
+        return "Connections to %s are closed, and writes are briefly interrupted.".formatted(from);
     }
 
     /** The step for the journal. */

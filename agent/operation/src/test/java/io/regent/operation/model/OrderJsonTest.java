@@ -50,7 +50,7 @@ class OrderJsonTest {
             "order":"abort","zone":"Mars"                                 | zone: "Mars" is not allowed
             "order":"start","then":"ask","target":"noon"                  | target: "noon" is not allowed
             "order":"start","then":"ask","target":"latest","beside":"yes" | beside: "yes" is not allowed
-            "order":"start","then":"ask","target":"latest","besides":true | besides: is no field
+            "order":"start","then":"ask","target":"latest","besides":true | besides: unknown field
             """)
     void an_invalid_field_is_named(String fields, String message) {
         assertThatThrownBy(() -> parse("{\"operation\":\"restore\",%s}".formatted(fields)))

@@ -118,7 +118,7 @@ class RolloutPlanTest {
         tag("pg-3", "failover_priority", 0);
 
         assertThat(RolloutPlan.restarts(cluster(), RestartNeed.in(cluster()), Optional.of(PG_1)))
-                .containsExactly(new RolloutStep.RestartPrimary(PG_1, "nobody else may take over"));
+                .containsExactly(new RolloutStep.RestartPrimary(PG_1, "no standby is eligible for promotion"));
     }
 
     @Test
@@ -161,11 +161,11 @@ class RolloutPlanTest {
 
         assertThat(RolloutPlan.hindrances("demo", cluster()))
                 .containsExactly(
-                        "demo is paused; end that first: regentctl resume demo",
-                        "a switchover is scheduled for 2030-01-01T10:00:00+00:00; call it off: regentctl flush demo"
+                        "demo is paused; resume it first: regentctl resume demo",
+                        "a switchover is scheduled for 2030-01-01T10:00:00+00:00; cancel it: regentctl flush demo"
                                 + " switchover",
                         "pg-2 is stopped; see why: regentctl explain pg-2",
-                        "pg-3 has a scheduled restart; call it off: regentctl flush demo pg-3 restart");
+                        "pg-3 has a scheduled restart; cancel it: regentctl flush demo pg-3 restart");
     }
 
     private List<String> plan() {

@@ -27,6 +27,7 @@ import io.regent.dcs.StoreDescription.Contact;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.sql.survey.ParameterFiles;
 import io.regent.postgres.sql.survey.Survey;
 import io.regent.postgres.sql.survey.SurveyAnswer;
 import io.regent.restapi.client.RestAnswer;
@@ -34,6 +35,8 @@ import io.regent.transport.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -63,12 +66,13 @@ public final class ClusterExamination {
         this.site = new Site(
                 new ClusterPath(config.namespace(), scope),
                 config.source().options().program(),
-                config.source().file().map(Path::toString).orElse("the environment"));
+                config.source().file().map(Path::toString).orElse(Site.ENVIRONMENT),
+                config.source().origins());
     }
 
     /** Looks at the configuration alone, and asks nobody. */
     public Observations ofFile(LocalDate today) {
-        return observations(today, new NotAsked<>(), Optional.empty(), new TreeMap<>(), new TreeMap<>());
+        return observations(today, new NotAsked<>(), Optional.empty(), new TreeMap<>(), new TreeMap<>(), Map.of());
     }
 
     /** Looks at everything. */
@@ -80,18 +84,24 @@ public final class ClusterExamination {
             sighting = commandContext.look(recorded);
         } catch (Refusal e) {
             String silence = String.valueOf(e.getMessage());
-            return observations(today, new Silent<>(silence), Optional.of(silence), new TreeMap<>(), new TreeMap<>());
+            return observations(
+                    today, new Silent<>(silence), Optional.of(silence), new TreeMap<>(), new TreeMap<>(), Map.of());
         }
         Cluster cluster = one(sighting.cluster());
         boolean isOutage = sighting.silence().isPresent();
         MemberApis client = commandContext.members(isOutage ? Patience.SHORT : Patience.USUAL);
         var servers = new ServerExamination(superuser(), isOutage ? SOON : USUALLY);
+        SortedMap<MemberName, Sight<Survey>> surveys = AtOnce.ask(cluster.members(), servers::survey);
+        List<Member> reachable = cluster.members().stream()
+                .filter(member -> surveys.get(member.name()) instanceof Seen<Survey>)
+                .toList();
         return observations(
                 today,
                 new Seen<>(cluster),
                 sighting.silence(),
                 AtOnce.ask(cluster.members(), member -> status(client, member)),
-                AtOnce.ask(cluster.members(), servers::survey));
+                surveys,
+                AtOnce.ask(reachable, servers::parameterFiles));
     }
 
     private Observations observations(
@@ -99,7 +109,8 @@ public final class ClusterExamination {
             Sight<Cluster> cluster,
             Optional<String> silence,
             SortedMap<MemberName, Sight<Document>> members,
-            SortedMap<MemberName, Sight<Survey>> servers) {
+            SortedMap<MemberName, Sight<Survey>> servers,
+            Map<MemberName, ParameterFiles> parameterFiles) {
         boolean isAnswering = cluster.seen().isPresent() && silence.isEmpty();
         return new Observations(
                 today,
@@ -114,6 +125,7 @@ public final class ClusterExamination {
                         : EmbeddedStore.glance(commandContext.config(), isAnswering ? USUALLY : SOON),
                 members,
                 servers,
+                parameterFiles,
                 new HostExamination(
                                 Path.of("/"),
                                 new Document(commandContext.config().source().document()),
@@ -125,7 +137,7 @@ public final class ClusterExamination {
     private static Cluster one(NamedCluster found) {
         if (found instanceof NamedCluster.AllGroups) {
             throw new Refusal(
-                    "%s is a Citus cluster: the doctor looks at one group, with the configuration of one of its members (-c)"
+                    "%s is a Citus cluster: doctor checks one group at a time. Pass the configuration file of one of its members with -c"
                             .formatted(found.name()));
         }
         return found.parts().getFirst().cluster();
@@ -161,7 +173,7 @@ public final class ClusterExamination {
         try {
             return commandContext.config().credentials(LoginRole.SUPERUSER);
         } catch (Refusal e) {
-            commandContext.terminal().warn("PostgreSQL is not asked: " + e.getMessage());
+            commandContext.terminal().warn("PostgreSQL is not checked: " + e.getMessage());
             return Optional.empty();
         }
     }
@@ -186,16 +198,22 @@ public final class ClusterExamination {
             if (superuser.isEmpty()) {
                 return new NotAsked<>();
             }
-            Optional<HostPort> address = member.address();
-            if (address.isEmpty()) {
+            if (member.address().isEmpty()) {
                 return new Silent<>("it has published no conn_url");
             }
-            var server = new Upstream(
-                    member.name().value(), address.get().host(), address.get().port(), Optional.empty());
-            return switch (Survey.take(server, DATABASE, superuser.get(), atMost)) {
+            return switch (Survey.take(server(member), DATABASE, superuser.get(), atMost)) {
                 case SurveyAnswer.Told(Survey survey) -> new Seen<>(survey);
                 case SurveyAnswer.Silent(String cause) -> new Silent<>(cause);
             };
+        }
+
+        ParameterFiles parameterFiles(Member surveyed) {
+            return ParameterFiles.read(server(surveyed), DATABASE, superuser.orElseThrow(), atMost);
+        }
+
+        private static Upstream server(Member member) {
+            HostPort address = member.address().orElseThrow();
+            return new Upstream(member.name().value(), address.host(), address.port(), Optional.empty());
         }
     }
 }

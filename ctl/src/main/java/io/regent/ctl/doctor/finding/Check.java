@@ -8,72 +8,72 @@ import java.util.Locale;
 
 /** All that is looked for, in the order in which findings of one severity are told. */
 public enum Check {
-    DCS_SILENT(CRITICAL, "The DCS does not answer"),
-    NO_LEADER(CRITICAL, "Nobody leads the cluster"),
-    COMMITS_WAIT(CRITICAL, "Clients wait for standbys that do not confirm their commits"),
-    READ_ONLY(CRITICAL, "The primary makes transactions read-only"),
+    DCS_SILENT(CRITICAL, "The DCS is unreachable"),
+    NO_LEADER(CRITICAL, "The cluster has no leader"),
+    COMMITS_WAIT(CRITICAL, "Commits are waiting for synchronous standbys"),
+    READ_ONLY(CRITICAL, "Transactions on the primary are read-only by default"),
     CONNECTIONS_EXHAUSTED(CRITICAL, "PostgreSQL has no connection slot left for applications"),
-    AGENT_LOGIN_REFUSED(CRITICAL, "PostgreSQL refuses the login of its agent"),
+    AGENT_LOGIN_REFUSED(CRITICAL, "An agent cannot authenticate to its PostgreSQL"),
     AGENT_TLS_FAILS(CRITICAL, "TLS verification fails between an agent and its PostgreSQL"),
     DISK_FULL(CRITICAL, "A data, WAL or tablespace volume is full"),
     PGBOUNCER_PROBLEM(CRITICAL, "A PgBouncer is unreachable, paused or not connected to the primary"),
     VIP_PROBLEM(CRITICAL, "A virtual IP cannot be added or removed"),
-    NO_CANDIDATE(CRITICAL, "No standby can take over when the leader fails"),
-    UNSAFE_WRITES(CRITICAL, "A crash of the operating system destroys the database"),
-    RESTORE_FAILS(CRITICAL, "The newest backup cannot be restored"),
-    RESTORE_IMPOSSIBLE(CRITICAL, "A restore to the present would not find what it needs"),
-    ARCHIVE_STUCK(CRITICAL, "The archive takes no segments"),
-    REPLICATION_REFUSED(CRITICAL, "pg_hba.conf refuses members that want to replicate"),
-    FOREIGN_STARTER(CRITICAL, "The system starts PostgreSQL behind the agent's back"),
+    NO_CANDIDATE(CRITICAL, "No standby is eligible for failover"),
+    UNSAFE_WRITES(CRITICAL, "An operating system crash can corrupt the database"),
+    RESTORE_FAILS(CRITICAL, "The newest base backup cannot be restored"),
+    RESTORE_IMPOSSIBLE(CRITICAL, "A base backup or WAL is missing for a restore to the present"),
+    ARCHIVE_STUCK(CRITICAL, "WAL archiving fails"),
+    REPLICATION_REFUSED(CRITICAL, "pg_hba.conf rejects replication connections from members"),
+    FOREIGN_STARTER(CRITICAL, "Another service starts PostgreSQL without the agent"),
     AGENT_STOPS_SERVER(CRITICAL, "A restart of the agent kills PostgreSQL"),
-    DCS_OPEN(CRITICAL, "Anybody may read and change the cluster in the DCS"),
-    REST_OPEN(CRITICAL, "Anybody may switch over and reconfigure the cluster over the REST API"),
-    TRUST(CRITICAL, "pg_hba.conf lets other hosts in without a password"),
-    SECRETS_READABLE(CRITICAL, "Files with secrets can be read by every user of this host"),
-    SECRETS_SHARED(CRITICAL, "Passwords stand in the settings that everybody may read"),
+    DCS_OPEN(CRITICAL, "The DCS requires no authentication"),
+    REST_OPEN(CRITICAL, "The REST API accepts changes without authentication"),
+    TRUST(CRITICAL, "pg_hba.conf allows remote connections without a password"),
+    SECRETS_READABLE(CRITICAL, "Files with secrets are world-readable"),
+    SECRETS_SHARED(CRITICAL, "The dynamic configuration contains passwords"),
 
-    PAUSED(WARNING, "The cluster is paused: nobody takes over when the leader fails"),
-    RESTORE_OPEN(WARNING, "A restore is neither confirmed to its end nor aborted"),
+    PAUSED(WARNING, "The cluster is paused: automatic failover is disabled"),
+    RESTORE_OPEN(WARNING, "A restore has been neither completed nor aborted"),
     ROLLOUT_OPEN(NOTICE, "A rolling restart is in progress or has stopped"),
-    MEMBER_SILENT(WARNING, "The REST API of a member does not answer"),
-    SERVER_SILENT(WARNING, "PostgreSQL could not be asked"),
-    FAILSAFE_OFF(WARNING, "The primary stops when the DCS is away"),
-    MEMORY_STOPS_SERVER(WARNING, "A shortage of memory on this host stops all of PostgreSQL"),
-    LEASE_TIMING(WARNING, "The lease is too short for its renewals"),
-    HOST_PAUSES(WARNING, "A host pauses for nearly as long as its short lease bears"),
+    MEMBER_SILENT(WARNING, "The REST API of a member is unreachable"),
+    SERVER_SILENT(WARNING, "PostgreSQL could not be queried"),
+    FAILSAFE_OFF(WARNING, "The primary is demoted when the DCS is unreachable"),
+    MEMORY_STOPS_SERVER(WARNING, "One out-of-memory kill on this host stops all of PostgreSQL"),
+    LEASE_TIMING(WARNING, "ttl is too short for loop_wait and retry_timeout"),
+    HOST_PAUSES(WARNING, "A host stalls for too long for this short lease"),
     VIP_SHORT_LEASE(WARNING, "The virtual IP can flap under this short lease"),
-    LAG_LIMIT(WARNING, "The limit of lag rules out standbys that are as good as level"),
-    WATCHDOG_ABSENT(WARNING, "No watchdog resets a leader that hangs"),
+    LAG_LIMIT(WARNING, "maximum_lag_on_failover can exclude healthy standbys"),
+    WATCHDOG_ABSENT(WARNING, "No watchdog resets a hung primary host"),
     DCS_VOTER_MISSING(WARNING, "A voter of the embedded DCS is unreachable"),
     DCS_EVEN(WARNING, "The DCS has an even number of members"),
-    DCS_MEMBERS_DIFFER(WARNING, "The members of the embedded store do not agree who belongs to it"),
-    DCS_SINGLE(WARNING, "Only one member of the DCS is known"),
+    DCS_MEMBERS_DIFFER(WARNING, "The members of the embedded DCS disagree on its membership"),
+    DCS_SINGLE(WARNING, "Only one DCS server is configured"),
     DCS_TOGETHER(WARNING, "The loss of one host stops the DCS"),
     REWIND_IMPOSSIBLE(WARNING, "A former primary cannot be rewound"),
     DISK_SPACE_LOW(WARNING, "A data, WAL or tablespace volume is nearly full"),
-    SLOT_HOLDS_LOG(WARNING, "A replication slot keeps more of the log than it should"),
+    SLOT_HOLDS_LOG(WARNING, "A replication slot retains too much WAL or is invalidated"),
     RESTORE_UNSUPPORTED(WARNING, "regentctl restore would refuse this cluster"),
     ARCHIVE_FOREIGN_TIMELINE(WARNING, "The WAL archive has a timeline that this cluster never had"),
-    BACKUP_OLD(WARNING, "The newest backup is too old"),
-    BACKUP_FAILED(WARNING, "The last backup has failed"),
-    BACKUPS_UNKNOWN(WARNING, "Nobody can tell which backups there are"),
+    BACKUP_OLD(WARNING, "The newest base backup is too old"),
+    BACKUP_FAILED(WARNING, "The last base backup failed"),
+    BACKUPS_UNKNOWN(WARNING, "The list of base backups is unavailable"),
     CLOCKS_DIFFER(WARNING, "The clocks of the members differ"),
-    POSTGRESQL_UNSUPPORTED(WARNING, "This version of PostgreSQL gets no more fixes"),
-    ACCESS_RULES_BROKEN(WARNING, "PostgreSQL cannot use lines of pg_hba.conf"),
-    OPEN_TO_THE_WORLD(WARNING, "pg_hba.conf lets clients of every address try passwords"),
-    TRUST_ON_HOST(WARNING, "pg_hba.conf lets every user of the host in without a password"),
-    PASSWORD_PLACEHOLDER(WARNING, "Passwords are still the ones of the samples"),
-    DCS_IN_CLEAR(WARNING, "The DCS is spoken to without TLS"),
-    REST_IN_CLEAR(WARNING, "The REST API is spoken to without TLS"),
-    REST_ALLOWLIST_WIDE(WARNING, "The REST API takes orders from a wide range of addresses"),
+    POSTGRESQL_UNSUPPORTED(WARNING, "This PostgreSQL version has reached its end of life"),
+    ACCESS_RULES_BROKEN(WARNING, "pg_hba.conf has invalid lines"),
+    OPEN_TO_THE_WORLD(WARNING, "pg_hba.conf allows login attempts from any address"),
+    TRUST_ON_HOST(WARNING, "pg_hba.conf allows local connections without a password"),
+    PASSWORD_PLACEHOLDER(WARNING, "Sample passwords are still in use"),
+    DCS_IN_CLEAR(WARNING, "Connections to the DCS do not use TLS"),
+    REST_IN_CLEAR(WARNING, "The REST API does not use TLS"),
+    REST_ALLOWLIST_WIDE(WARNING, "The REST API accepts changes from a wide range of addresses"),
 
-    REWIND_OFF(NOTICE, "A former primary that has diverged is not rewound"),
+    REWIND_OFF(NOTICE, "pg_rewind is disabled"),
     DCS_BESIDE_POSTGRESQL(NOTICE, "The DCS runs on the same hosts as PostgreSQL"),
-    LOG_NOT_ROTATED(NOTICE, "The log of PostgreSQL grows without end"),
-    ARCHIVE_GAP(NOTICE, "The archive has a gap before the newest backup"),
-    LEASE_LONG(NOTICE, "A lost host keeps writes waiting for longer than it must"),
-    RESTART_PENDING(NOTICE, "Settings wait for a restart of PostgreSQL"),
-    NOT_EXAMINED(NOTICE, "Not everything could be looked at");
+    LOG_NOT_ROTATED(NOTICE, "The server log is not rotated"),
+    ARCHIVE_GAP(NOTICE, "The WAL archive has a gap before the newest base backup"),
+    LEASE_LONG(NOTICE, "A shorter ttl would make failover faster"),
+    RESTART_PENDING(NOTICE, "Members have a pending restart"),
+    NOT_EXAMINED(NOTICE, "Some checks were skipped");
 
     private final Severity severity;
     private final String title;
@@ -96,5 +96,46 @@ public enum Check {
     /** What is the matter, in one line. */
     public String title() {
         return title;
+    }
+
+    /** The page of the manual that helps, with the anchor of its section. */
+    public String manual() {
+        return switch (this) {
+            case DCS_SILENT -> "troubleshooting.md#dcs-is-unreachable";
+            case NO_LEADER -> "troubleshooting.md#no-leader";
+            case COMMITS_WAIT -> "troubleshooting.md#commits-hang";
+            case READ_ONLY, CONNECTIONS_EXHAUSTED -> "troubleshooting.md#clients-cannot-connect";
+            case DISK_FULL, DISK_SPACE_LOW, SLOT_HOLDS_LOG, LOG_NOT_ROTATED -> "troubleshooting.md#disk-full";
+            case ARCHIVE_STUCK -> "troubleshooting.md#wal-archiving-fails";
+            case REPLICATION_REFUSED -> "troubleshooting.md#replica-does-not-stream";
+            case FOREIGN_STARTER -> "troubleshooting.md#split-brain";
+            case RESTORE_OPEN, ROLLOUT_OPEN -> "troubleshooting.md#operation-has-stopped";
+            case MEMBER_SILENT, SERVER_SILENT -> "troubleshooting.md#member-is-unreachable";
+            case BACKUP_OLD, BACKUP_FAILED, BACKUPS_UNKNOWN -> "troubleshooting.md#no-recent-base-backup";
+            case ACCESS_RULES_BROKEN -> "troubleshooting.md#postgresql-does-not-start";
+            case DCS_VOTER_MISSING -> "troubleshooting.md#dcs-lost-its-quorum";
+            case AGENT_LOGIN_REFUSED -> "passwords.md#when-the-agent-cannot-log-in";
+            case SECRETS_READABLE, SECRETS_SHARED, PASSWORD_PLACEHOLDER -> "passwords.md";
+            case AGENT_TLS_FAILS, DCS_IN_CLEAR, REST_IN_CLEAR -> "tls.md";
+            case PGBOUNCER_PROBLEM -> "client-routing.md#pgbouncer-problems";
+            case VIP_PROBLEM, VIP_SHORT_LEASE -> "client-routing.md#vip-problems";
+            case NO_CANDIDATE, LAG_LIMIT -> "failover.md#which-standby-is-eligible";
+            case FAILSAFE_OFF -> "failover.md#failsafe-mode";
+            case LEASE_TIMING -> "failover.md#leader-lease-and-ha-cycle";
+            case HOST_PAUSES, LEASE_LONG -> "failover.md#short-lease";
+            case REWIND_IMPOSSIBLE, REWIND_OFF -> "failover.md#rejoining-with-pg_rewind";
+            case RESTORE_FAILS, RESTORE_IMPOSSIBLE, ARCHIVE_GAP -> "backup.md";
+            case RESTORE_UNSUPPORTED -> "restore-reference.md#unsupported-clusters";
+            case ARCHIVE_FOREIGN_TIMELINE -> "clone.md";
+            case DCS_OPEN, DCS_EVEN, DCS_SINGLE, DCS_TOGETHER, DCS_BESIDE_POSTGRESQL -> "dcs.md";
+            case DCS_MEMBERS_DIFFER -> "embedded-dcs.md#add-or-remove-a-voter";
+            case REST_OPEN, REST_ALLOWLIST_WIDE -> "rest-api.md#authentication";
+            case PAUSED -> "switchover.md#maintenance-mode";
+            case WATCHDOG_ABSENT -> "fencing.md#the-hardware-watchdog";
+            case POSTGRESQL_UNSUPPORTED -> "upgrade.md";
+            case RESTART_PENDING -> "rolling-restart.md";
+            case UNSAFE_WRITES, TRUST, TRUST_ON_HOST, OPEN_TO_THE_WORLD -> "configuration.md";
+            case AGENT_STOPS_SERVER, MEMORY_STOPS_SERVER, CLOCKS_DIFFER, NOT_EXAMINED -> "doctor.md#findings";
+        };
     }
 }

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 public record DoctorReport(String subject, List<Finding> findings) {
 
     private static final String LABELLED = "    seen: ";
-    private static final String REMEDY = "    mend: ";
+    private static final String REMEDY = "     fix: ";
+    private static final String MANUAL = "  manual: ";
     private static final String BELOW = " ".repeat(LABELLED.length());
 
     public DoctorReport {
@@ -33,7 +34,7 @@ public record DoctorReport(String subject, List<Finding> findings) {
     /** For people: what is the matter at the margin, evidence and remedy indented below it. */
     public String text() {
         if (findings.isEmpty()) {
-            return subject + ": nothing found\n";
+            return subject + ": no findings\n";
         }
         return findings.stream().map(DoctorReport::text).collect(Collectors.joining("\n", summary() + "\n\n", ""));
     }
@@ -58,6 +59,7 @@ public record DoctorReport(String subject, List<Finding> findings) {
                         finding.check().id()));
         labelled(text, LABELLED, finding.evidence());
         labelled(text, REMEDY, finding.remedy().stream().map(DoctorReport::text).toList());
+        labelled(text, MANUAL, List.of(finding.check().manual()));
         return text.toString();
     }
 
@@ -89,6 +91,7 @@ public record DoctorReport(String subject, List<Finding> findings) {
         document.put("evidence", finding.evidence());
         document.put(
                 "remedy", finding.remedy().stream().map(DoctorReport::document).toList());
+        document.put("manual", finding.check().manual());
         return document;
     }
 

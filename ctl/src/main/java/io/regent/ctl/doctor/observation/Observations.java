@@ -3,10 +3,12 @@ package io.regent.ctl.doctor.observation;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.raft.RaftStatus;
+import io.regent.postgres.sql.survey.ParameterFiles;
 import io.regent.postgres.sql.survey.Survey;
 import io.regent.settings.ClusterSettings;
 import java.time.LocalDate;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,11 +36,13 @@ public record Observations(
         Optional<RaftStatus> embedded,
         SortedMap<MemberName, Sight<Document>> members,
         SortedMap<MemberName, Sight<Survey>> servers,
+        Map<MemberName, ParameterFiles> parameterFiles,
         HostView host) {
 
     public Observations {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         servers = Collections.unmodifiableSortedMap(new TreeMap<>(servers));
+        parameterFiles = Map.copyOf(parameterFiles);
     }
 
     /** Whether the cluster itself was seen, not a file alone. */
@@ -54,6 +58,11 @@ public record Observations(
     /** Whether the configuration is that of a member. */
     public boolean isMembersFile() {
         return file.has("postgresql.data_dir");
+    }
+
+    /** Whether the local configuration is that of this member. */
+    public boolean isLocal(MemberName member) {
+        return file.text("name").equals(Optional.of(member.value()));
     }
 
     /** Whether the settings that the whole cluster shares are known; not every member's file holds the first ones. */

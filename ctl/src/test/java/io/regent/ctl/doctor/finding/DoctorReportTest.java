@@ -25,32 +25,35 @@ class DoctorReportTest {
             WARNING   The DCS has an even number of members [dcs-even]
                 seen: two members
                       both in one room
-                mend: in a.yml:
+                 fix: in a.yml:
                           etcd3:
                             hosts: a,b,c
                       run:
                           restart
+              manual: dcs.md
 
-            NOTICE    Settings wait for a restart of PostgreSQL [restart-pending]
+            NOTICE    Members have a pending restart [restart-pending]
                 seen: pg-2 waits
-                mend: run:
+                 fix: run:
                           regentctl restart demo --pending
+              manual: rolling-restart.md
             """);
     }
 
     @Test
     void programs_get_the_same_as_a_document() {
         assertThat(JsonText.of(new DoctorReport("cluster demo", List.of(NOTICE)).document()))
-                .isEqualTo("{\"subject\": \"cluster demo\", \"findings\": [{\"id\": \"restart-pending\","
-                        + " \"severity\": \"notice\", \"finding\": \"Settings wait for a restart of PostgreSQL\","
-                        + " \"evidence\": [\"pg-2 waits\"],"
-                        + " \"remedy\": [{\"where\": \"run\", \"change\": \"regentctl restart demo --pending\"}]}]}");
+                .isEqualTo(
+                        "{\"subject\": \"cluster demo\", \"findings\": [{\"id\": \"restart-pending\","
+                                + " \"severity\": \"notice\", \"finding\": \"Members have a pending restart\","
+                                + " \"evidence\": [\"pg-2 waits\"],"
+                                + " \"remedy\": [{\"where\": \"run\", \"change\": \"regentctl restart demo --pending\"}], \"manual\": \"rolling-restart.md\"}]}");
     }
 
     @Test
     void the_exit_code_is_that_of_the_worst() {
         assertThat(new DoctorReport("x", List.of()).exitCode()).isZero();
-        assertThat(new DoctorReport("x", List.of()).text()).isEqualTo("x: nothing found\n");
+        assertThat(new DoctorReport("x", List.of()).text()).isEqualTo("x: no findings\n");
         assertThat(new DoctorReport("x", List.of(NOTICE, WARNING, WARNING)).text())
                 .startsWith("x: 2 warnings, 1 notice\n");
         assertThat(new DoctorReport("x", List.of(NOTICE)).exitCode()).isEqualTo(3);

@@ -1,0 +1,82 @@
+package io.regent.ctl.doctor;
+
+import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.ctl.doctor.observation.Document;
+import io.regent.ctl.doctor.observation.Observations;
+import io.regent.dcs.BooleanText;
+import io.regent.dcs.MemberName;
+import io.regent.postgres.sql.survey.ParameterFiles;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Changes a PostgreSQL parameter where the change takes effect: {@code ALTER SYSTEM} overrides a member's configuration, which overrides the dynamic
+ * configuration.
+ */
+record ParameterRemedy(Observations seen, String name, String value) {
+
+    private static final String PARAMETERS = "postgresql.parameters";
+
+    /** The steps for the members that have the wrong value. */
+    List<RemedyStep> on(Collection<MemberName> members) {
+        List<RemedyStep> edits = members.stream().flatMap(this::editMember).toList();
+        boolean needsDynamic =
+                members.stream().anyMatch(member -> editMember(member).findAny().isEmpty());
+        var remedies = new Remedies(seen);
+        var steps = new ArrayList<>(
+                members.stream().flatMap(member -> reset(member).stream()).toList());
+        if (!edits.isEmpty()) {
+            steps.addAll(edits);
+            remedies.reload().ifPresent(steps::add);
+        }
+        if (needsDynamic) {
+            steps.add(remedies.share(Stream.concat(Stream.of(path()), pathsIn(seen.shared()).stream())
+                    .distinct()
+                    .map(path -> new SuggestedSetting(path, value))
+                    .toArray(SuggestedSetting[]::new)));
+        }
+        return steps;
+    }
+
+    private Optional<RemedyStep> reset(MemberName member) {
+        return files(member)
+                .autoConf(name)
+                .map(file -> new RemedyStep(
+                        "in psql on %s, where %s overrides the configuration".formatted(member, file),
+                        "ALTER SYSTEM RESET %s;\nSELECT pg_reload_conf();".formatted(name)));
+    }
+
+    /** Another member's file cannot be read here. It has the parameter if its agent sets a value that the dynamic configuration lacks. */
+    private Stream<RemedyStep> editMember(MemberName member) {
+        boolean isInItsFile = files(member).isSetByAgent(name)
+                && pathsIn(seen.shared()).stream()
+                        .allMatch(path -> isWanted(seen.shared().text(path).orElse("")));
+        List<String> paths = seen.isLocal(member) ? pathsIn(seen.file()) : isInItsFile ? List.of(path()) : List.of();
+        return paths.stream().map(path -> new Remedies(seen).writeOn(member, new SuggestedSetting(path, value)));
+    }
+
+    private boolean isWanted(String written) {
+        return written.equals(value)
+                || (BooleanText.parse(value).isPresent()
+                        && BooleanText.parse(value).equals(BooleanText.parse(written)));
+    }
+
+    /** Includes the maps for single roles, like {@code parameters_primary}. */
+    private List<String> pathsIn(Document document) {
+        return document.below("postgresql").values().keySet().stream()
+                .map(map -> "postgresql.%s.%s".formatted(map, name))
+                .filter(path -> path.startsWith(PARAMETERS) && document.has(path))
+                .toList();
+    }
+
+    private String path() {
+        return PARAMETERS + "." + name;
+    }
+
+    private ParameterFiles files(MemberName member) {
+        return seen.parameterFiles().getOrDefault(member, ParameterFiles.UNKNOWN);
+    }
+}

@@ -1,0 +1,136 @@
+package io.regent.ctl.output;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.HistoryEntry;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.restapi.summary.Headline;
+import io.regent.restapi.summary.LeadReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Why a timeline ended. PostgreSQL records the same reason for every promotion, so the cause is derived from the members' decision journals.
+ *
+ * @param kind one or two words, for a table
+ * @param detail a sentence; may be empty
+ */
+public record TimelineCause(String kind, String detail) {
+
+    public static final TimelineCause UNKNOWN = new TimelineCause("unknown", "");
+
+    private static final String PROMOTION = "no recovery target";
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ssxxx");
+
+    /** Without the new leader's own journal, only a leader change this shortly before the new timeline counts as its cause. */
+    private static final Duration LONGEST_PROMOTION = Duration.ofMinutes(1);
+
+    /** One cause for each entry of the cluster's history, in the same order. */
+    public static List<TimelineCause> of(Cluster cluster, List<ToldDecision> decisions) {
+        List<LeadReport> reports = decisions.stream()
+                .flatMap(decision -> LeadReport.of(decision.member().value(), decision.entry()).stream())
+                .sorted(Comparator.comparing(LeadReport::first))
+                .toList();
+        int restored = RestoreRecord.oldestValidTimeline(cluster).number();
+        var causes = new ArrayList<TimelineCause>();
+        Instant began = Instant.MIN;
+        for (HistoryEntry entry : cluster.history().entries()) {
+            Optional<OffsetDateTime> ended = entry.endedAt();
+            if (!entry.reason().startsWith(PROMOTION)) {
+                causes.add(new TimelineCause("restore", entry.reason()));
+            } else if (entry.timeline().number() + 1 == restored) {
+                causes.add(new TimelineCause("restore", "to the end of the WAL"));
+            } else if (ended.isPresent() && entry.newLeader().isPresent()) {
+                causes.add(new Promotion(entry.newLeader().get(), began, ended.get(), reports).cause());
+            } else {
+                causes.add(UNKNOWN);
+            }
+            began = ended.map(OffsetDateTime::toInstant).orElse(began);
+        }
+        return causes;
+    }
+
+    /** The promotion of {@code leader}, which ended the timeline that lasted from {@code began} to {@code ended}. */
+    private record Promotion(String leader, Instant began, OffsetDateTime ended, List<LeadReport> reports) {
+
+        TimelineCause cause() {
+            Optional<Headline> change = Headline.of(since(Instant.MIN).toList())
+                    .filter(headline ->
+                            headline.tellsOfChange() && headline.at().isAfter(began));
+            Instant from = change.map(Headline::at).orElse(began);
+            List<String> rows = since(from)
+                    .filter(report -> report.member().equals(leader))
+                    .map(LeadReport::row)
+                    .filter(LeadReport.LEADING::contains)
+                    .toList();
+            int promotion = rows.indexOf("PROMOTE");
+            if (promotion > 0) {
+                return withoutLeaderChange(rows.get(promotion - 1));
+            }
+            return change.filter(_ -> promotion == 0 || hasJustAcquiredLease(from))
+                    .map(this::leaderChange)
+                    .orElse(UNKNOWN);
+        }
+
+        private TimelineCause withoutLeaderChange(String rowBefore) {
+            return new TimelineCause(
+                    "promotion",
+                    switch (rowBefore) {
+                        case "HOLD" -> leader + " was promoted at the end of a write hold.";
+                        case "LEAD_STANDBY_CLUSTER", "STANDBY_LEADER" -> "The standby cluster was promoted.";
+                        default -> leader + " was promoted again while it held the leader lease.";
+                    });
+        }
+
+        private boolean hasJustAcquiredLease(Instant lost) {
+            return since(lost)
+                    .filter(report -> leader.equals(report.facts().get("leader")))
+                    .findFirst()
+                    .filter(report -> report.first().plus(LONGEST_PROMOTION).isAfter(ended.toInstant()))
+                    .isPresent();
+        }
+
+        /** The new leader may publish the history before its journal shows the end of the promotion. */
+        private TimelineCause leaderChange(Headline change) {
+            Instant end = reports.stream()
+                    .filter(report ->
+                            report.member().equals(leader) && report.first().isAfter(ended.toInstant()))
+                    .map(LeadReport::first)
+                    .findFirst()
+                    .orElse(ended.toInstant());
+            Headline complete = Headline.of(reports.stream()
+                            .filter(report -> !report.first().isAfter(end))
+                            .toList())
+                    .filter(later -> later.at().equals(change.at()))
+                    .orElse(change);
+            return new TimelineCause(
+                    kind(change),
+                    complete.before() + TIME.format(complete.at().atOffset(ended.getOffset())) + complete.after());
+        }
+
+        /** A scheduled request names its time, and is the cause only if the leader has acted on it. */
+        private String kind(Headline change) {
+            if (change.before().startsWith(leader + " ")) {
+                return "promotion";
+            }
+            return since(change.at())
+                    .flatMap(report -> Stream.ofNullable(report.facts().get("request"))
+                            .filter(request -> report.row().startsWith("STEP_DOWN") || !request.contains(" at ")))
+                    .findFirst()
+                    .map(request -> request.startsWith("switchover") ? "switchover" : "manual failover")
+                    .orElse("failover");
+        }
+
+        private Stream<LeadReport> since(Instant from) {
+            return reports.stream()
+                    .filter(report ->
+                            !report.first().isBefore(from) && !report.first().isAfter(ended.toInstant()));
+        }
+    }
+}

@@ -22,14 +22,14 @@ class ExplainTest {
             {"member": "pg-1", "scope": "demo", "dropped": 0, "decisions": [
               {"first": "2026-03-01T12:00:00Z", "last": "2026-03-01T12:30:00Z", "cycles": 180, "rule": "D-193",
                "decision": "no action. I am (pg-1), the leader with the lock",
-               "steps": [{"rule": "D-172", "decision": "confirming the leader lock"},
+               "steps": [{"rule": "D-172", "decision": "renewing the leader lease"},
                          {"rule": "D-193", "decision": "no action. I am (pg-1), the leader with the lock"}],
                "facts": {"leader": "pg-1", "lease": "mine, confirmed"}, "figures": {"position": "0/6000000"},
                "findings": []}]}""";
     private static final String LAGGING = """
             {"member": "pg-2", "scope": "demo", "dropped": 0, "decisions": [
               {"first": "2026-03-01T12:31:00.250Z", "last": "2026-03-01T12:31:00.250Z", "cycles": 1, "rule": "D-152",
-               "decision": "my WAL lags more than maximum_lag_on_failover: 48 MB behind, limit 1 MB",
+               "decision": "not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: 48 MB behind, limit 1 MB",
                "steps": [], "facts": {"leader": "nobody"}, "figures": {},
                "findings": [{"member": "pg-2", "verdict": "refused", "why": "48 MB behind, limit 1 MB"},
                             {"member": "pg-1", "verdict": "unknown", "why": "did not answer: connection refused"}]}]}""";
@@ -61,9 +61,9 @@ class ExplainTest {
                 pg-1 lost the leader lease at %.19s because the lease expired (the member may have been down or unreachable); no member has been promoted.
 
                 %s pg-1  no action. I am (pg-1), the leader with the lock (D-193, 180 times until %s)
-                    after: confirming the leader lock (D-172)
+                    after: renewing the leader lease (D-172)
                     seen: leader: pg-1; lease: mine, confirmed; position: 0/6000000
-                %s pg-2  my WAL lags more than maximum_lag_on_failover: 48 MB behind, limit 1 MB (D-152)
+                %s pg-2  not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: 48 MB behind, limit 1 MB (D-152)
                     seen: leader: nobody
                     pg-2 refused: 48 MB behind, limit 1 MB
                     pg-1 unknown: did not answer: connection refused

@@ -27,7 +27,7 @@ public sealed interface ScopesAnswer {
     static ScopesAnswer byPrefix(ClusterPath own, Function<ClusterPath, ReadAnswer> reading) {
         int last = own.namespace().lastIndexOf('/');
         if (last < 0) {
-            return new Unknown("namespace: '/' is not searched for clusters, it must have a name like /service");
+            return new Unknown("namespace: cannot list clusters under '/'; use a namespace such as /service");
         }
         var above = new ClusterPath(
                 own.namespace().substring(0, last), own.namespace().substring(last + 1));

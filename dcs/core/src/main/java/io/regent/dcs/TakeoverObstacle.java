@@ -76,7 +76,7 @@ public sealed interface TakeoverObstacle {
                         member.tags().obstacle(),
                         member.isRunning()
                                 ? Optional.<TakeoverObstacle>empty()
-                                : Optional.of(new NotRunning(member.state().orElse("in no known state"))),
+                                : Optional.of(new NotRunning(member.state().orElse("in an unknown state"))),
                         member.stuck().map(Stuck::new),
                         position.flatMap(reached -> lag(reached, end, limit)))
                 .flatMap(Optional::stream);
@@ -103,17 +103,17 @@ public sealed interface TakeoverObstacle {
     default String words() {
         return switch (this) {
             case Tagged(String tag, String _) -> "it is tagged as " + tag;
-            case WatchdogFailed _ -> "its watchdog does not work";
+            case WatchdogFailed _ -> "its required watchdog is not usable";
             case NotRunning(String state) -> "its server is " + state;
             case Stuck(String reason) -> "it is stuck: " + reason;
-            case Accepting _ -> "accepts writes already";
+            case Accepting _ -> "it is already a primary";
             case OlderTimeline(Timeline its, Timeline wanted) -> "on timeline %s, older than %s".formatted(its, wanted);
             case Lagging(long bytes, long limit) -> ByteCount.behind(bytes, limit);
             case ReplayLag(long bytes) ->
                 "its replay lag is %s, and a switchover allows %s; check for a long query, a paused replay or recovery_min_apply_delay there"
                         .formatted(ByteCount.words(bytes), ByteCount.words(ReplayLag.LIMIT));
             case LacksEnd(Lsn holds, Lsn end) ->
-                "%s behind the end of the log (%s against %s)"
+                "has not received the last %s of WAL (at %s, needs %s)"
                         .formatted(ByteCount.words(holds.bytesBehind(end)), holds, end);
         };
     }

@@ -27,7 +27,7 @@ public sealed interface WriteAnswer {
      */
     static WriteAnswer refused(boolean afterDoubt) {
         return afterDoubt
-                ? new Unreachable("the request had to be repeated, and its first answer is not known")
+                ? new Unreachable("the request was retried, and the outcome of the first attempt is unknown")
                 : new Conflict();
     }
 }

@@ -213,7 +213,7 @@ class RejoinIT {
 
     private static void assertIsACopy(Node former) throws Exception {
         assertThat(Sql.query(former, "SELECT to_regclass('never_sent')::text")).containsOnlyNulls();
-        assertThat(former.logText()).contains("the data directory diverged from the leader, cloning");
+        assertThat(former.logText()).contains("my WAL diverged from the leader's, reinitializing this member");
     }
 
     private static void execute(Node node, String text) throws Exception {

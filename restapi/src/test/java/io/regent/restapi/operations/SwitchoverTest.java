@@ -140,7 +140,7 @@ class SwitchoverTest {
                 new CandidateAnswer.Answered(Tags.NONE, true));
         assertThat(switchover.switchover(Map.of("leader", "pg-1")))
                 .isEqualTo(new Sentence(412, "switchover is not possible: no good candidates have been found")
-                        .because("pg-2: it is tagged as nofailover; pg-3: its watchdog does not work"));
+                        .because("pg-2: it is tagged as nofailover; pg-3: its required watchdog is not usable"));
         agent.reading = new Seen(TestNode.cluster(
                 Map.of(), Optional.of(ME), Optional.empty(), Optional.empty(), member("pg-1", Map.of())));
         assertThat(switchover.switchover(Map.of("leader", "pg-1")))

@@ -158,7 +158,7 @@ class ConsoleBrowserTest {
                         6,
                         "not promoted yet",
                         List.of(
-                                "a primary is still alive, not racing for the leader lock",
+                                "not eligible for promotion while another member is still a primary",
                                 "pg-3 refused: a primary is still alive",
                                 "pg-1 fit: holds 5/2E32ECF8 on timeline 3")));
         tell(
@@ -168,7 +168,7 @@ class ConsoleBrowserTest {
                         5,
                         "not promoted yet",
                         List.of(
-                                "my WAL lags more than maximum_lag_on_failover: 190.7 MB behind, limit 1 MB",
+                                "not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: 190.7 MB behind, limit 1 MB",
                                 "pg-2 unknown: did not answer: connection refused")));
         node = shown(OTHER, primary("pg-2"), standby("pg-1", 200_000_000), standby("pg-3", 0));
         pastHour(Instant.now().minusSeconds(45));

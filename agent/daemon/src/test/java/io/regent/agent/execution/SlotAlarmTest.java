@@ -35,7 +35,7 @@ class SlotAlarmTest extends PerformerUnderTest {
 
         assertThat(log.texts())
                 .hasSize(2)
-                .containsOnly("Replication slot theirs has lost its log, whoever reads from it has to begin anew");
+                .containsOnly("Replication slot theirs is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
     }
 
     @Test

@@ -54,7 +54,7 @@ class DecisionLogTest {
     void a_question_on_the_way_is_for_those_who_look_closer() {
         append(new Action.RenewLease(), Rule.CONFIRM_LEASE);
 
-        assertLine(Level.DEBUG, "D-172 confirming the leader lock");
+        assertLine(Level.DEBUG, "D-172 renewing the leader lease");
     }
 
     @Test
@@ -68,7 +68,7 @@ class DecisionLogTest {
     void an_operator_is_warned_when_nothing_was_done_about_a_request() {
         append(new Action.ClearFailover(), Rule.REQUEST_STALE);
 
-        assertLine(Level.WARN, "cleaning up the failover key, its time has passed");
+        assertLine(Level.WARN, "cleaning up the failover key, its scheduled time was missed. Request the switchover again");
     }
 
     @Test

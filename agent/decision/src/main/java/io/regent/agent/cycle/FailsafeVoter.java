@@ -65,7 +65,7 @@ public final class FailsafeVoter {
     public synchronized Vote answer(FailsafeLeader leader) {
         long now = clock.nanos();
         if (!settled) {
-            return new Vote.Refused("not ready to vote yet");
+            return new Vote.Refused("the agent is starting or stopping");
         }
         if (holds.isEmpty()) {
             return new Vote.Off();

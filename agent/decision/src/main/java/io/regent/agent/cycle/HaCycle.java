@@ -79,7 +79,7 @@ public final class HaCycle {
             journal.append(view, decision);
             return end(view, decision);
         }
-        View silent = view.withSilentDcs(view.answers().refusal().orElse("the questions of this turn came to no end"))
+        View silent = view.withSilentDcs(view.answers().refusal().orElse("the HA cycle reached no decision"))
                 .with(new FailsafeVotes.Refused(new TreeMap<>()));
         return end(silent, decided(silent));
     }

@@ -120,7 +120,7 @@ public final class LeaseHolder {
     /** An answer that comes after the end it promises proves nothing any more. */
     private Lease granted(Deadline end) {
         if (end.passedAt(clock.nanos())) {
-            return new Lease.Unanswered("the answer came after the end of the lease");
+            return new Lease.Unanswered("the DCS answered after the leader lease had expired");
         }
         until = Optional.of(end);
         consent = Optional.empty();

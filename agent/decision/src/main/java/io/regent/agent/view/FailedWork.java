@@ -20,7 +20,7 @@ public record FailedWork(Task task, String reason, int times, long at) {
     /** What the operator is told. */
     public String words(View view) {
         return switch (times) {
-            case 0 -> "%s has to wait: %s".formatted(task.words(), reason);
+            case 0 -> "%s is postponed: %s".formatted(task.words(), reason);
             case 1 -> "%s failed: %s".formatted(task.words(), reason);
             default -> "%s failed %d times in a row%s: %s".formatted(task.words(), times, remedy(view), reason);
         };

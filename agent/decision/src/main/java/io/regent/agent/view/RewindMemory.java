@@ -20,7 +20,7 @@ public record RewindMemory(int postponed, Optional<String> failed, boolean futil
 
     /** A rewind that succeeded, and would do nothing more the next time. */
     public static final RewindMemory FUTILE =
-            new RewindMemory(0, Optional.of("pg_rewind ended well, and the histories still differ"), true);
+            new RewindMemory(0, Optional.of("pg_rewind succeeded, but the timelines still diverge"), true);
 
     /** Nothing is remembered. */
     public static final RewindMemory NONE = new RewindMemory(0, Optional.empty());

@@ -42,7 +42,7 @@ class RaceScenariosTest {
 
             assertThat(led).isFalse();
             assertThat(stage.story())
-                    .containsPattern("LAGGING: my WAL lags more than maximum_lag_on_failover: .* behind, limit 1 MB;"
+                    .containsPattern("LAGGING: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: .* behind, limit 1 MB;"
                             + " the last leader published 0/");
         });
     }

@@ -33,7 +33,7 @@ public final class HttpServers implements AutoCloseable {
     /** In seconds; a date is passed over. */
     private static final String RETRY_AFTER = "Retry-After";
 
-    private static final String NO_TIME = "there was no time to ask";
+    private static final String NO_TIME = "timed out before a request could be sent";
 
     private volatile List<URI> servers;
     private volatile Map<String, String> headers;
@@ -132,7 +132,7 @@ public final class HttpServers implements AutoCloseable {
             }
         } catch (HttpFailure e) {
             endIfInterrupted();
-            throw new StoreUnavailable(e.isTimeout() ? server + ": the answer does not end" : described(server, e));
+            throw new StoreUnavailable(e.isTimeout() ? server + ": timed out reading the response" : described(server, e));
         }
     }
 
@@ -165,7 +165,7 @@ public final class HttpServers implements AutoCloseable {
         }
         try {
             HostPort named =
-                    HostPort.ofUrl(server.toString()).orElseThrow(() -> new IOException("no address of a server"));
+                    HostPort.ofUrl(server.toString()).orElseThrow(() -> new IOException("no DCS server address is known"));
             String address = Dialer.lookUp(named.host(), budget.left())[0].getHostAddress();
             return server.getScheme() + "://" + new HostPort(address, named.port()).text();
         } catch (IOException e) {

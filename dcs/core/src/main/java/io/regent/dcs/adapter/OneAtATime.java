@@ -22,7 +22,7 @@ public final class OneAtATime {
     public <T> T take(Budget budget, Turn<T> turn) throws StoreUnavailable {
         try {
             if (!lock.tryLock(budget.left().toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new StoreUnavailable("another request has taken too long");
+                throw new StoreUnavailable("timed out waiting for an earlier DCS request");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -143,7 +143,7 @@ public final class SessionStore implements DcsStore {
             // written as it was found or not at all; the next round tells which
             server.own(ClusterKey.LEADER, member.value(), asFound(found), session, budget);
         }
-        throw new StoreUnavailable("the leader key changes faster than it can be confirmed");
+        throw new StoreUnavailable("cannot confirm the leader key: it keeps changing");
     }
 
     /** A turn that has just read the cluster, or prolonged the session for the leader key, does not ask for either again. */
@@ -170,7 +170,7 @@ public final class SessionStore implements DcsStore {
                 writtenNanos = System.nanoTime();
             }
         }
-        throw new StoreUnavailable("the member's record changes faster than it can be written");
+        throw new StoreUnavailable("cannot write the member key: it keeps changing");
     }
 
     private static Precondition asFound(Optional<OwnedKey> found) {

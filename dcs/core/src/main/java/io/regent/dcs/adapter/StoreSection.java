@@ -42,7 +42,7 @@ public record StoreSection(String name, Map<String, Object> settings) {
         try {
             return text(setting).map(Path::of);
         } catch (InvalidPathException e) {
-            throw invalid(setting, text(setting).orElse(""), "a path in the letters of this process's locale");
+            throw invalid(setting, text(setting).orElse(""), "a path that the locale of this process can encode");
         }
     }
 

@@ -8,6 +8,7 @@ import io.regent.transport.tls.Identity;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
 import io.regent.transport.tls.TlsContexts;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -80,7 +81,7 @@ public record StoreTls(
         } catch (InvalidTls e) {
             throw new InvalidDcsSettings(e.setting(), e.problem());
         } catch (GeneralSecurityException | IOException e) {
-            throw new InvalidDcsSettings(section, "its certificates cannot be used: " + e);
+            throw new InvalidDcsSettings(section, "cannot load the TLS certificates: " + ErrorText.of(e));
         }
     }
 

@@ -40,7 +40,7 @@ class LocatorIT {
         try (DcsStore store = store()) {
             store.deadline(Duration.ofSeconds(2));
             Await.untilAsserted(() -> assertThat(store.acquire(PG_1, TTL))
-                    .isEqualTo(new LeaseAnswer.Unanswered("etcd3.srv: DNS knows no etcd of example.org")));
+                    .isEqualTo(new LeaseAnswer.Unanswered("etcd3.srv: no DNS SRV records for etcd in example.org")));
 
             try (var first = EtcdServer.start()) {
                 dns.put(CLIENTS, new DnsServer.Target(0, "localhost", first.port()));

@@ -212,7 +212,7 @@ public final class DataDirectoryRules {
     private static Optional<Decision> exit(View view, SystemIdentifier theirs) {
         String ours = view.system().map(SystemIdentifier::digits).orElse("unknown");
         return Decisions.does(
-                new Action.Exit(1, "the data directory has " + ours + ", the cluster " + theirs), Rule.FOREIGN_DATA);
+                new Action.Exit(1, "the data directory has system ID " + ours + ", the cluster in the DCS has " + theirs), Rule.FOREIGN_DATA);
     }
 
     /** Only the leader, or a primary that nobody leads, may say what the cluster is; a standby never. */

@@ -53,7 +53,7 @@ public final class InitialisingCluster {
                     PostgresState.NoData _,
                     PostgresState.UnreadableData _,
                     PostgresState.HalfDone _ ->
-                Decisions.does(new Action.AbandonBootstrap("PostgreSQL does not run"), Rule.BOOTSTRAP_FAILED);
+                Decisions.does(new Action.AbandonBootstrap("PostgreSQL is not running"), Rule.BOOTSTRAP_FAILED);
         };
     }
 
@@ -61,10 +61,10 @@ public final class InitialisingCluster {
         if (view.cluster().initialization() instanceof Initialization.Done(SystemIdentifier theirs)
                 && !theirs.equals(facts.system())) {
             return Decisions.does(
-                    new Action.AbandonBootstrap("the cluster has meanwhile become " + theirs), Rule.BOOTSTRAP_FAILED);
+                    new Action.AbandonBootstrap("another member has initialized the cluster with system ID " + theirs), Rule.BOOTSTRAP_FAILED);
         }
         var withoutWatchdog = new Decision(
-                new Action.AbandonBootstrap("nobody may lead without one"), Rule.BOOTSTRAP_WITHOUT_WATCHDOG);
+                new Action.AbandonBootstrap("watchdog.mode is required"), Rule.BOOTSTRAP_WITHOUT_WATCHDOG);
         return Optional.of(view)
                 .filter(found -> found.lease() instanceof Lease.Vacant)
                 .flatMap(found -> WatchdogArming.decide(found, withoutWatchdog))

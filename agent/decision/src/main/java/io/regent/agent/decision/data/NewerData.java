@@ -24,7 +24,7 @@ import java.util.TreeSet;
 public final class NewerData {
 
     private static final String LAST_COPY =
-            ". They may be the last copy of what was written since; regentctl reinit --force throws them away";
+            ". This member may have the only copy of the newer commits; regentctl reinit --force discards them";
 
     private NewerData() {}
 
@@ -39,7 +39,7 @@ public final class NewerData {
     private static Optional<Decision> laterTimeline(View view, Member leader) {
         return leader.timeline()
                 .filter(theirs -> view.timeline().filter(theirs::isBefore).isPresent())
-                .flatMap(theirs -> refuse("The data here are on timeline %s, newer than the leader's timeline %s"
+                .flatMap(theirs -> refuse("This member is on timeline %s, newer than the leader's timeline %s"
                         .formatted(view.timeline().orElseThrow(), theirs)));
     }
 
@@ -59,10 +59,10 @@ public final class NewerData {
     private static Optional<Decision> judge(WalPosition end, Optional<PeerAnswer.Reached> leader) {
         if (leader.isEmpty()) {
             return refuse(
-                    "The data here end at %s, and the leader does not say whether it has them".formatted(end.lsn()));
+                    "This member has WAL up to %s, and the leader did not report its own LSN".formatted(end.lsn()));
         }
         return leader.filter(answer -> answer.compareTo(end) < 0)
-                .flatMap(answer -> refuse("The data here end at %s, after the leader's, which end at %s"
+                .flatMap(answer -> refuse("This member has WAL up to %s, ahead of the leader at %s"
                         .formatted(end.lsn(), answer.position())));
     }
 

@@ -118,7 +118,7 @@ public final class BlockedWrites {
 
     private static Optional<WritesBlocked> hungDisk(View view) {
         return view.vitals().diskSilentFor().compareTo(DISK_HUNG_AFTER) >= 0
-                ? blocked(Cause.DISK_HUNG, "the disk of %s completes no writes".formatted(view.me()))
+                ? blocked(Cause.DISK_HUNG, "writes to the disk of %s hang".formatted(view.me()))
                 : Optional.empty();
     }
 

@@ -146,7 +146,7 @@ public final class Explainer {
             Function<PeerAnswer.Reached, Stream<TakeoverObstacle>> obstacles) {
         return switch (answer) {
             case PeerAnswer.Unreached(String cause) ->
-                Stream.of(MemberFinding.unknown(member, "did not answer: " + cause));
+                Stream.of(MemberFinding.unknown(member, "unreachable: " + cause));
             case PeerAnswer.Reached reached -> {
                 List<TakeoverObstacle> found = obstacles.apply(reached).toList();
                 String holds = RuleDetails.holds(view, reached.position(), reached.timeline());
@@ -172,13 +172,13 @@ public final class Explainer {
                         unless(
                                 !Rejoin.rewindFailed(view) || Rejoin.isRewound(view),
                                 Rejoin.isBlindTo(view)
-                                        ? "pg_rewind does not help: it believes that timelines of one number are one timeline"
-                                        : "pg_rewind is not tried again: "
+                                        ? "pg_rewind cannot help: it does not detect divergence within one timeline ID"
+                                        : "pg_rewind is not retried: "
                                                 + view.memory()
                                                         .log()
                                                         .rewind()
                                                         .failed()
-                                                        .orElse("it ended well and changed nothing")),
+                                                        .orElse("it succeeded but changed nothing")),
                         unless(
                                 Rejoin.isReady(view, historian.orElseThrow()),
                                 "pg_rewind waits for %s to run and to write its checkpoint after the promotion"
@@ -186,8 +186,8 @@ public final class Explainer {
                         unless(
                                 Rejoin.mayRemove(view),
                                 view.isStandbyCluster()
-                                        ? "a new copy is not made: in a standby cluster no data is removed"
-                                        : "a new copy is not made: remove_data_directory_on_diverged_timelines is off"
+                                        ? "not reinitialized automatically: a standby cluster never removes a data directory"
+                                        : "not reinitialized automatically: remove_data_directory_on_diverged_timelines is off"
                                                 + " (remove_data_directory_on_rewind_failure is %s)"
                                                         .formatted(
                                                                 settings.removeDataAfterFailedRewind() ? "on" : "off")))

@@ -29,7 +29,7 @@ public final class MemberProblem {
      * stopped or started owes nobody an answer.
      */
     public static Optional<String> of(View view) {
-        Optional<String> store = Takeover.refusal(view).map(said -> "the DCS takes no writes: " + said);
+        Optional<String> store = Takeover.refusal(view).map(said -> "the DCS rejects writes: " + said);
         return Stream.of(ofMember(view), store).flatMap(Optional::stream).reduce((one, other) -> one + "; " + other);
     }
 

@@ -42,22 +42,22 @@ final class ModesSummary {
 
     private static Optional<String> failsafe(View view) {
         return switch (view.answers().votes()) {
-            case FailsafeVotes.Accepted _ -> Optional.of("all members consent that this one leads without the DCS");
+            case FailsafeVotes.Accepted _ -> Optional.of("active, all members accept this primary without the DCS");
             case FailsafeVotes.Refused(var reasons) ->
                 Optional.of(reasons.entrySet().stream()
-                        .map(reason -> reason.getKey() + " does not consent: " + reason.getValue())
+                        .map(reason -> reason.getKey() + " failed the check: " + reason.getValue())
                         .collect(Collectors.joining("; ")));
             case FailsafeVotes.NotAsked _ ->
                 view.notice()
                         .filter(notice -> notice.isActiveAt(view.now()))
-                        .map(notice -> "this member consented that %s leads without the DCS"
+                        .map(notice -> "active, this member accepts %s as the primary without the DCS"
                                 .formatted(notice.leader().name()));
         };
     }
 
     private static String remote(Settings.StandbyCluster remote) {
         return remote.hosts().isEmpty()
-                ? "another cluster by its archive"
+                ? "another cluster, from its WAL archive"
                 : remote.hosts().stream()
                         .map(place -> place.host() + ":" + place.port())
                         .collect(Collectors.joining(", "));

@@ -41,7 +41,7 @@ final class RuleDetails {
     /** The particulars of the rule on this view; empty when its sentence says all there is to say. */
     static String of(View view, Rule rule) {
         return switch (rule) {
-            case LAGGING -> lag(view);
+            case LAGGING, RACE_DESPITE_LAG -> lag(view);
             case BEHIND_TIMELINE, RELEASE_BEHIND_TIMELINE, OLD_PRIMARY, PAUSED_SUPERSEDED -> timelines(view);
             case PEER_AHEAD, PEER_PREFERRED -> rival(view, rule);
             case RACE_LATER ->
@@ -54,12 +54,14 @@ final class RuleDetails {
                         .flatMap(FailoverRequest::candidate)
                         .map(MemberName::value)
                         .orElse("");
-            case PROMOTION_FAILED -> failedPromotion(view);
+            case HAND_OVER -> successor(view);
+case RELEASE_PEER_AHEAD -> rival(view, Rule.PEER_AHEAD);
+case PROMOTION_FAILED -> failedPromotion(view);
             case LEAD_UNCONFIRMED, YIELD_CUT_OFF -> WaitingCommits.words(view).orElse("");
             case LEAD_AILING, YIELD_DISK_FULL ->
                 BlockedWrites.faultOfLeader(view).map(WritesBlocked::detail).orElse("");
             case STEP_DOWN -> view.vitals().isDiskFull() ? "my disk is full" : "";
-            case NOT_SYNC, TOO_FEW_VOTES -> entitled(view);
+            case NOT_SYNC, RELEASE_NOT_SYNC, TOO_FEW_VOTES -> entitled(view);
             case WAIT_TO_COMPARE, START_UNCOMPARED, FOLLOW_LATER, IRRECONCILABLE, LEAVE_IRRECONCILABLE ->
                 compared(view);
             case DATA_UNREADABLE ->
@@ -83,9 +85,15 @@ final class RuleDetails {
         };
     }
 
-    private static String unreadableTime(View view) {
+    private static String successor(View view) {
+Optional<ShutdownCheckpoint> end = shutDownAt(view).or(() -> view.postgres() instanceof PostgresState.Stopped(var control) ? Optional.of(LeaseHandOver.lastRecord(control)) : Optional.empty());
+return asked(view).findFirst().flatMap(asked -> end.flatMap(checkpoint -> LeaseHandOver.successor(view, asked, checkpoint))
+.map(member -> "%s has received all WAL (%s)".formatted(member, asked.of(member).orElseThrow().position()))).orElse("");
+}
+
+private static String unreadableTime(View view) {
         return view.unreadableTime()
-                .map(text -> "'%s' is no date and time with a zone, such as 2030-01-31T10:00+01:00".formatted(text))
+                .map(text -> "'%s' is not a timestamp with a time zone, such as 2030-01-31T10:00+01:00".formatted(text))
                 .orElse("");
     }
 
@@ -189,20 +197,20 @@ final class RuleDetails {
         return view.cluster()
                 .sync()
                 .map(Versioned::value)
-                .map(made -> "every acknowledged commit is with %s of %s; this member %s"
+                .map(made -> "all acknowledged commits are on %s of %s; this member %s"
                         .formatted(
-                                made.quorum() == 0 ? "each" : "any " + (made.quorum() + 1),
+                                made.quorum() == 0 ? "each" : "at least one out of any " + (made.quorum() + 1),
                                 Stream.concat(Stream.of(made.leader()), made.standbys().stream())
                                         .map(MemberName::value)
                                         .distinct()
                                         .collect(Collectors.joining(", ")),
-                                mine.orElse("does not say what it holds")))
+                                mine.orElse("reports no LSN")))
                 .orElse("");
     }
 
     /** What a member has, and what would be lost with it in the lead, as far as the last leader had published. */
     static String holds(View view, Lsn position, Optional<Timeline> timeline) {
-        String place = "holds " + position
+        String place = "has WAL up to " + position
                 + timeline.map(number -> " on timeline " + number).orElse("");
         Lsn published = view.cluster().status().optime();
         long lost = position.bytesBehind(published);
@@ -220,7 +228,7 @@ final class RuleDetails {
         }
         return facts(view)
                 .filter(facts -> NewerHistory.isLonger(view, facts.position()))
-                .map(facts -> "my log ends at %s, the last leader published %s"
+                .map(facts -> "my WAL ends at %s, the last leader published %s"
                         .formatted(
                                 facts.position().lsn(), view.cluster().status().optime()))
                 .orElse("");
@@ -255,7 +263,7 @@ final class RuleDetails {
                 .flatMap(asked -> asked.answers().entrySet().stream())
                 .map(entry -> entry.getKey()
                         + switch (entry.getValue()) {
-                            case PeerAnswer.Unreached(String cause) -> " did not answer (" + cause + ")";
+                            case PeerAnswer.Unreached(String cause) -> " is unreachable (" + cause + ")";
                             case PeerAnswer.Reached reached ->
                                 ": "
                                         + obstacles
@@ -265,7 +273,7 @@ final class RuleDetails {
                                                 .or(() -> view.cluster()
                                                         .member(entry.getKey())
                                                         .flatMap(Member::leaderVipProblem))
-                                                .orElse("could, but is not the candidate");
+                                                .orElse("eligible, but not the candidate");
                         })
                 .collect(Collectors.joining("; "));
     }

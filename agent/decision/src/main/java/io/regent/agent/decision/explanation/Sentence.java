@@ -6,6 +6,7 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.sync.SyncEntitlement;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
+import io.regent.agent.view.FailsafeMemory;
 import io.regent.agent.view.FailsafeVotes;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
@@ -59,14 +60,21 @@ public final class Sentence {
                 .replace("{watchdog}", watchdog(view.watchdog()))
                 .replace("{refusals}", refusals(view.answers().votes()))
                 .replace("{no session}", noSession(view))
-                .replace("{task}", task(view.work()));
+                .replace("{failsafe wait}", failsafeWait(view))
+.replace("{task}", task(view.work()));
     }
 
     static String noSession(View view) {
         return view.loginFailure().map(LoginFailure::words).orElse("PostgreSQL does not answer");
     }
 
-    private static String refusals(FailsafeVotes votes) {
+    /** The seconds left of the wait after an agent restart, rounded up. */
+private static String failsafeWait(View view) {
+Duration left = view.settings().unhurried().ttl().minusNanos(view.now() - FailsafeMemory.firstTurnAt(view));
+return Long.toString(left.plusSeconds(1).minusNanos(1).toSeconds());
+}
+
+private static String refusals(FailsafeVotes votes) {
         return votes instanceof FailsafeVotes.Refused(var reasons) && !reasons.isEmpty()
                 ? " (%s)"
                         .formatted(reasons.entrySet().stream()

@@ -32,7 +32,7 @@ final class ViewSummary {
     static SequencedMap<String, String> facts(View view) {
         var facts = new LinkedHashMap<String, String>();
         if (view.dcs() instanceof DcsView.Silent(String cause, var _)) {
-            facts.put("dcs", "silent: " + cause);
+            facts.put("dcs", "unreachable: " + cause);
         }
         facts.put("leader", view.cluster().leader().map(MemberName::value).orElse("nobody"));
         facts.put("lease", lease(view.lease()));
@@ -46,7 +46,7 @@ final class ViewSummary {
         view.request().ifPresent(request -> facts.put("asked", operator(request)));
         view.divergence().ifPresent(divergence -> facts.put("history", history(divergence)));
         if (view.claim() == InitializeClaim.WON || view.claim() == InitializeClaim.LOST) {
-            facts.put("bootstrap", "the right to bootstrap was " + lower(view.claim()));
+            facts.put("bootstrap", "the race for the initialize key was " + lower(view.claim()));
         }
         if (view.stopping()) {
             facts.put("stopping", "yes");
@@ -80,12 +80,12 @@ final class ViewSummary {
 
     private static String lease(Lease lease) {
         return switch (lease) {
-            case Lease.Vacant _ -> "nobody's";
+            case Lease.Vacant _ -> "vacant";
             case Lease.Claimed _ -> "recorded as mine, not confirmed yet";
             case Lease.Mine _ -> "mine, confirmed";
             case Lease.Lost _ -> "refused";
             case Lease.Theirs(MemberName holder) -> "held by " + holder;
-            case Lease.Unanswered(String cause) -> "not known: " + cause;
+            case Lease.Unanswered(String cause) -> "unknown: " + cause;
         };
     }
 
@@ -98,9 +98,9 @@ final class ViewSummary {
             case PostgresState.Starting(ControlData control, Role role) ->
                 stopped("starting as a " + lower(role), control);
             case PostgresState.Unresponsive server ->
-                "%s, last a %s: %s"
+                "%s, last seen as a %s: %s"
                         .formatted(
-                                server.loginFailure().map(LoginFailure::words).orElse("silent"),
+                                server.loginFailure().map(LoginFailure::words).orElse("unresponsive"),
                                 lower(server.lastKnown()),
                                 server.reason());
             case PostgresState.Running(ServerFacts facts) -> running(facts);
@@ -137,10 +137,10 @@ final class ViewSummary {
     private static Optional<String> work(BackgroundWork work) {
         return switch (work) {
             case BackgroundWork.Idle _ -> Optional.empty();
-            case BackgroundWork.Running running -> Optional.of(running.task().words() + " runs");
+            case BackgroundWork.Running running -> Optional.of(running.task().words() + " in progress");
             case BackgroundWork.Succeeded(Task task) -> Optional.of(task.words() + " is done");
             case BackgroundWork.NotReady(Task task, String reason) ->
-                Optional.of(task.words() + " has to wait: " + reason);
+                Optional.of(task.words() + " is postponed: " + reason);
             case BackgroundWork.Failed(Task task, String reason) -> Optional.of(task.words() + " failed: " + reason);
             case BackgroundWork.Impossible(Task task, String reason) ->
                 Optional.of(task.words() + " failed: " + reason);
@@ -151,8 +151,8 @@ final class ViewSummary {
         return "%s from %s to %s%s"
                 .formatted(
                         request.isSwitchover() ? "switchover" : "failover",
-                        request.leader().map(MemberName::value).orElse("whoever leads"),
-                        request.candidate().map(MemberName::value).orElse("the best"),
+                        request.leader().map(MemberName::value).orElse("the current leader"),
+                        request.candidate().map(MemberName::value).orElse("the best candidate"),
                         request.scheduledAt().map(at -> " at " + at).orElse(""));
     }
 
@@ -165,9 +165,9 @@ final class ViewSummary {
 
     private static String history(Divergence divergence) {
         return switch (divergence) {
-            case Divergence.Follows _ -> "part of the leader's";
+            case Divergence.Follows _ -> "consistent with the leader's";
             case Divergence.Diverged(String reason, var _) -> "diverged from the leader's: " + reason;
-            case Divergence.Irreconcilable(String reason, var _) -> "another than the leader's: " + reason;
+            case Divergence.Irreconcilable(String reason, var _) -> "conflicts with the leader's: " + reason;
             case Divergence.NotKnown(String reason) -> "could not be compared: " + reason;
         };
     }

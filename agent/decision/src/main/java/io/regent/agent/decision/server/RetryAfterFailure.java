@@ -60,7 +60,7 @@ public final class RetryAfterFailure {
     public static Optional<FailedWork> left(View view, Decision decision) {
         if (decision.rule() == Rule.LEASE_UNUSED && view.work() instanceof Running running) {
             return Optional.of(new FailedWork(
-                    running.task(), "it had not ended when the lease was given to another member", 1, view.now()));
+                    running.task(), "still running when the leader lease was released for a failover", 1, view.now()));
         }
         boolean settled = view.postgres() instanceof PostgresState.Running
                 && decision.action() instanceof Action.Wait

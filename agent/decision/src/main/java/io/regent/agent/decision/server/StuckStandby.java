@@ -52,7 +52,7 @@ public final class StuckStandby {
                     case Divergence.Irreconcilable apart -> Optional.of(apart.reason());
                     case Divergence.Follows _, Divergence.NotKnown _ -> Optional.empty();
                 })
-                .map(reason -> "its data diverged: " + reason + whyStill(view));
+                .map(reason -> "its WAL diverged: " + reason + whyStill(view));
     }
 
     /** What came of the rewind that should have mended them. */
@@ -62,7 +62,7 @@ public final class StuckStandby {
                 .rewind()
                 .failed()
                 .filter(_ -> !Rejoin.isRewound(view))
-                .map("; they cannot be rewound, reinitialize the member with regentctl reinit: %s"::formatted)
+                .map("; pg_rewind cannot fix this, reinitialize the member with regentctl reinit: %s"::formatted)
                 .or(() -> FailedWork.known(view)
                         .filter(failedWork -> failedWork.task() == Task.REWIND)
                         .map(failedWork -> "; " + failedWork.words(view)))
@@ -82,7 +82,7 @@ public final class StuckStandby {
                                         view.vitals()
                                                 .receiverFault()
                                                 .or(view.vitals()::refusal)
-                                                .orElse("its PostgreSQL log says why")),
+                                                .orElse("see its server log")),
                         false));
     }
 
@@ -94,7 +94,7 @@ public final class StuckStandby {
                 .filter(progress -> !progress.streaming())
                 .flatMap(progress -> view.vitals().replayDelay())
                 .map(delay ->
-                        "waits for its recovery_min_apply_delay%s, and streams from %s when it has replayed what it has"
+                        "waits for its recovery_min_apply_delay%s, and streams from %s after replaying its local WAL"
                                 .formatted(delay.isEmpty() ? "" : " (" + delay + ")", upstream(view)));
     }
 

@@ -114,8 +114,8 @@ public final class UnusedLease {
                 .isPresent();
         return forLong && isPromoting(view) && !acceptsWrites(view)
                 ? Optional.of(
-                        "the promotion does not end: before PostgreSQL accepts writes it replays all that it has, and asks"
-                                + " restore_command for more")
+                        "the promotion has not finished: PostgreSQL must first replay all its WAL, and all that"
+                                + " restore_command returns")
                 : Optional.empty();
     }
 }

@@ -37,23 +37,23 @@ public final class IdleSlots {
 
     private static Optional<String> concern(ReplicationSlot slot, View view, ServerFacts facts) {
         if (slot.has(Trait.LOST)) {
-            return Optional.of("has lost its log, whoever reads from it has to begin anew");
+            return Optional.of("is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
         }
         long kept = kept(slot, facts);
         return view.vitals()
                 .spaceForLog()
                 .filter(free -> kept > free / PART_TO_TELL)
-                .map(free -> "is read by nobody and keeps %s of the log, with %s left on the disk; %s"
+                .map(free -> "is inactive and retains %s of WAL, with %s left on the disk; %s"
                         .formatted(ByteCount.words(kept), ByteCount.words(free), prospect(slot, view)));
     }
 
     private static String prospect(ReplicationSlot slot, View view) {
         if (!isOfMember(slot, view)) {
-            return "drop it if nobody needs it";
+            return "if it is not needed, drop it with pg_drop_replication_slot()";
         }
         return view.paused()
-                ? "it stays while the cluster is paused, and the server stops when the disk is full: resume, or drop it"
-                : "it lets go when it keeps more than is left, and its member then needs a new copy or an archive";
+                ? "the disk can fill up while the cluster is paused: run regentctl resume, or drop the slot"
+                : "Regent frees this WAL when it exceeds the free space; the member then needs the WAL archive or regentctl reinit";
     }
 
     /** Whether a member's slot must let go of the log, because it keeps more than the disk has left. Others are their owners' business. */

@@ -82,9 +82,9 @@ public final class WaitingCommits {
                         .filter(sender -> sender.applicationName().equalsIgnoreCase(name))
                         .findFirst()
                         .flatMap(sender -> sender.reached(facts.sync().level()))
-                        .map(reached -> "%s has confirmed nothing after %s".formatted(name, reached))
+                        .map(reached -> "%s has acknowledged no WAL after %s".formatted(name, reached))
                         .orElseGet(() -> name.equals(SyncTarget.PLACEHOLDER)
-                                ? "no synchronous standby is there"
+                                ? "no synchronous standby is available"
                                 : name + " does not stream"))
                 .collect(Collectors.joining(", "));
         return awaited + facts.sync().queue().map(WaitingCommits::words).orElse("");

@@ -89,7 +89,7 @@ public final class LeaseHandOver {
     }
 
     /** The control file tells only where it begins, and every commit comes before that. */
-    private static ShutdownCheckpoint lastRecord(ControlData control) {
+    public static ShutdownCheckpoint lastRecord(ControlData control) {
         return new ShutdownCheckpoint(control.timeline(), control.checkpoint(), control.checkpoint());
     }
 
@@ -148,7 +148,7 @@ public final class LeaseHandOver {
     }
 
     /** The member that may lead and has everything; of several one that can hold the virtual IP, then one without a large replay lag, then by priority, then the one that has replayed most. */
-    private static Optional<MemberName> successor(View view, Peers.Asked asked, ShutdownCheckpoint shutDownAt) {
+    public static Optional<MemberName> successor(View view, Peers.Asked asked, ShutdownCheckpoint shutDownAt) {
         boolean passOverLagging = hasReplayedCandidate(view, asked);
         boolean needsVip = candidates(view, asked).anyMatch(member -> Takeover.canHoldVip(view, member));
         return asked

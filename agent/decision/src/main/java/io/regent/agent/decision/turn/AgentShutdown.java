@@ -34,13 +34,13 @@ final class AgentShutdown {
             return Decisions.nothing();
         }
         if (view.paused()) {
-            return Decisions.does(new Action.Exit(0, "PostgreSQL goes on without an agent"), Rule.LEAVE_PAUSED);
+            return Decisions.does(new Action.Exit(0, "PostgreSQL is unmanaged until the agent starts again"), Rule.LEAVE_PAUSED);
         }
         if (view.lease() instanceof Lease.Claimed) {
             return Decisions.does(new Action.RenewLease(), Rule.CONFIRM_LEASE);
         }
         if (view.memory().server().bootstrapping() && !(view.lease() instanceof Lease.Mine)) {
-            return Decisions.does(new Action.AbandonBootstrap("the agent was told to stop"), Rule.ABANDON_AT_STOP);
+            return Decisions.does(new Action.AbandonBootstrap("the agent received a stop request"), Rule.ABANDON_AT_STOP);
         }
         return view.work() instanceof Running running ? whileBusy(view, running) : whenIdle(view);
     }

@@ -73,7 +73,7 @@ class InitialisingClusterTest {
     void a_bootstrap_that_another_member_overtook_is_given_up() {
         is(
                 bootstrapping().withInitialization(new Initialization.Done(Views.FOREIGN)),
-                new Action.AbandonBootstrap("the cluster has meanwhile become " + Views.FOREIGN),
+                new Action.AbandonBootstrap("another member has initialized the cluster with system ID " + Views.FOREIGN),
                 Rule.BOOTSTRAP_FAILED);
     }
 

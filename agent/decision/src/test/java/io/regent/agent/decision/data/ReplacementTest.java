@@ -101,7 +101,7 @@ class ReplacementTest {
                         .orElseThrow()
                         .reason())
                 .endsWith(
-                        "0/3000000; they cannot be rewound, reinitialize the member with regentctl reinit: no common ancestor");
+                        "0/3000000; pg_rewind cannot fix this, reinitialize the member with regentctl reinit: no common ancestor");
         assertThat(StuckStandby.of(diverged()
                                 .with(new BackgroundWork.Failed(Task.REWIND, "No space left on device"))
                                 .view())

@@ -42,7 +42,7 @@ class ExplainerTest {
         var standby = seenBy("pg-2").asStandby().withoutAnswers().withLastPosition("0/6000000");
 
         assertThat(told(standby))
-                .containsExactly("pg-2 REFUSED: my WAL lags more than maximum_lag_on_failover: "
+                .containsExactly("pg-2 REFUSED: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: "
                         + "48 MB behind, limit 1 MB; the last leader published 0/6000000");
     }
 
@@ -115,8 +115,8 @@ class ExplainerTest {
 
         assertThat(told(standby))
                 .containsExactly(
-                        "pg-2 REFUSED: catching up from a more advanced member that may not lead",
-                        "pg-2 REFUSED: my WAL lags more than maximum_lag_on_failover: "
+                        "pg-2 REFUSED: streaming missing WAL before the leader race, from a member that is ahead but cannot be promoted",
+                        "pg-2 REFUSED: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: "
                                 + "48 MB behind, limit 1 MB; the last leader published 0/8000000",
                         "pg-1 UNKNOWN: did not answer: connection refused",
                         "pg-3 REFUSED: it is tagged as nofailover; holds 0/7000000 on timeline 3"
@@ -187,7 +187,7 @@ class ExplainerTest {
 
         assertThat(explained(standby).facts())
                 .containsEntry("every commit is with", "pg-1, or any 2 of pg-2, pg-3")
-                .containsEntry("failsafe mode", "this member consented that pg-1 leads without the DCS")
+                .containsEntry("failsafe mode", "active, this member accepts pg-1 as the primary without the DCS")
                 .containsEntry("watchdog", "failed: no device")
                 .containsEntry("replicates", Servers.REMOTE + ":5432");
 

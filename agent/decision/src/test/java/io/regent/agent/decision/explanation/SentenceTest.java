@@ -110,7 +110,7 @@ class SentenceTest {
     @Test
     void who_lags_says_how_much_and_how_much_is_allowed() {
         assertThat(of(seenBy("pg-2").asStandby().withoutAnswers().withLastPosition("0/6000000")))
-                .isEqualTo("my WAL lags more than maximum_lag_on_failover: "
+                .isEqualTo("not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: "
                         + "48 MB behind, limit 1 MB; the last leader published 0/6000000");
     }
 
@@ -123,7 +123,7 @@ class SentenceTest {
                 .withPeer("pg-2", 3, "0/3000000")
                 .withPeer("pg-3", new PeerAnswer.Unreached("no route"));
 
-        assertThat(of(leader)).endsWith(": pg-2: 48 MB behind, limit 1 MB; pg-3 did not answer (no route)");
+        assertThat(of(leader)).endsWith(": pg-2: 48 MB behind, limit 1 MB; pg-3 is unreachable (no route)");
     }
 
     @Test

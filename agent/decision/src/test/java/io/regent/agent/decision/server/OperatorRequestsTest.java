@@ -158,7 +158,7 @@ class OperatorRequestsTest {
             is(
                     newerThanLeader(role).asked(new OperatorRequest.Reinitialize(false, false)),
                     new Action.RefuseRequest(
-                            "The data here are on timeline 3, newer than the leader's timeline 2. They may be the last"
+                            "This member is on timeline 3, newer than the leader's timeline 2. They may be the last"
                                     + " copy of what was written since; regentctl reinit --force throws them away"),
                     Rule.REFUSE_REQUEST);
         }
@@ -200,13 +200,13 @@ class OperatorRequestsTest {
         is(
                 longer().withPeer("pg-1", Servers.primaryPeer(3, "0/3000000")),
                 new Action.RefuseRequest(
-                        "The data here end at 0/5000000, after the leader's, which end at 0/3000000. They may be the"
+                        "This member has WAL up to 0/5000000, ahead of the leader at 0/3000000. They may be the"
                                 + " last copy of what was written since; regentctl reinit --force throws them away"),
                 Rule.REFUSE_REQUEST);
         is(
                 longer().withoutAnswers(),
                 new Action.RefuseRequest(
-                        "The data here end at 0/5000000, and the leader does not say whether it has them. They may be"
+                        "This member has WAL up to 0/5000000, and the leader did not report its own LSN. They may be"
                                 + " the last copy of what was written since; regentctl reinit --force throws them away"),
                 Rule.REFUSE_REQUEST);
         is(

@@ -26,7 +26,7 @@ class StuckStandbyTest {
         assertThat(StuckStandby.of(standingFor(StuckStandby.LIMIT).view()))
                 .contains(new Stuck(
                         "it does not stream from pg-1, and has replayed nothing beyond 0/3000000 for a"
-                                + " minute; its PostgreSQL log says why",
+                                + " minute; see its server log",
                         false));
         assertThat(StuckStandby.of(standingFor(StuckStandby.LIMIT.minus(Duration.ofSeconds(1)))
                         .view()))

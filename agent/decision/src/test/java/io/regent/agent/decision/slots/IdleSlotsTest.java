@@ -54,11 +54,11 @@ class IdleSlotsTest {
                         leader(100 * MEGABYTE, slot("pg_3"), slot("backup")).view()))
                 .containsEntry(
                         "pg_3",
-                        "is read by nobody and keeps 32 MB of the log, with 100 MB left on the disk; it lets go when"
+                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; it lets go when"
                                 + " it keeps more than is left, and its member then needs a new copy or an archive")
                 .containsEntry(
                         "backup",
-                        "is read by nobody and keeps 32 MB of the log, with 100 MB left on the disk; drop it if nobody"
+                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; drop it if nobody"
                                 + " needs it");
     }
 
@@ -71,7 +71,7 @@ class IdleSlotsTest {
         assertThat(IdleSlots.concerns(paused))
                 .containsEntry(
                         "pg_3",
-                        "is read by nobody and keeps 32 MB of the log, with 16 MB left on the disk; it stays while the"
+                        "is inactive and retains 32 MB of WAL, with 16 MB left on the disk; it stays while the"
                                 + " cluster is paused, and the server stops when the disk is full: resume, or drop it");
         assertThat(EndOfTurnTasks.of(paused).status().orElseThrow().slots())
                 .as("what regentctl list -e shows")
@@ -83,7 +83,7 @@ class IdleSlotsTest {
     void a_slot_without_its_log_is_told_of() {
         assertThat(IdleSlots.concerns(
                         leader(128 * MEGABYTE, slot("theirs", Trait.LOST)).view()))
-                .containsEntry("theirs", "has lost its log, whoever reads from it has to begin anew");
+                .containsEntry("theirs", "is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
     }
 
     private static Iterable<String> discarded(long space, ReplicationSlot slot) {

@@ -37,7 +37,7 @@ class WaitingCommitsTest {
     void what_has_not_arrived_a_turn_later_is_said_with_the_name_of_the_standby() {
         Views cut = waitingFor("pg-1/sync/0/2000000").remembering(past -> past.waitingCommits = since("0/2500000"));
 
-        assertThat(MemberProblem.of(cut.view())).contains("commits wait: pg-1 has confirmed nothing after 0/2000000");
+        assertThat(MemberProblem.of(cut.view())).contains("commits wait: pg-1 has acknowledged no WAL after 0/2000000");
         assertThat(WaitingCommits.areStuck(cut.view())).isTrue();
         assertThat(Sentence.of(cut.view(), Decider.decide(cut.view()))).endsWith("after 0/2000000");
     }
@@ -51,7 +51,7 @@ class WaitingCommitsTest {
                 facts.with(new SyncFacts(facts.sync().names(), true, CommitLevel.FLUSHED, Optional.of(queue)))));
 
         assertThat(WaitingCommits.words(cut.view()))
-                .contains("pg-1 has confirmed nothing after 0/2000000; 3 sessions wait since 2026-03-01T12:00:00Z");
+                .contains("pg-1 has acknowledged no WAL after 0/2000000; 3 sessions wait since 2026-03-01T12:00:00Z");
     }
 
     @Test

@@ -160,7 +160,7 @@ class AgentShutdownTest {
     void in_pause_the_server_goes_on_without_an_agent() {
         is(
                 stopping().asPrimary().paused().whileLeaseIsMine(),
-                new Action.Exit(0, "PostgreSQL goes on without an agent"),
+                new Action.Exit(0, "PostgreSQL is unmanaged until the agent starts again"),
                 Rule.LEAVE_PAUSED);
     }
 
@@ -171,7 +171,7 @@ class AgentShutdownTest {
                         .asPrimary()
                         .remembering(past -> past.bootstrapping = true)
                         .whileLeaseIsVacant(),
-                new Action.AbandonBootstrap("the agent was told to stop"),
+                new Action.AbandonBootstrap("the agent received a stop request"),
                 Rule.ABANDON_AT_STOP);
     }
 

@@ -67,7 +67,7 @@ public record EtcdSettings(
             text("username").with(Trait.CREDENTIAL).with(Trait.RELOADED),
             text("password").with(Trait.CREDENTIAL).with(Trait.SECRET).with(Trait.RELOADED));
 
-    private static final String HOST = "on a host of etcd";
+    private static final String HOST = "on an etcd host";
 
     /**
      * What etcd says of itself, in one of its protocols.
@@ -82,7 +82,7 @@ public record EtcdSettings(
                 List.of(Map.entry("username", "{scope}"), Map.entry("password", "the password of that user")),
                 List.of(new Task(HOST, lock)));
         var growth = new Task(
-                HOST + "; then start it on the new host with what this prints",
+                HOST + "; then start etcd on the new host with the settings that this command prints",
                 "etcdctl member add ANOTHER_HOST --peer-urls=http://ANOTHER_HOST:2380");
         return new StoreDescription(
                 section,

@@ -58,7 +58,7 @@ public final class Locator {
         try {
             search().get(budget.left().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new StoreUnavailable(records.setting() + ": no answer of DNS in time");
+            throw new StoreUnavailable(records.setting() + ": the DNS lookup timed out");
         } catch (ExecutionException e) {
             throw new StoreUnavailable(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
@@ -110,7 +110,7 @@ public final class Locator {
         boolean secured = urls.stream().anyMatch(url -> url.startsWith("https:"));
         List<HostPort> endpoints = Endpoints.in(urls, secured ? "https" : "http");
         if (endpoints.isEmpty()) {
-            throw new StoreUnavailable("%s: the members at %s do not say where they listen for clients"
+            throw new StoreUnavailable("%s: the etcd members at %s report no client URLs"
                     .formatted(records.setting(), addresses));
         }
         return new SrvRecords.Found(endpoints, secured, false);

@@ -53,7 +53,7 @@ public record SrvRecords(String setting, String domain, Optional<String> suffix)
                 return new Found(endpoints, service.endsWith("-ssl"), service.startsWith("_etcd-server"));
             }
         }
-        throw new StoreUnavailable(setting + ": DNS knows no etcd of " + domain);
+        throw new StoreUnavailable(setting + ": no DNS SRV records for etcd in " + domain);
     }
 
     /** JNDI is dangerous where it makes objects of what it reads; attributes of DNS are text. */
@@ -75,7 +75,7 @@ public record SrvRecords(String setting, String domain, Optional<String> suffix)
         } catch (NameNotFoundException e) {
             return List.of();
         } catch (NamingException e) {
-            throw new StoreUnavailable("%s: DNS does not answer for %s: %s".formatted(setting, name, e.getMessage()));
+            throw new StoreUnavailable("%s: the DNS lookup of %s failed: %s".formatted(setting, name, e.getMessage()));
         }
     }
 

@@ -27,7 +27,7 @@ class SrvRecordsTest {
     void services_are_asked_for_in_a_fixed_order() {
         assertThatThrownBy(() -> find(Optional.empty()))
                 .isInstanceOf(StoreUnavailable.class)
-                .hasMessage("etcd3.srv: DNS knows no etcd of example.org");
+                .hasMessage("etcd3.srv: no DNS SRV records for etcd in example.org");
 
         assertThat(dns.asked())
                 .containsExactly(

@@ -47,6 +47,6 @@ class ClustersTest {
         assertThat(outcome.errors())
                 .isEqualTo("Error: The DCS (etcd3) cannot list the clusters in /service/: permission denied\n");
         assertThat(new Cli().variable("PATRONI_NAMESPACE", "/").run("clusters").errors())
-                .contains("namespace: '/' is not searched for clusters");
+                .contains("namespace: cannot list clusters under '/'");
     }
 }

@@ -123,7 +123,7 @@ public record Cluster(
                 initialization, other, leader, members, status, failover, sync, history, failsafe, others, revision);
     }
 
-    /** The same cluster with another promise, or none. */
+    /** The same cluster with another sync state, or none. */
     public Cluster withSync(Optional<Versioned<SyncState>> other) {
         return new Cluster(
                 initialization, config, leader, members, status, failover, other, history, failsafe, others, revision);

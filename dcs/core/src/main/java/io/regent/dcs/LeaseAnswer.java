@@ -2,19 +2,19 @@ package io.regent.dcs;
 
 import java.time.Duration;
 
-/** How a request for the leader lease ended. A refusal and silence are different answers. */
+/** The result of a request for the leader lease. A refusal and a timeout are distinct results. */
 public sealed interface LeaseAnswer {
 
     /**
-     * Ours for the given time, which the caller counts from the moment <em>before</em> the request was sent.
+     * The lease is held for {@code ttl}, which the caller counts from <em>before</em> the request was sent.
      *
-     * @param ttl what the store granted, which may differ from what was asked
+     * @param ttl as granted by the DCS; it may differ from the requested one
      */
     record Granted(Duration ttl) implements LeaseAnswer {}
 
-    /** The store answered: the lease is not ours. */
+    /** The DCS answered that the caller does not hold the lease. */
     record Refused() implements LeaseAnswer {}
 
-    /** The store did not answer, so a lease that was ours may still be. */
+    /** The DCS is unreachable or timed out. The caller may or may not hold the lease. */
     record Unanswered(String cause) implements LeaseAnswer {}
 }

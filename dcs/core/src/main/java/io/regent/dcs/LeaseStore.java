@@ -3,11 +3,11 @@ package io.regent.dcs;
 import java.time.Duration;
 
 /**
- * The leader lease, the one thing the agent may not run without.
+ * The operations on the leader lease.
  *
- * <p>Implementations translate; they do not log or decide. Each call blocks its caller for at most the time given by
- * {@link DcsStore#deadline}, walks the endpoints and authenticates again within it, and never throws for a store in
- * trouble. What an adapter must do is written down once, in {@code DcsStoreContract}.
+ * <p>Implementations only map them to their DCS; they do not log or decide. Each call blocks for at most
+ * {@link DcsStore#deadline}, including trying other endpoints and authenticating again, and never throws for a DCS
+ * failure. {@code DcsStoreContract} specifies the behavior.
  */
 public interface LeaseStore {
 
@@ -21,6 +21,6 @@ public interface LeaseStore {
      */
     LeaseAnswer renew(MemberName holder, Duration ttl);
 
-    /** Gives the lease up; {@link WriteAnswer.Conflict} when it is not the given holder's. */
+    /** Releases the lease; returns {@link WriteAnswer.Conflict} if the given member does not hold it. */
     WriteAnswer release(MemberName holder);
 }

@@ -5,11 +5,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The promise about synchronous commits.
+ * The content of the sync key, which determines who can be promoted without losing an acknowledged commit.
  *
- * @param leader who made it
- * @param standbys the members that hold every acknowledged commit, or the voters of a quorum
- * @param quorum how many votes a candidate needs; 0 outside quorum mode
+ * @param leader the leader that wrote it
+ * @param standbys the synchronous standbys, or the voters in quorum mode
+ * @param quorum how many other listed members a listed candidate must find not ahead of itself; 0 outside quorum mode
  */
 public record SyncState(MemberName leader, SortedSet<MemberName> standbys, int quorum) {
 
@@ -17,12 +17,12 @@ public record SyncState(MemberName leader, SortedSet<MemberName> standbys, int q
         standbys = Collections.unmodifiableSortedSet(new TreeSet<>(standbys));
     }
 
-    /** Whether the member is the leader or a standby of the promise; case does not count, as in PostgreSQL. */
+    /** Whether the member is listed as the leader or as a standby; case-insensitive, as in PostgreSQL. */
     public boolean names(MemberName member) {
         return sameName(leader, member) || isStandby(member);
     }
 
-    /** Whether the member is a standby of the promise; case does not count. */
+    /** Whether the member is listed as a standby; case-insensitive. */
     public boolean isStandby(MemberName member) {
         return standbys.stream().anyMatch(standby -> sameName(standby, member));
     }

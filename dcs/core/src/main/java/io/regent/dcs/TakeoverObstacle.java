@@ -7,38 +7,38 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What keeps a member from taking over. Whoever asks whether a member may lead asks here: the table, a request for a switchover,
- * {@code regentctl} and its doctor. Most only want to know whether there is any; people are told which, with its numbers.
+ * A reason why a member cannot be promoted. The HA cycle, the check of a switchover request, {@code regentctl} and its
+ * doctor all use this one definition.
  */
 public sealed interface TakeoverObstacle {
 
     /**
-     * Its tags forbid it.
+     * A tag forbids promotion.
      *
-     * @param tag the one that does, with its value where that matters
-     * @param instead what an operator writes among the tags to let it lead
+     * @param tag that tag, with its value where that matters
+     * @param instead the tag setting that would allow promotion
      */
     record Tagged(String tag, String instead) implements TakeoverObstacle {}
 
-    /** It must not lead without its watchdog. */
+    /** The watchdog is required and not usable. */
     record WatchdogFailed() implements TakeoverObstacle {}
 
-    /** Its server does not run. */
+    /** PostgreSQL is not running. */
     record NotRunning(String state) implements TakeoverObstacle {}
 
-    /** Its server runs and does not get on by itself. */
+    /** PostgreSQL is running, but replication makes no progress. */
     record Stuck(String reason) implements TakeoverObstacle {}
 
-    /** It accepts writes already. */
+    /** The member is already a primary. */
     record Accepting() implements TakeoverObstacle {}
 
-    /** Its positions say nothing about the timeline that is wanted. */
+    /** The member is on an older timeline, so its LSN cannot be compared. */
     record OlderTimeline(Timeline its, Timeline wanted) implements TakeoverObstacle {}
 
     /**
-     * It would lose more than is allowed.
+     * The replication lag is too large.
      *
-     * @param bytes how far it is behind
+     * @param bytes the lag
      * @param limit {@code maximum_lag_on_failover}
      */
     record Lagging(long bytes, long limit) implements TakeoverObstacle {}
@@ -54,10 +54,10 @@ public sealed interface TakeoverObstacle {
         public static final long LIMIT = 16L << 20;
     }
 
-    /** The last record that the leader wrote is not there yet. */
+    /** The member has not received the leader's last WAL record. */
     record LacksEnd(Lsn holds, Lsn end) implements TakeoverObstacle {}
 
-    /** What a member that was asked says of itself: with this it must not lead, whatever it has of the log. */
+    /** The obstacle in a member's REST API response that applies regardless of its LSN. */
     static Optional<TakeoverObstacle> inAnswer(Tags tags, boolean watchdogFailed) {
         return tags.obstacle()
                 .<TakeoverObstacle>map(tagged -> tagged)
@@ -65,9 +65,9 @@ public sealed interface TakeoverObstacle {
     }
 
     /**
-     * What the record of a member in the store says, for those who cannot ask it.
+     * The obstacles that a member key shows, for callers that cannot query the member.
      *
-     * @param end of the leader's log
+     * @param end the leader's LSN
      * @param limit {@code maximum_lag_on_failover}
      */
     static Stream<TakeoverObstacle> inRecord(Member member, Lsn end, long limit) {
@@ -82,7 +82,7 @@ public sealed interface TakeoverObstacle {
                 .flatMap(Optional::stream);
     }
 
-    /** The position is further behind the reference than a failover may lose. */
+    /** Present if the LSN is more than {@code limit} bytes behind the reference. */
     static Optional<TakeoverObstacle> lag(Lsn position, Lsn reference, long limit) {
         long bytes = position.bytesBehind(reference);
         return bytes > limit ? Optional.of(new Lagging(bytes, limit)) : Optional.empty();
@@ -94,7 +94,7 @@ public sealed interface TakeoverObstacle {
         return bytes > ReplayLag.LIMIT ? Optional.of(new ReplayLag(bytes)) : Optional.empty();
     }
 
-    /** The log does not reach to the end. */
+    /** Present if the member's WAL stops short of {@code end}. */
     static Optional<TakeoverObstacle> missingEnd(Lsn holds, Lsn end) {
         return holds.compareTo(end) >= 0 ? Optional.empty() : Optional.of(new LacksEnd(holds, end));
     }

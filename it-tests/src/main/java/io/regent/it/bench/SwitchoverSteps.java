@@ -34,7 +34,7 @@ final class SwitchoverSteps {
         steps.until("sessions ended", server(former), "LOG:  shutting down");
         steps.until(
                 "shutdown checkpoint, last log to the candidate", server(candidate), "terminated by primary server");
-        steps.until("lease released", former.log(), "released the leader lock");
+        steps.until("lease released", former.log(), "released the leader lease");
         steps.until("lease taken, server told to promote", server(candidate), "received promote request");
         steps.until("promotion", server(candidate), "ready to accept connections");
         steps.step("client connected anew", gap.ended());

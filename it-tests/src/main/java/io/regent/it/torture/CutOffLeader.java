@@ -12,7 +12,7 @@ import java.util.List;
 final class CutOffLeader {
 
     /** Both members and the command line have these words. */
-    private static final String WORDS = "has confirmed nothing after";
+    private static final String WORDS = "has acknowledged no WAL after";
 
     private static final Duration TO_SAY = Duration.ofSeconds(20);
     /** In seconds; a shorter cut may be over before. */

@@ -83,7 +83,8 @@ class DcsOutageIT {
         WaitFor.until(
                 "the leader to say why it stays",
                 PATIENCE,
-                () -> leader.logText().contains("the DCS takes no writes, so that nobody could take over"));
+                () -> leader.logText()
+                        .contains("the DCS rejects writes, so no candidate could acquire the leader lease"));
 
         assertThat(leader.postmaster()).isEqualTo(postmaster);
         assertThat(leader.answersPrimary()).isTrue();

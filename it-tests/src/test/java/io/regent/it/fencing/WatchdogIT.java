@@ -77,7 +77,10 @@ class WatchdogIT {
                     Long.parseLong(Sql.query(session, "SELECT pg_backend_pid()").getFirst()));
             backend.send(Pid.Signal.STOP);
             leader.sendAgent(Pid.Signal.TERM);
-            WaitFor.until("the stop", PATIENCE, () -> leader.logText().contains("PostgreSQL is being stopped"));
+            WaitFor.until(
+                    "the stop",
+                    PATIENCE,
+                    () -> leader.logText().contains("shutting down, waiting for PostgreSQL to stop"));
             int stopping = watchdogPipe.text().length();
 
             WaitFor.until("more feedings", PATIENCE, () -> watchdogPipe.text().startsWith("111", stopping));

@@ -67,7 +67,7 @@ final class Explanations {
             var told = InProcessRegentctl.run(processCluster, "explain", first.name(), third.name(), "--since", "1h");
             return told.code() == 0
                     && told.output().contains("manual failover: demoting myself")
-                    && told.output().contains(second.name() + " unknown: did not answer")
+                    && told.output().contains(second.name() + " unknown: unreachable")
                     && told.output()
                             .lines()
                             .anyMatch(line -> line.contains(third.name() + "  promoted self to leader"));

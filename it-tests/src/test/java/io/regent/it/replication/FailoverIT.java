@@ -92,7 +92,7 @@ class FailoverIT {
                 () -> promotedInVain(replicas).isPresent());
         Node stuck = promotedInVain(replicas).orElseThrow();
         Node other = replicas.stream().filter(node -> node != stuck).findFirst().orElseThrow();
-        assertThat(processCluster.ctl("list").orFail()).contains(stuck.name() + ": the promotion does not end");
+        assertThat(processCluster.ctl("list").orFail()).contains(stuck.name() + ": the promotion has not finished");
         Files.delete(other.dataDirectory().resolve("held_up"));
 
         processCluster.awaitLeader(other);
@@ -104,7 +104,7 @@ class FailoverIT {
     private static Optional<Node> promotedInVain(List<Node> replicas) throws IOException {
         for (Node node : replicas) {
             var problem = Rest.get(node.url("/patroni")).json().path("problem").asText();
-            if (problem.startsWith("the promotion does not end")) {
+            if (problem.startsWith("the promotion has not finished")) {
                 return Optional.of(node);
             }
         }

@@ -39,7 +39,7 @@ class RejoinIT {
                 "it to run and nobody to be sent to it",
                 PATIENCE,
                 () -> former.status("/health") == 200 && former.status("/replica") == 503);
-        assertStuck(processCluster, former, "its data diverged: ");
+        assertStuck(processCluster, former, "its WAL diverged: ");
 
         processCluster.configure("{\"postgresql\":{\"remove_data_directory_on_diverged_timelines\":true}}");
         processCluster.awaitSettled();

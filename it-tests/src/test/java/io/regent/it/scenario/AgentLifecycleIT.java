@@ -70,7 +70,7 @@ class AgentLifecycleIT {
         assertThat(leader.postmaster()).isEmpty();
         assertThat(leader.logText(before))
                 .as("nobody waits for the lease to end")
-                .contains("released the leader lock");
+                .contains("released the leader lease");
     }
 
     @Test

@@ -159,7 +159,7 @@ class ConsoleBrowserTest {
                         "not promoted yet",
                         List.of(
                                 "not eligible for promotion while another member is still a primary",
-                                "pg-3 refused: a primary is still alive",
+                                "pg-3 refused: not eligible for promotion while another member is still a primary",
                                 "pg-1 fit: holds 5/2E32ECF8 on timeline 3")));
         tell(
                 "pg-1",

@@ -35,7 +35,8 @@ class SlotAlarmTest extends PerformerUnderTest {
 
         assertThat(log.texts())
                 .hasSize(2)
-                .containsOnly("Replication slot theirs is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
+                .containsOnly(
+                        "Replication slot theirs is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
     }
 
     @Test

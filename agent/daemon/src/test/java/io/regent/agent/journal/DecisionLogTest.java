@@ -68,7 +68,9 @@ class DecisionLogTest {
     void an_operator_is_warned_when_nothing_was_done_about_a_request() {
         append(new Action.ClearFailover(), Rule.REQUEST_STALE);
 
-        assertLine(Level.WARN, "cleaning up the failover key, its scheduled time was missed. Request the switchover again");
+        assertLine(
+                Level.WARN,
+                "cleaning up the failover key, its scheduled time was missed. Request the switchover again");
     }
 
     @Test

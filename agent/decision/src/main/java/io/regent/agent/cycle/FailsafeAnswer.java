@@ -4,20 +4,20 @@ import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What one member answered to a leader that wants to go on without the store. */
+/** One member's response to the failsafe check ({@code POST /failsafe}). */
 public sealed interface FailsafeAnswer {
 
     /**
-     * Yes.
+     * The member accepts the caller as the primary.
      *
-     * @param holds for how long the member will not lead, counted from when the request reached it
-     * @param position how far its log goes, if it said so
+     * @param holds how long it stays out of the leader race, counted from when it received the request
+     * @param position its LSN, if reported
      */
     record Accepted(Duration holds, Optional<Lsn> position) implements FailsafeAnswer {}
 
-    /** No. */
+    /** The member rejects the caller as the primary. */
     record Refused(String words) implements FailsafeAnswer {}
 
-    /** No complete answer came in time; whether the member has promised anything is not known. */
+    /** No complete response arrived in time. The member may or may not have accepted. */
     record Silent(String cause) implements FailsafeAnswer {}
 }

@@ -11,32 +11,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One round of asking the members, bound to the lease, or the consent, that it extends: it takes half of the time that
- * is left until the fence acts, so that the other half is there for a demotion, and an answer that comes after that counts for
- * nothing.
+ * One failsafe check of all members. It may use half of the time left until PostgreSQL is fenced; the other half is
+ * reserved for a demotion. Later responses are ignored.
  *
- * @param sent when it began; the consent is counted from here
- * @param fencedAt when the fence acts unless the round is a success
- * @param ttl in force here; a member that holds for less shortens the consent
+ * @param sent when the check began; a success extends the leadership from this time
+ * @param fencedAt when PostgreSQL is fenced unless the check succeeds
+ * @param ttl this member's ttl; a member that reports a shorter one shortens the extension
  */
 public record FailsafeRound(long sent, Deadline fencedAt, Duration ttl) {
 
     /**
-     * A round that begins now; empty when no time is left for one.
+     * Starts a check; empty if the fencing deadline has passed.
      *
-     * @param until until when this node leads, as last confirmed
+     * @param until when the leader lease, or its last failsafe extension, expires
      */
     public static Optional<FailsafeRound> begin(Optional<Deadline> until, Settings settings, long now) {
         return until.map(end -> new FailsafeRound(now, end.minus(settings.fenceMargin()), settings.ttl()))
                 .filter(round -> !round.fencedAt.passedAt(now));
     }
 
-    /** How long the answers may take, repetitions included. */
+    /** The timeout for the responses, including retries. */
     public Duration patience() {
         return fencedAt.leftAt(sent).dividedBy(2);
     }
 
-    /** What came of the round: a yes of all that were asked, and in time, or the reasons why not. */
+    /** Evaluates the responses. The check succeeds only if every member accepted in time. */
     public FailsafeVotes close(Map<MemberName, FailsafeAnswer> answers, long now) {
         var reasons = new TreeMap<MemberName, String>();
         var positions = new TreeMap<MemberName, Lsn>();

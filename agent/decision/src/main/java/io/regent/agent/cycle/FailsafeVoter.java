@@ -15,26 +15,27 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * This member's voice in the failsafe mode: either it promises a leader not to lead for {@code ttl}, or it asks for the lease
- * itself, never both. Both go through here, under one lock that is held for no more than a few comparisons.
+ * Answers failsafe checks. A member that accepts a primary gives it a <em>failsafe promise</em>: it will not acquire
+ * the leader lease for {@code ttl}. Accepting and acquiring must exclude each other, so both go through this class,
+ * under one briefly held lock.
  *
- * <p>The loop's thread races and settles; requests of leaders come in on any thread.
+ * <p>The HA loop calls {@link #race} and {@link #settle}; any thread may call {@link #answer}.
  */
 public final class FailsafeVoter {
 
-    /** What a leader is told. */
+    /** The response to a failsafe check. */
     public sealed interface Vote {
 
-        /** Yes, and this member will not lead for so long. */
+        /** This member accepts the primary, and stays out of the leader race for the given time. */
         record Accepted(Duration holds) implements Vote {}
 
-        /** The mode is off here. */
+        /** Failsafe mode is off on this member. */
         record Off() implements Vote {}
 
         /** This member is a primary, or may become one. */
         record Leading() implements Vote {}
 
-        /** No, for another reason. */
+        /** The check is rejected for another reason. */
         record Refused(String why) implements Vote {}
     }
 
@@ -50,7 +51,10 @@ public final class FailsafeVoter {
     private Optional<MemberName> leaderSeen = Optional.empty();
     private long leaderSeenAt;
 
-    /** A read that is older may be from before a promotion that this member has missed. A real rival refuses by itself. */
+    /**
+     * How long {@link #leaderSeen} is trusted: an older read may predate a promotion. This is safe because a real
+     * second leader rejects the check itself.
+     */
     private Duration loopWait = Duration.ZERO;
 
     private Optional<FailsafeNotice> notice = Optional.empty();
@@ -61,7 +65,7 @@ public final class FailsafeVoter {
         this.me = me;
     }
 
-    /** Answers a leader, and remembers it when the answer is yes. */
+    /** Answers a failsafe check, and records the promise if it accepts. */
     public synchronized Vote answer(FailsafeLeader leader) {
         long now = clock.nanos();
         if (!settled) {
@@ -84,17 +88,17 @@ public final class FailsafeVoter {
         return new Vote.Accepted(promised);
     }
 
-    /** The promise that binds this member now. */
+    /** The failsafe promise in effect, if any. */
     public synchronized Optional<FailsafeNotice> notice() {
         notice = notice.filter(given -> given.isActiveAt(clock.nanos()));
         return notice;
     }
 
     /**
-     * The store was read. A leader that has given the lease away itself holds nobody to a promise that was made before: its server has written
-     * its last record.
+     * Records a successful DCS read. If it shows that a leader released its lease after a clean shutdown, an earlier
+     * failsafe promise to that leader ends, because its server can no longer commit.
      *
-     * @param asked when the reading began, in nanoseconds of the clock
+     * @param asked when the read began, in nanoseconds of the monotonic clock
      */
     public synchronized void saw(Cluster cluster, Duration ttl, long asked) {
         leaderSeen = cluster.leader();
@@ -107,22 +111,26 @@ public final class FailsafeVoter {
                 || released.filter(given.leader().name()::equals).isEmpty());
     }
 
-    /** The store did not answer: what it showed before may not be so any more. */
+    /** Records a failed DCS read: the leader seen earlier may be out of date. */
     public synchronized void sawNothing() {
         leaderSeen = Optional.empty();
     }
 
     /**
-     * Before the lease is asked for. From then on no leader gets a yes, until {@link #raced} says what came of it.
+     * Call before acquiring the leader lease. If that is allowed, failsafe checks are rejected until {@link #raced}
+     * reports the result.
      *
-     * @return whether the lease may be asked for; not while a promise binds
+     * @return false while a failsafe promise forbids acquiring the lease
      */
     public synchronized boolean race() {
         racing = notice().isEmpty();
         return racing;
     }
 
-    /** After the lease was asked for; a request that was not answered may have been granted, or may still be. */
+    /**
+     * Records the result of acquiring the lease. A request that timed out may still be granted, so it counts as holding
+     * the lease for {@code ttl}.
+     */
     public synchronized void raced(Lease answer, Duration ttl) {
         racing = false;
         claimedUntil = switch (answer) {
@@ -132,13 +140,13 @@ public final class FailsafeVoter {
         };
     }
 
-    /** At the end of each cycle: what this member is by now, and how long its promises last. */
+    /** Updates the role, the lease and the settings at the end of each HA cycle. */
     public synchronized void settle(View view) {
         settled = true;
         loopWait = view.settings().loopWait();
         holds = Optional.of(view.settings().ttl()).filter(ttl -> view.settings().failsafe());
         if (releasing) {
-            // the view is from before the release
+            // The view predates the release, and still shows the lease as held.
             releasing = false;
             return;
         }
@@ -151,8 +159,9 @@ public final class FailsafeVoter {
     }
 
     /**
-     * Before the lease is released; the server cannot commit any more. This member may consent to its successor at once: it leads again only after
-     * {@link #saw} or {@link #race}, and a promise given until then is kept.
+     * Call before releasing the lease, when PostgreSQL can no longer commit. This member may accept its successor's
+     * failsafe check at once: it can become the leader again only after {@link #saw} or {@link #race}, and honors any
+     * promise given before.
      */
     public synchronized void releases() {
         releasing = true;
@@ -162,9 +171,9 @@ public final class FailsafeVoter {
     }
 
     /**
-     * This agent ends: no leader gets a yes from now on.
+     * Rejects all further failsafe checks, because the agent is shutting down.
      *
-     * @return whether no promise binds this member any more
+     * @return true if no failsafe promise is in effect
      */
     public synchronized boolean retire() {
         settled = false;

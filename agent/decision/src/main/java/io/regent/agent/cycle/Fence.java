@@ -3,14 +3,14 @@ package io.regent.agent.cycle;
 import io.regent.dcs.Deadline;
 
 /**
- * The second line of fencing: ends every process of the server when the point comes and nobody has moved it, even if the loop
- * hangs. Any thread may call it; calls do not block.
+ * The second line of fencing: kills all PostgreSQL processes at a deadline, even if the HA loop hangs. Thread-safe and
+ * non-blocking.
  */
 public interface Fence {
 
-    /** The server may accept writes until then, and not a moment longer. */
+    /** Sets or moves the deadline after which PostgreSQL must not accept writes. */
     void arm(Deadline until);
 
-    /** The server cannot accept writes, or an operator has taken over; there is nothing to fence. */
+    /** Cancels the deadline, because PostgreSQL cannot accept writes or the cluster is paused. */
     void disarm();
 }

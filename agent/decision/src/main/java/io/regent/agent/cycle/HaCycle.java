@@ -25,7 +25,7 @@ public final class HaCycle {
     private Memory memory;
 
     /**
-     * @param memory what the agent begins with
+     * @param memory the state before the first HA cycle
      */
     public HaCycle(Observer observer, ImmediateEffects effects, Performer performer, Journal journal, Memory memory) {
         this.observer = observer;
@@ -55,7 +55,10 @@ public final class HaCycle {
         return decideAndPerform(FailsafeNotice.kept(view));
     }
 
-    /** A question whose answer settles nothing ends the cycle as well: no server stays a primary for lack of a decision. */
+    /**
+     * Decides repeatedly until the result is a command. If a question leaves the view unchanged, or the step limit is
+     * reached, {@link #unsettled} ends the cycle, so that indecision never keeps a primary running without a lease.
+     */
     private Decision decideAndPerform(View observed) {
         View view = observed;
         for (int step = 0; step < MAX_STEPS; step++) {
@@ -72,7 +75,10 @@ public final class HaCycle {
         return unsettled(view);
     }
 
-    /** A leader whose lease is confirmed goes on until the next turn; for everybody else the store counts as silent. */
+    /**
+     * Ends a cycle that reached no decision. A primary with a confirmed lease continues; any other member acts as if
+     * the DCS were unreachable and the failsafe check had failed.
+     */
     private Decision unsettled(View view) {
         if (view.lease() instanceof Lease.Mine && view.isPrimary()) {
             Decision decision = new Decision(new Action.Wait(), Rule.LEAD);

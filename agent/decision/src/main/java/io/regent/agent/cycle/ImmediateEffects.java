@@ -5,7 +5,10 @@ import io.regent.agent.view.View;
 /** What follows from an observation without a decision. {@link HaCycle#run} says when and why. */
 public interface ImmediateEffects {
 
-    /** Puts the dynamic configuration into force, informs the failsafe voter, and ends the belief in a leader lease that the DCS does not show. */
+    /**
+     * Applies the dynamic configuration, informs the failsafe voter, and forgets a leader lease that the DCS no longer
+     * shows.
+     */
     void adopt(Observer.DcsReading reading);
 
     /** Disarms the fence in pause, and when the view proves that PostgreSQL cannot accept writes. */

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Asks for the lease, and knows until when it is ours. The end is counted from before the request was sent, with the time
- * that the store granted, so that it is never later than the store's own.
+ * Acquires, renews and releases the leader lease, and tracks its expiry. The granted ttl is counted from before the
+ * request was sent, so the local expiry is never later than the one in the DCS.
  *
- * <p>Only the loop's thread asks; any thread may read {@link #until()}.
+ * <p>Only the HA loop sends requests; any thread may read {@link #until()}.
  */
 public final class LeaseHolder {
 
@@ -35,11 +35,12 @@ public final class LeaseHolder {
     }
 
     /**
-     * Extends the lease that the store says is ours. A lease whose end has come is lost, and the store is not asked: it may
-     * not count the time in which the machine was suspended, and would put a key back that another has had since.
+     * Renews the lease. A lease that has expired locally is lost without asking the DCS, which may not count time in
+     * which the host was suspended, and could recreate a key that another member has held since.
      *
-     * <p>In failsafe mode the key has usually outlived its ttl when the DCS returns, and may expire between the read and this renewal. That ends
-     * the members' consent no more than reading an expired key does: the lease is unconfirmed, and the next read tells who holds it.
+     * <p>In failsafe mode the key has usually outlived its ttl when the DCS returns, and may expire between the read
+     * and this renewal. That does not end the failsafe extension: the lease is reported as unconfirmed, and the next
+     * read shows who holds it.
      */
     public Lease renew(Duration ttl) {
         long sent = clock.nanos();
@@ -60,14 +61,14 @@ public final class LeaseHolder {
         return consent.filter(end -> !end.passedAt(clock.nanos())).isPresent();
     }
 
-    /** A shorter ttl holds for us from the moment at which the store may have got it, whether it answers or not. */
+    /** Applies a reduced ttl before the request is sent, because the DCS may apply it even if the response is lost. */
     private void shorten(Deadline end) {
         until = until.map(known -> known.compareTo(end) <= 0 ? known : end);
     }
 
     /**
-     * Takes the lease if nobody holds it. An answer that took long tells what was so a while ago, and somebody may have deleted the key
-     * since; it has to be confirmed before anybody is promoted on it.
+     * Acquires the lease if it is vacant. After a slow response the key may already have been deleted, so the lease is
+     * renewed before a promotion relies on it.
      */
     public Lease acquire(Duration ttl) {
         long sent = clock.nanos();
@@ -76,31 +77,34 @@ public final class LeaseHolder {
         return stale && answer instanceof Lease.Mine ? renew(ttl) : answer;
     }
 
-    /** Gives the lease up. From now on it does not count as ours, whatever the store answers. */
+    /** Releases the lease. It no longer counts as held, even if the request fails. */
     public WriteAnswer release() {
         forget();
         return store.release(me);
     }
 
-    /** A reading of the store shows that the lease is another's; then nobody's consent counts either. */
+    /** Forgets the lease and any failsafe extension, for example when the DCS shows another leader. */
     public void forget() {
         until = Optional.empty();
         consent = Optional.empty();
     }
 
-    /** A reading of the store shows that nobody holds the lease; those who consented will not take it before their time. */
+    /**
+     * Records that the DCS shows no leader. A failsafe extension stays valid, because the other members stay out of the
+     * leader race until it expires.
+     */
     public void vacant() {
         until = Optional.empty();
     }
 
-    /** All members consented that this one leads until then, without the store. */
+    /** Records a successful failsafe check, which extends the leadership until {@code end}. */
     public void consented(Deadline end) {
         consent = Optional.of(end);
     }
 
     /**
-     * The end of the lease as last confirmed, or of the members' consent when that is later; empty when this member does not lead.
-     * The point may have passed.
+     * The expiry of the lease or of its failsafe extension, whichever is later; it may be in the past. Empty if this
+     * member is not the leader.
      */
     public Optional<Deadline> until() {
         return Stream.of(until, consent).flatMap(Optional::stream).max(Comparator.naturalOrder());
@@ -117,7 +121,7 @@ public final class LeaseHolder {
         };
     }
 
-    /** An answer that comes after the end it promises proves nothing any more. */
+    /** A grant that arrives after its own expiry is treated as a timeout. */
     private Lease granted(Deadline end) {
         if (end.passedAt(clock.nanos())) {
             return new Lease.Unanswered("the DCS answered after the leader lease had expired");

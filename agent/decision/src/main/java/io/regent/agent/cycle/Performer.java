@@ -5,15 +5,15 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.turn.EndOfTurnTasks;
 import io.regent.agent.view.View;
 
-/** Carries out what was decided. Never throws for what the world does. */
+/** Executes decisions. Failures of the DCS, PostgreSQL or peers are results, never exceptions. */
 public interface Performer {
 
-    /** Asks the question and puts its answer into the view. A question about the store may come back as silence. */
+    /** Executes the question and returns the view with its result, which may be that the DCS is unreachable. */
     View ask(Action.Question question, View view);
 
     /** Carries out the command, or begins it in the background. */
     void carryOut(Action.Command command, View view);
 
-    /** The end of the cycle: publishes this member's record and fulfils the duties. */
+    /** Ends the HA cycle: updates the member key and runs the end-of-cycle tasks. */
     void finish(View view, Decision decision, EndOfTurnTasks endOfTurnTasks);
 }

@@ -9,17 +9,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a leader knows of the store when its server has written its last record, and nobody can write until it has let go. It need not ask again
- * what it learned a moment ago: while its lease lasts nobody else leads, and the release itself fails if the lease is not its own any more.
+ * The previous DCS read, reused by a leader whose server has just written its shutdown checkpoint. Skipping a read
+ * shortens the write outage of a switchover. It is safe because there is no other leader while the lease lasts, and the
+ * release is conditional on still holding it.
  */
 public record ReleaseView(DcsView.Seen dcs, Lease.Mine lease) {
 
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     /**
-     * Empty while the server does anything else, and when the lease was not confirmed within the last second.
+     * Empty unless the shutdown checkpoint is written and the lease was confirmed within the last second.
      *
-     * @param ttl with which it was confirmed
+     * @param ttl the ttl of that confirmation
      * @param now in nanoseconds of the monotonic clock
      */
     public static Optional<ReleaseView> of(BackgroundWork work, Memory memory, Duration ttl, long now) {

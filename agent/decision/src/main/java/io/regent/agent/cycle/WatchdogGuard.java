@@ -19,14 +19,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The third line of fencing: when the watchdog is fed, and when it may rest. It is fed
- * by whoever has just had the lease confirmed, and by nothing else.
+ * The third line of fencing: decides when the watchdog gets a keepalive and when it is disabled. Only a confirmation of
+ * the leadership postpones the reset.
  *
- * <p>The loop's thread calls; {@link #state()} and {@link #serverIsDown()} may be called by any thread.
+ * <p>Called by the HA loop; any thread may call {@link #state()} and {@link #serverIsDown()}.
  */
 public final class WatchdogGuard {
 
-    /** A device counts whole seconds. */
+    /** The resolution of a watchdog timeout. */
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Watchdog device;
@@ -35,14 +35,17 @@ public final class WatchdogGuard {
     private final MonotonicClock clock;
     private volatile Optional<Refusal> refusal = Optional.empty();
     private Deadline firesAt = new Deadline(Long.MIN_VALUE / 2);
-    /** Where no device ever ran, nobody need look for orphans, which takes time in the middle of a hand-over. */
+    /**
+     * Whether the watchdog was ever active. If not, the search for orphaned backends is skipped, because it would delay
+     * a switchover.
+     */
     private volatile boolean hasRun;
 
     private record Refusal(WatchdogPlan plan, WatchdogState state, Deadline until) {}
 
     /**
-     * @param plan with the settings of the moment
-     * @param orphansLive whether backends live whose postmaster is gone: they might still commit
+     * @param plan supplies the current watchdog settings
+     * @param orphansLive whether any backends have outlived their postmaster; they might still commit
      */
     public WatchdogGuard(
             Watchdog device, Supplier<WatchdogPlan> plan, BooleanSupplier orphansLive, MonotonicClock clock) {
@@ -52,7 +55,10 @@ public final class WatchdogGuard {
         this.clock = clock;
     }
 
-    /** What can be expected of it. A device that refused is believed for as long as a lease lives. */
+    /**
+     * The state of the watchdog. A failed activation is reported for {@code ttl}, or until the settings change, even if
+     * the device appears ready.
+     */
     public WatchdogState state() {
         WatchdogPlan wanted = plan.get();
         WatchdogState state = device.state(wanted);
@@ -62,7 +68,7 @@ public final class WatchdogGuard {
                 .orElse(state);
     }
 
-    /** Starts it for the leader, or for the first member of a new cluster, which has no lease yet. */
+    /** Activates the watchdog for the leader, or for a bootstrapping member, which has no lease yet. */
     public WatchdogState arm(View view) {
         WatchdogPlan wanted = plan.get();
         Duration ttl = view.settings().ttl();
@@ -75,12 +81,15 @@ public final class WatchdogGuard {
         return state;
     }
 
-    /** The lease is confirmed until then, in this very moment: feeds the watchdog if it runs. */
+    /** Sends a keepalive to an active watchdog. Call immediately after the leadership was confirmed. */
     public void confirmed(Deadline until) {
         fed(device.keepAlive(plan.get(), until.leftAt(clock.nanos())));
     }
 
-    /** Nothing is confirmed, but the lease may end earlier than was thought: so does the patience of the watchdog. */
+    /**
+     * Shortens the watchdog timeout when the lease may expire earlier than before, as after an unanswered renewal with
+     * a lower ttl.
+     */
     public void shortened(Deadline until) {
         WatchdogPlan wanted = plan.get();
         Deadline latest = until.minus(wanted.timing().margin());
@@ -89,14 +98,17 @@ public final class WatchdogGuard {
         }
     }
 
-    /** The server was stopped, or cannot commit any more. Orphans keep the watchdog awake. */
+    /** Disables the watchdog once PostgreSQL is stopped or cannot commit, unless orphaned backends remain. */
     public void serverIsDown() {
         if (hasRun && !orphansLive.getAsBoolean()) {
             device.disarm();
         }
     }
 
-    /** The end of a cycle: lets the watchdog rest in pause, and when there is no server that accepts writes, or will. */
+    /**
+     * At the end of an HA cycle, disables the watchdog if the cluster is paused, or if PostgreSQL neither is nor is
+     * becoming a primary.
+     */
     public void settle(View view, Decision decision) {
         boolean off = view.watchdog() instanceof WatchdogState.Off;
         boolean unclaimed = view.memory().server().bootstrapping() && !(view.lease() instanceof Lease.Mine);

@@ -1,4 +1,4 @@
-/** The loop around the decision: observe, decide, perform; and the ports to the world. */
+/** The HA cycle (observe, decide, perform), its I/O interfaces, and the state of lease, failsafe mode and watchdog. */
 @NullMarked
 package io.regent.agent.cycle;
 

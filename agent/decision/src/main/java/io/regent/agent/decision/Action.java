@@ -20,18 +20,18 @@ import java.util.TreeSet;
 /** What a decision asks for: a question, whose answer goes into the next view, or a command, which ends the cycle. */
 public sealed interface Action {
 
-    /** Its answer becomes part of the view, and the table is asked again. */
+    /** An action whose result is added to the view; the decision is then made again in the same HA cycle. */
     sealed interface Question extends Action {}
 
     /** Ends the cycle. Long work goes to the background slot. */
     sealed interface Command extends Action {}
 
-    /** Extends the lease that the store says is ours. */
+    /** Renews the leader lease, which the DCS shows as held by this member. */
     record RenewLease() implements Question {}
 
     /**
-     * Takes the vacant lease. Once it is granted the cluster is read again, because what the decision was made on may be as old as
-     * the agent's last pause; from then on nobody else can lead.
+     * Acquires the vacant leader lease. The DCS is read again once it is granted, because the agent may have stalled
+     * since the last read. From then on no other member can become the leader.
      */
     record AcquireLease() implements Question {}
 
@@ -39,9 +39,10 @@ public sealed interface Action {
     record AskPeers(SortedSet<MemberName> members) implements Question {}
 
     /**
-     * Asks the members, all in parallel, whether this one may lead on without the store; with nobody to ask it may.
+     * Runs the failsafe check ({@code POST /failsafe}) on all members in parallel. It succeeds if there are no other
+     * members.
      *
-     * @param voters where each of them is asked
+     * @param voters the REST API URL of each member
      */
     record AskFailsafe(SortedMap<MemberName, String> voters) implements Question {
 
@@ -50,87 +51,84 @@ public sealed interface Action {
         }
     }
 
-    /** Compares the local history with the one of the origin, over the replication protocol. */
-    record ExamineDivergence(DataSource historian) implements Question {}
+    /** Compares the local timeline history with that of the given server, over the replication protocol. */
+    record ExamineDivergence(DataSource historySource) implements Question {}
 
     /** Creates the initialize key; exactly one member of all wins. */
     record ClaimBootstrap() implements Question {}
 
-    /** Writes the cluster's identity into the store. */
+    /** Writes the system identifier to the initialize key. */
     record WriteInitialize(SystemIdentifier system) implements Question {}
 
-    /** Writes the cluster-wide settings that this member knows into the store, which has none. */
+    /** Writes this member's copy of the dynamic configuration to the DCS, which has none. */
     record WriteConfig() implements Question {}
 
-    /** Removes the failover request that was seen, if it is still that one. */
+    /** Deletes the failover key, unless it has changed since it was read. */
     record ClearFailover() implements Question {}
 
-    /** Leaves the failover request without its leader, which has stepped down. */
+    /** Removes the demoted leader from the failover key, and keeps the candidate. */
     record ReduceFailoverToCandidate() implements Question {}
 
     /**
-     * Writes who takes over from this leader, and where its log has ended, in place of the failover request that was seen, if it is still that
-     * one. Whoever is named there need not ask the others. Without an end of the log it is a request like any other.
+     * Writes the successor and this leader's final LSN to the failover key, unless the key has changed since it was
+     * read. The successor may then skip querying its peers. Without an LSN this is an ordinary switchover request.
      */
     record NameSuccessor(FailoverRequest successor) implements Question {}
 
-    /** Writes something as the store has it already, to find out whether it takes writes. */
+    /** Rewrites an unchanged value, to check that the DCS accepts writes. */
     record TryWrite() implements Question {}
 
-    /** Says in this member's record that its data are about to be replaced, and reads the cluster after that. */
+    /** Announces in the member key that this member is about to reinitialize itself, then reads the DCS again. */
     record AnnounceReplacement() implements Question {}
 
     /** Starts the hardware watchdog, before the server accepts writes under the lease. */
     record ArmWatchdog() implements Question {}
 
     /**
-     * Makes commits wait for other standbys. The answer is what the server then says it uses.
+     * Sets {@code synchronous_standby_names}. The result is the value that PostgreSQL then reports.
      *
-     * @param names empty to give the parameter back to the user
+     * @param names empty to restore the user's own setting
      */
     record SetSyncNames(Optional<SyncNames> names) implements Question {}
 
     /**
-     * Writes the promise about synchronous commits, if it is still the one that was seen.
+     * Writes the sync key, unless it has changed since it was read.
      *
-     * @param promise empty to promise nothing any more
+     * @param syncState the new sync state; empty to clear the key
      */
-    record WriteSync(Optional<SyncState> promise) implements Question {}
+    record WriteSync(Optional<SyncState> syncState) implements Question {}
 
-    /** Nothing; the next turn comes by itself. */
+    /** Does nothing until the next HA cycle. */
     record Wait() implements Command {}
 
-    /** Nothing; the next turn comes within this time at the latest. */
+    /** Does nothing, and runs the next HA cycle within this time. */
     record LookAgain(Duration within) implements Command {}
 
-    /**
-     * Nothing, because another member is taking over, and needs the processors and the store more than this one needs to know: what changes in
-     * the store meanwhile is looked at after this time.
-     */
+    /** Ignores DCS changes for at most this time, to leave CPU and DCS capacity to a member that is being promoted. */
     record StandBack(Duration atMost) implements Command {}
 
     /** Initialises a new cluster. */
     record Bootstrap() implements Command {}
 
     /**
-     * Stops and puts aside what a failed bootstrap left, gives the right to initialise back if this member still has it, and
-     * ends the agent.
+     * Stops PostgreSQL, moves the data directory of a failed bootstrap aside, deletes the initialize key if this member
+     * still owns it, and exits.
      */
     record AbandonBootstrap(String reason) implements Command {}
 
-    /** Copies the data directory of the origin, after removing a local one if there is any. */
+    /** Clones the source, after removing any local data directory. */
     record Clone(DataSource source) implements Command {}
 
     /** Gets data by a method that needs no other server, because nobody leads. */
     record CloneWithoutLeader() implements Command {}
 
-    /** Starts the crashed primary where it is. */
+    /** Starts the stopped primary without a promotion. */
     record StartPrimary() implements Command {}
 
-    /** Starts the server read-only, streaming from the origin if there is one. */
+    /** Starts PostgreSQL as a standby, streaming from the upstream if there is one. */
     record StartStandby(Optional<DataSource> upstream) implements Command {}
 
-    /** Points a running standby to another origin, or to nobody but the archive. */
+    /** Changes the upstream of a running standby. Without one, it only restores WAL from the archive. */
     record Follow(Optional<DataSource> upstream) implements Command {}
 
     /** Makes the running standby a primary. */
@@ -139,7 +137,7 @@ public sealed interface Action {
     /** Makes sure that the server accepts no more writes. Ends other background work first. */
     record Demote(Demotion kind) implements Command {}
 
-    /** Ends the background work that has not taken its last step. */
+    /** Cancels the background task, unless it has passed its point of no return. */
     record CancelWork() implements Command {}
 
     /** Copies logical slots of the leader to this standby, which is stopped and started again for it. */
@@ -150,7 +148,7 @@ public sealed interface Action {
         }
     }
 
-    /** Brings a diverged data directory onto the origin's history with pg_rewind, stopping the server first. */
+    /** Stops PostgreSQL and runs pg_rewind against the source. */
     record Rewind(DataSource source) implements Command {}
 
     /** Recovers a crashed former primary in single-user mode. */
@@ -162,22 +160,24 @@ public sealed interface Action {
     /** Restarts the running standby, with the same upstream, although no operator has asked for it. */
     record RestartStandby() implements Command {}
 
-    /** Ends the sessions that a server waits for which was told to stop; it is started again when it has stopped. */
+    /**
+     * Terminates the sessions that hold up a shutdown requested from outside. PostgreSQL is started again afterwards.
+     */
     record FinishStop() implements Command {}
 
     /** Tells the operator why the request is not carried out. */
     record RefuseRequest(String reason) implements Command {}
 
     /**
-     * Gives the lease up.
+     * Releases the leader lease.
      *
-     * @param endOfLog the shutdown checkpoint, published as the leader's last position; empty when the server did not end
-     *     as a primary
-     * @param rest how long the successor is left alone: that the server here has stopped can wait for so long
+     * @param endOfLog the LSN of the shutdown checkpoint, published as the leader's last LSN; empty unless PostgreSQL
+     *     shut down as a primary
+     * @param rest how long this agent then stays idle, so that it does not slow down the successor's promotion
      */
     record ReleaseLease(Optional<Lsn> endOfLog, Duration rest) implements Command {
 
-        /** Nobody is known who would take over. */
+        /** Releases the lease without a known successor. */
         public ReleaseLease(Optional<Lsn> endOfLog) {
             this(endOfLog, Duration.ZERO);
         }

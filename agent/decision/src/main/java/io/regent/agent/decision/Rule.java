@@ -1,10 +1,10 @@
 package io.regent.agent.decision;
 
 /**
- * The rows of the decision table: the id of the row in the acceptance list, and the sentence that ends a cycle in the log.
+ * The rows of the decision table, each with its id in the acceptance list and its log message.
  *
- * <p>{@code {me}} and {@code {leader}} stand for the names; {@code Sentence} puts them in. Sentences that operators' alert
- * rules match on are interface facts.
+ * <p>{@code Sentence} fills in placeholders such as {@code {me}} and {@code {leader}}. Messages that Patroni also logs
+ * must not change, because alert rules match on them.
  */
 public enum Rule {
     // Shutdown of the agent (T15)
@@ -15,7 +15,7 @@ public enum Rule {
     ABANDON_AT_STOP("D-222", "shutting down, aborting the bootstrap"),
     STOPPED("D-222", "shut down"),
 
-    // The store is silent (T1)
+    // The DCS is unreachable (T1)
     BOOTSTRAP_WITHOUT_DCS("D-044", "DCS is not accessible, the bootstrap continues when the DCS is back"),
     DCS_SILENT_PAUSED("D-010", "PAUSE: DCS is not accessible"),
     DCS_SILENT_DEMOTING("D-012", "DCS is not accessible, demotion in progress"),
@@ -29,7 +29,7 @@ public enum Rule {
             "demoting self because DCS is not accessible and I was a leader, and the failsafe check failed{refusals}"),
     DCS_SILENT_STANDBY("D-013", "DCS is not accessible, I am ({me}), a secondary"),
 
-    // The server is not well
+    // PostgreSQL or its disk is unhealthy
     DISK_STALLED("LES-046", "giving up the leader lease for a failover: writes to my disk hang"),
     SERVER_HUNG("LES-047", "demoting self for a failover: PostgreSQL hangs and accepts no connections"),
     HUNG_BEFORE_PROMOTION(
@@ -37,7 +37,9 @@ public enum Rule {
             "killing PostgreSQL and releasing the leader lease: the postmaster hangs, so it cannot be promoted"),
     RESTART_HUNG_STANDBY(
             "LES-047", "killing PostgreSQL to restart it: the postmaster hangs, and the cluster has no leader"),
-    FINISH_STOP("LES-047", "PostgreSQL received a shutdown request from outside Regent: terminating its sessions to restart it"),
+    FINISH_STOP(
+            "LES-047",
+            "PostgreSQL received a shutdown request from outside Regent: terminating its sessions to restart it"),
 
     // The lease comes first
     YIELD_UNSTABLE_DCS(
@@ -57,11 +59,13 @@ public enum Rule {
     BUSY_WITH_LOCK("D-021", "updated leader lock during {task}"),
     BUSY("D-024", "{task} in progress"),
     START_TOO_SLOW(
-            "D-020", "stopping PostgreSQL for a failover: {task} exceeded primary_start_timeout or the timeout of the restart request"),
+            "D-020",
+            "stopping PostgreSQL for a failover: {task} exceeded primary_start_timeout or the timeout of the restart request"),
     ASK_BEFORE_GIVING_UP("D-020", "checking whether another member can be promoted"),
     TRY_WRITE("D-125", "checking that the DCS accepts writes, which a change of the leader requires"),
     LEASE_UNUSED(
-            "LES-054", "giving up the leader lease for a failover: PostgreSQL has not accepted writes for longer than primary_start_timeout"),
+            "LES-054",
+            "giving up the leader lease for a failover: PostgreSQL has not accepted writes for longer than primary_start_timeout"),
     SYNC_BEFORE_GIVING_UP(
             "LES-054",
             "cannot promote: making the members that have all my WAL synchronous standbys, so that a failover is possible"),
@@ -72,9 +76,10 @@ public enum Rule {
     STEPPING_DOWN("D-073", "manual failover: demoting myself, waiting for a candidate to receive all WAL"),
     DEMOTE_FASTER("D-023", "demoting self immediately: the leader lease ends before the clean shutdown has finished"),
     ASK_WHO_HAS_THE_END("D-073", "checking which members have received all WAL"),
-    WITHDRAW_SUCCESSOR(
-            "D-073", "removing my final LSN from the failover key before starting as the primary again"),
-    SUCCESSOR_KEPT("D-073", "not accepting writes yet, because the successor cannot be removed from the failover key in the DCS"),
+    WITHDRAW_SUCCESSOR("D-073", "removing my final LSN from the failover key before starting as the primary again"),
+    SUCCESSOR_KEPT(
+            "D-073",
+            "not accepting writes yet, because the successor cannot be removed from the failover key in the DCS"),
     AWAIT_SUCCESSOR("HA-073", "switchover: PostgreSQL is stopped, waiting for a candidate to receive all WAL"),
     CALL_OFF_SWITCHOVER(
             "LES-029",
@@ -86,9 +91,11 @@ public enum Rule {
     STARTING_PAUSED("D-034", "PAUSE: PostgreSQL is still starting"),
     STARTING_LOST("D-030", "demoting self because I lost the leader lease while PostgreSQL was starting"),
     STARTING_WITHOUT_LOCK(
-            "D-034", "stopping PostgreSQL before it accepts writes: it is starting as a primary without the leader lease"),
+            "D-034",
+            "stopping PostgreSQL before it accepts writes: it is starting as a primary without the leader lease"),
     STARTING_TIMEOUT(
-            "D-031", "stopping PostgreSQL for a failover: its start exceeded primary_start_timeout or the timeout of the restart request"),
+            "D-031",
+            "stopping PostgreSQL for a failover: its start exceeded primary_start_timeout or the timeout of the restart request"),
     STARTING("D-033", "PostgreSQL is still starting up"),
 
     // Data directory and identity (T6)
@@ -115,9 +122,12 @@ public enum Rule {
     WAIT_FOR_LEADER("D-067", "waiting for leader to bootstrap"),
     FINISH_REWIND("D-104", "running pg_rewind again, because the last run did not finish"),
     CLONE_AFTER_REWIND("D-105", "pg_rewind failed, reinitializing this member"),
-    HALF_DONE("D-106", "not starting PostgreSQL after an unfinished pg_rewind: a retry needs a leader and use_pg_rewind. To clone instead, run regentctl reinit"),
+    HALF_DONE(
+            "D-106",
+            "not starting PostgreSQL after an unfinished pg_rewind: a retry needs a leader and use_pg_rewind. To clone instead, run regentctl reinit"),
     FOREIGN_DATA_PAUSED("D-069", "PAUSE: system ID mismatch, the data directory belongs to a different cluster"),
-    RELEASE_FOREIGN_DATA("D-069", "PAUSE: released leader key voluntarily, the data directory belongs to a different cluster"),
+    RELEASE_FOREIGN_DATA(
+            "D-069", "PAUSE: released leader key voluntarily, the data directory belongs to a different cluster"),
     STOP_FOREIGN_PRIMARY("D-070", "stopping PostgreSQL: the data directory belongs to a different cluster"),
     RELEASE_BEFORE_LEAVING("D-070", "released the leader lease: the data directory belongs to a different cluster"),
     FOREIGN_DATA("D-070", "system ID mismatch, the data directory belongs to a different cluster"),
@@ -146,7 +156,8 @@ public enum Rule {
     RECOVER("D-086", "doing crash recovery in a single user mode"),
     START_READ_ONLY("D-087", "starting as readonly because i had the session lock"),
     START_FOR_NEW_TIMELINE(
-            "HA-156", "starting as a standby to be promoted to a new timeline, because the last WAL segment was closed for archiving"),
+            "HA-156",
+            "starting as a standby to be promoted to a new timeline, because the last WAL segment was closed for archiving"),
     AWAIT_PROMOTION("D-103", "waiting for {leader} to become the primary"),
     LET_OTHERS_WIN("D-131", "PostgreSQL is stopped, waiting for a new leader"),
     COMPARE_BEFORE_START("D-088", "comparing my timeline history with the leader's before starting PostgreSQL"),
@@ -155,31 +166,44 @@ public enum Rule {
     REWIND_LATER("D-104", "pg_rewind waits for the first checkpoint of {leader} after its promotion"),
     CLONE_DIVERGED("D-105", "my WAL diverged from the leader's, reinitializing this member"),
     ANNOUNCE_REPLACEMENT("D-105", "announcing in the DCS that this member is about to be reinitialized"),
-    AWAIT_WHOLE_STANDBY("LES-073", "my WAL diverged from the leader's, waiting for another standby to be healthy before reinitializing"),
+    AWAIT_WHOLE_STANDBY(
+            "LES-073",
+            "my WAL diverged from the leader's, waiting for another standby to be healthy before reinitializing"),
     AWAIT_TURN("LES-073", "my WAL diverged from the leader's, waiting for another member to be reinitialized first"),
     NEXT_TURN("LES-073", "my WAL diverged from the leader's, this member is reinitialized next, after another member"),
     START_UNREWOUND(
             "HA-116",
             "the timelines diverged and pg_rewind did not help, the member must be reinitialized (regentctl reinit)"),
     START_DIVERGED(
-            "D-106", "the timelines diverged, and neither pg_rewind nor automatic reinitialization is enabled. Set use_pg_rewind, or run regentctl reinit"),
-    START_UNCOMPARED("LES-023", "starting as a secondary without an upstream, until my WAL can be compared with the leader's"),
+            "D-106",
+            "the timelines diverged, and neither pg_rewind nor automatic reinitialization is enabled. Set use_pg_rewind, or run regentctl reinit"),
+    START_UNCOMPARED(
+            "LES-023", "starting as a secondary without an upstream, until my WAL can be compared with the leader's"),
     WAIT_TO_COMPARE("D-088", "not starting PostgreSQL until my WAL can be compared with the leader's"),
     START_AS_STANDBY("D-091", "starting as a secondary"),
     START_AS_STANDBY_LEADER("D-089", "starting as a standby leader because i had the session lock"),
 
-    // Nobody leads (T11)
-    RACE_LATER("D-130", "delaying the leader race (primary_race_backoff), because the former primary may still be running"),
+    // The leader race (T11)
+    RACE_LATER(
+            "D-130",
+            "delaying the leader race (primary_race_backoff), because the former primary may still be running"),
     UNEARNED_LEASE(
-            "LES-010", "not promoting yet: the DCS named me without a leader race, and the unreachable former leader may still accept writes"),
+            "LES-010",
+            "not promoting yet: the DCS named me without a leader race, and the unreachable former leader may still accept writes"),
     LEADER_VANISHED(
-            "LES-008", "delaying the failover until the old leader lease expires: the leader key is gone, but the unreachable leader may still accept writes"),
-    CATCH_UP("LES-027", "streaming missing WAL before the leader race, from a member that is ahead but cannot be promoted"),
-    CATCHING_UP("LES-027", "waiting for missing WAL from a member that is ahead but cannot be promoted (at most regent.catch_up_timeout)"),
+            "LES-008",
+            "delaying the failover until the old leader lease expires: the leader key is gone, but the unreachable leader may still accept writes"),
+    CATCH_UP(
+            "LES-027",
+            "streaming missing WAL before the leader race, from a member that is ahead but cannot be promoted"),
+    CATCHING_UP(
+            "LES-027",
+            "waiting for missing WAL from a member that is ahead but cannot be promoted (at most regent.catch_up_timeout)"),
     ASK_PEERS("D-152", "checking the other members before the leader race"),
     TAKE_BACK("D-144", "acquiring the vacant leader lease as the running primary"),
     PAUSED_TAKE_BACK("D-143", "PAUSE: acquired session lock as a leader"),
-    PAUSED_SUPERSEDED("D-143", "PAUSE: not acquiring the leader lease, because another member was promoted to a newer timeline"),
+    PAUSED_SUPERSEDED(
+            "D-143", "PAUSE: not acquiring the leader lease, because another member was promoted to a newer timeline"),
     OLD_PRIMARY("D-144", "demoting self because my timeline is behind the cluster's"),
     ANOTHER_PRIMARY("D-131", "demoting self because another member accepts writes"),
     UNVERIFIED_PRIMARY("D-131", "demoting self because I do not have the lock and {no session}"),
@@ -190,29 +214,29 @@ public enum Rule {
     SILENT_SERVER("D-142", "not eligible for promotion: {no session}"),
     PROMOTION_FAILED("D-140", "not eligible for promotion for ttl after a failed promotion"),
     WITHOUT_WATCHDOG("D-149", "not eligible for promotion: the watchdog is required but not usable ({watchdog})"),
-    STOP_WITHOUT_WATCHDOG(
-            "D-149", "demoting self because the watchdog is required but not usable ({watchdog})"),
+    STOP_WITHOUT_WATCHDOG("D-149", "demoting self because the watchdog is required but not usable ({watchdog})"),
     NOT_LISTED("D-150", "following a different leader because I am not in the failsafe topology"),
     UNLISTED_PRIMARY("D-150", "demoting self because I do not have the lock and I am not in the failsafe topology"),
     MAY_HAVE_PROMISED(
-            "D-003", "not eligible for promotion for another {failsafe wait} s: failsafe mode requires a wait of ttl after an agent restart"),
-    YIELD_AILING(
-            "LES-046", "demoting self for a failover: PostgreSQL or its disk hangs"),
+            "D-003",
+            "not eligible for promotion for another {failsafe wait} s: failsafe mode requires a wait of ttl after an agent restart"),
+    YIELD_AILING("LES-046", "demoting self for a failover: PostgreSQL or its disk hangs"),
     AILING_STANDBY("LES-046", "not eligible for promotion: PostgreSQL or its disk hangs"),
     HOLDS_BACK("LES-056", "leaving the promotion to another member: PostgreSQL crashed too often on this host"),
-    HOLDS_BACK_UNSTABLE_DCS(
-            "LES-056",
-            "leaving the promotion to another member: my link to the DCS keeps failing"),
+    HOLDS_BACK_UNSTABLE_DCS("LES-056", "leaving the promotion to another member: my link to the DCS keeps failing"),
     NOFAILOVER("D-146", "following a different leader because I am not allowed to promote"),
     IDENTITY_UNKNOWN("D-071", "waiting for the primary to initialize the cluster in the DCS"),
     CANDIDATE_FIRST("D-163", "waiting for the failover candidate to become leader"),
     OTHERS_FIRST("D-165", "demoted, waiting for another member to become leader"),
     PRIMARY_ALIVE("D-152", "not eligible for promotion while another member is still a primary"),
     BEHIND_TIMELINE("D-152", "not the healthiest node: my timeline is behind the cluster's"),
-    RACE_DESPITE_LAG("LES-024", "trying to acquire the leader lease despite my replication lag, because the cluster has had no leader for too long"),
+    RACE_DESPITE_LAG(
+            "LES-024",
+            "trying to acquire the leader lease despite my replication lag, because the cluster has had no leader for too long"),
     LAGGING("D-152", "not eligible for promotion because my replication lag exceeds maximum_lag_on_failover"),
     NOT_SYNC("D-151", "not eligible for promotion because I am not a synchronous standby"),
-    TOO_FEW_VOTES("D-152", "not eligible for promotion because too few quorum standbys confirm that I have every commit"),
+    TOO_FEW_VOTES(
+            "D-152", "not eligible for promotion because too few quorum standbys confirm that I have every commit"),
     PEER_AHEAD("D-152", "following a different leader because i am not the healthiest node"),
     PEER_PREFERRED("D-152", "another member with the same LSN has a higher failover_priority"),
     PEER_REPLAYED(
@@ -221,11 +245,11 @@ public enum Rule {
     // There is a leader (T12, T10, T8)
     LEAD("D-193", "no action. I am ({me}), the leader with the lock"),
     LEAD_AILING(
-            "LES-046", "no action. I am ({me}), the leader with the lock, although PostgreSQL or its disk is unhealthy"),
+            "LES-046",
+            "no action. I am ({me}), the leader with the lock, although PostgreSQL or its disk is unhealthy"),
     LEAD_SILENT_SERVER("D-193", "{no session}. I am ({me}), the leader with the lock"),
     LEAD_UNCONFIRMED(
-            "LES-049",
-            "no action. I am ({me}), the leader with the lock, but commits wait for a synchronous standby"),
+            "LES-049", "no action. I am ({me}), the leader with the lock, but commits wait for a synchronous standby"),
     YIELD_CUT_OFF(
             "LES-049",
             "demoting self because commits wait for unreachable synchronous standbys, and another member reaches more members"),
@@ -236,7 +260,9 @@ public enum Rule {
     LOST_PAUSED("D-173", "PAUSE: continue to run as primary without lock"),
     LOST("D-174", "demoting self because failed to update leader lock in DCS"),
     LOST_STANDBY("D-175", "not promoting because failed to update leader lock in DCS"),
-    PRIMARY_BESIDE_LEADER_PAUSED("D-177", "PAUSE: continue to run as primary although {leader} holds the leader lease (risk of split brain)"),
+    PRIMARY_BESIDE_LEADER_PAUSED(
+            "D-177",
+            "PAUSE: continue to run as primary although {leader} holds the leader lease (risk of split brain)"),
     PRIMARY_BESIDE_LEADER("D-178", "demoting self because I do not have the lock and I was a leader"),
     WRITE_SYNC("D-193", "writing the synchronous standbys to the DCS"),
     SET_SYNC_NAMES("D-193", "setting synchronous_standby_names"),
@@ -246,16 +272,22 @@ public enum Rule {
             "D-193",
             "no action. I am ({me}), the leader with the lock, but commits wait: synchronous_mode_strict is on and no synchronous standby is available"),
     SYNC_BEFORE_WRITING("D-195", "preparing synchronous replication before this server accepts writes"),
-    SYNC_POSTPONED("D-195", "not accepting writes yet: could not update the sync key in the DCS or synchronous_standby_names"),
+    SYNC_POSTPONED(
+            "D-195", "not accepting writes yet: could not update the sync key in the DCS or synchronous_standby_names"),
     RELEASE_NOT_SYNC("D-151", "released the leader lease: according to the sync key I may lack acknowledged commits"),
-    ASK_RELEASE("D-213", "waiting for the leader to remove me from the synchronous standbys before stopping PostgreSQL"),
+    ASK_RELEASE(
+            "D-213", "waiting for the leader to remove me from the synchronous standbys before stopping PostgreSQL"),
     RELEASE_STANDBY_PAUSED("D-171", "PAUSE: released leader key voluntarily, I am not a primary"),
     RELEASE_WITHOUT_LOGIN("D-171", "released the leader lease without promoting: {no session}"),
-    STOP_SILENT_STANDBY("D-171", "stopping PostgreSQL to release the leader lease: the standby is unresponsive and cannot be promoted"),
+    STOP_SILENT_STANDBY(
+            "D-171",
+            "stopping PostgreSQL to release the leader lease: the standby is unresponsive and cannot be promoted"),
     ASK_BEFORE_PROMOTION("D-196", "checking for another primary before promoting"),
     RELEASE_PRIMARY_ALIVE("D-152", "released the leader lease because another member accepts writes"),
     RELEASE_BEHIND_TIMELINE("D-152", "released the leader lease because my timeline is behind the cluster's"),
-    RELEASE_PEER_AHEAD("LES-010", "released the leader lease: the DCS named me without a leader race, and another member has more WAL"),
+    RELEASE_PEER_AHEAD(
+            "LES-010",
+            "released the leader lease: the DCS named me without a leader race, and another member has more WAL"),
     RELEASE_UNLISTED("D-150", "released the leader lease because I am not in the failsafe topology"),
     RELEASE_AFTER_FAILED_PROMOTION("D-192", "released the leader lease after a failed promotion"),
     REQUEST_DONE("D-134", "cleaning up failover key after acquiring leader lock"),
@@ -264,17 +296,23 @@ public enum Rule {
     DEMOTE_WITHOUT_WATCHDOG(
             "D-190", "demoting self because the watchdog is required and could not be activated ({watchdog})"),
     RELEASE_WITHOUT_WATCHDOG(
-            "D-191", "released the leader lease because the watchdog is required and could not be activated ({watchdog})"),
+            "D-191",
+            "released the leader lease because the watchdog is required and could not be activated ({watchdog})"),
     PROMOTE("D-196", "promoted self to leader by acquiring session lock"),
     REQUEST_STALE("D-122", "cleaning up the failover key, its scheduled time was missed. Request the switchover again"),
     REQUEST_UNREADABLE("D-122", "cleaning up the failover key, its scheduled time is invalid"),
-    REQUEST_MISDIRECTED("D-127", "cleaning up the failover key, it names another leader, or its candidate is already the leader"),
+    REQUEST_MISDIRECTED(
+            "D-127", "cleaning up the failover key, it names another leader, or its candidate is already the leader"),
     REQUEST_NEEDS_CANDIDATE("D-124", "PAUSE: cleaning up the failover key, it names no candidate"),
     REQUEST_ASK("D-125", "asking whether the failover is possible"),
     REQUEST_IMPOSSIBLE("D-126", "cleaning up the failover key, no candidate can be promoted"),
-    REQUEST_REFUSED("D-126", "cleaning up the failover key, the DCS rejects writes, so no candidate could acquire the leader lease"),
+    REQUEST_REFUSED(
+            "D-126",
+            "cleaning up the failover key, the DCS rejects writes, so no candidate could acquire the leader lease"),
     AWAIT_FOLLOWER("HA-073", "switchover: waiting for a candidate to stream from me"),
-    REQUEST_UNFOLLOWED("HA-073", "cleaning up the failover key, no candidate streams from me. Check replication with regentctl list"),
+    REQUEST_UNFOLLOWED(
+            "HA-073",
+            "cleaning up the failover key, no candidate streams from me. Check replication with regentctl list"),
     AWAIT_REPLAY("HA-073", "switchover: waiting for the candidate to replay its WAL before the primary is stopped"),
     REQUEST_UNREPLAYED("HA-073", "cleaning up the failover key, no candidate has replayed its WAL in time"),
     STEP_DOWN("D-125", "manual failover: demoting myself"),
@@ -284,9 +322,11 @@ public enum Rule {
     FOLLOW_REMOTE("D-101", "following the remote primary until a standby leader is ready"),
     FOLLOW_ARCHIVE("D-100", "not streaming from any member, restoring WAL from the archive"),
     FOLLOW_LATER(
-            "LES-023", "I am ({me}), a secondary, and cannot follow the new leader until my WAL can be compared with the leader's"),
+            "LES-023",
+            "I am ({me}), a secondary, and cannot follow the new leader until my WAL can be compared with the leader's"),
     IRRECONCILABLE(
-            "LES-023", "I am ({me}), and my WAL differs from the leader's on the same timeline ID, the member must be reinitialized (regentctl reinit)"),
+            "LES-023",
+            "I am ({me}), and my WAL differs from the leader's on the same timeline ID, the member must be reinitialized (regentctl reinit)"),
     LEAVE_IRRECONCILABLE(
             "LES-023", "stopping replication because my WAL differs from the leader's on the same timeline ID"),
     LEADER_UNKNOWN(
@@ -331,7 +371,7 @@ public enum Rule {
         return id;
     }
 
-    /** The sentence, with places for names. */
+    /** The log message, with its placeholders. */
     public String sentence() {
         return sentence;
     }

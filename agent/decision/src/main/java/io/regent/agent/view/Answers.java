@@ -4,16 +4,15 @@ import io.regent.postgres.Divergence;
 import java.util.Optional;
 
 /**
- * What was learned in this cycle by asking: the answers to the questions that a decision may pose. At the beginning of a cycle nothing
- * was asked.
+ * The results of the questions executed in this HA cycle. Each cycle starts with none.
  *
- * @param divergence the comparison of histories; empty when none was made
- * @param raceWon whether this member has won the race for the lease
- * @param claim whether the right to initialise the cluster was asked for
- * @param votes whether the members let this primary go on without the store
- * @param sync what was done about synchronous replication
- * @param trial whether the store takes writes, as far as that was tried
- * @param refusal what the store said to a write that was needed, and that it would not take; empty while it takes them
+ * @param divergence the result of comparing timeline histories, if they were compared
+ * @param raceWon whether this member has won the leader race
+ * @param claim the result of the race for the initialize key
+ * @param votes the result of the failsafe check
+ * @param sync the changes made to synchronous replication
+ * @param trial the result of the test write to the DCS
+ * @param refusal the error with which the DCS rejected a required write, if any
  */
 public record Answers(
         Peers peers,
@@ -56,7 +55,7 @@ public record Answers(
         return new Answers(peers, divergence, raceWon, learned, votes, sync, trial, refusal);
     }
 
-    /** The same answers, and the members' consent. */
+    /** The same answers, and the result of the failsafe check. */
     public Answers with(FailsafeVotes learned) {
         return new Answers(peers, divergence, raceWon, claim, learned, sync, trial, refusal);
     }
@@ -71,7 +70,7 @@ public record Answers(
         return new Answers(peers, divergence, raceWon, claim, votes, sync, learned, refusal);
     }
 
-    /** The same answers, and why the store takes no writes. */
+    /** The same answers, and the error with which the DCS rejected a write. */
     public Answers withRefusal(String cause) {
         return new Answers(peers, divergence, raceWon, claim, votes, sync, trial, Optional.of(cause));
     }

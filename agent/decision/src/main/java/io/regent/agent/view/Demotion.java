@@ -2,23 +2,26 @@ package io.regent.agent.view;
 
 /** The ways to make a primary stop accepting writes (table T9). */
 public enum Demotion {
-    /** The store is silent: stop fast, start again read-only at once, which needs no store. */
+    /** The DCS is unreachable: fast shutdown, then an immediate restart as a read-only standby. */
     OFFLINE,
-    /** An operator's request: checkpoint, stop fast; the lease is released when the end of the log is safe. */
+    /** On request: checkpoint, then fast shutdown. The lease is released once a successor has all WAL. */
     GRACEFUL,
-    /** The server cannot go on as primary: stop at once, then release the lease. */
+    /** PostgreSQL cannot continue as the primary: stop it immediately, then release the lease. */
     IMMEDIATE,
-    /** The lease is not ours any more: stop at once, leave the lease alone. */
+    /** The lease is lost: stop PostgreSQL immediately, and do not touch the leader key. */
     IMMEDIATE_NOLOCK,
     /**
-     * The cluster is to replicate another one: stop fast and keep the lease, so that nobody here is promoted meanwhile. Where the log
-     * is archived, its end goes there as well; where it is not, the lease may go to a member that has the end.
+     * The cluster becomes a standby cluster: fast shutdown, keeping the lease so that no member is promoted. With WAL
+     * archiving the last segment is archived; without it, the lease may pass to a member that has all WAL.
      */
     TO_STANDBY_CLUSTER,
-    /** Nobody may write: stop fast and keep the lease. The last WAL segment stays open, because a restore fetches it from the members. */
+    /**
+     * A write hold begins: fast shutdown, keeping the lease. The last WAL segment stays open, because a restore fetches
+     * it from the members.
+     */
     TO_WRITE_HOLD;
 
-    /** Whether clients may go on for a while, which a loss of the lease puts an end to. */
+    /** Whether clients can still commit for a while. Such a demotion is escalated if the lease is lost. */
     public boolean isGentle() {
         return switch (this) {
             case GRACEFUL, TO_STANDBY_CLUSTER, TO_WRITE_HOLD -> true;

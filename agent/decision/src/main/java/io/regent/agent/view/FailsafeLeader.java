@@ -11,11 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A leader that goes on without the store, as it presents itself to the members that it asks for their consent.
+ * A primary that has lost the DCS, as described by the body of its {@code POST /failsafe}.
  *
- * @param connUrl where its server is
- * @param apiUrl where its agent is
- * @param slots the positions of its slots by name, its own among them
+ * @param connUrl the URL of its PostgreSQL server
+ * @param apiUrl the URL of its REST API
+ * @param slots the LSNs of its slots by name, and its own LSN under its own slot name
  */
 public record FailsafeLeader(
         MemberName name, Optional<String> connUrl, Optional<String> apiUrl, SortedMap<String, Lsn> slots) {
@@ -24,7 +24,7 @@ public record FailsafeLeader(
         slots = Collections.unmodifiableSortedMap(new TreeMap<>(slots));
     }
 
-    /** Its record, for a store in which it has expired. */
+    /** A substitute for its member key, which may have expired in the DCS. */
     Member record() {
         var fields = new LinkedHashMap<String, Object>();
         connUrl.ifPresent(url -> fields.put("conn_url", url));
@@ -34,7 +34,7 @@ public record FailsafeLeader(
         return new Member(name, fields);
     }
 
-    /** Where its own log ends, as far as it told. */
+    /** The primary's own LSN, or {@link Lsn#NONE} if it sent none. */
     Lsn position() {
         return slots.getOrDefault(SlotName.of(name.value()), Lsn.NONE);
     }

@@ -8,20 +8,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What previous cycles left behind for the failsafe mode.
+ * The failsafe state kept between HA cycles.
  *
- * @param firstTurnAt when this agent made its first turn, in nanoseconds of the monotonic clock; empty before
- * @param beganFree whether nothing that the agent before this one may have promised binds this member: it has ended in good order with no
- *     promise left, or the leader that counted on it has given the lease away itself
- * @param underWay the members of every list that may have reached the store since it last showed the wanted one; whoever may be
- *     listed there may race, and so has to be asked
+ * @param firstTurnAt the time of this agent's first HA cycle, in nanoseconds of the monotonic clock; empty before
+ * @param beganFree whether no primary can rely on a failsafe check accepted before the agent restarted: the agent shut
+ *     down cleanly with none in effect, or that primary has released its lease
+ * @param underWay the members in unconfirmed writes of the failsafe topology; they may be able to enter the leader
+ *     race, so the failsafe check must include them
  */
 public record FailsafeMemory(Optional<Long> firstTurnAt, boolean beganFree, SortedMap<String, String> underWay) {
 
-    /** An agent that has just started, and does not know what the one before it has promised. */
+    /** The initial state if the previous agent process may have accepted a failsafe check that is still in effect. */
     static final FailsafeMemory UNKNOWN = new FailsafeMemory(Optional.empty(), false, Collections.emptySortedMap());
 
-    /** An agent that has just started, and knows that no promise binds it. */
+    /** The initial state if no accepted failsafe check can be in effect. */
     static final FailsafeMemory FREE = new FailsafeMemory(Optional.empty(), true, Collections.emptySortedMap());
 
     public FailsafeMemory {
@@ -29,8 +29,9 @@ public record FailsafeMemory(Optional<Long> firstTurnAt, boolean beganFree, Sort
     }
 
     /**
-     * Whether nothing binds this member that the agent before it may have promised. Only the last leader can count on such a promise, because
-     * nobody takes the lease against one; and when that leader has given the lease away itself, it counts on none.
+     * Whether no primary can rely on a failsafe check accepted before the agent restarted. Only the last leader could,
+     * because no member acquires the lease while such a check is in effect. It no longer does once it has released the
+     * lease.
      */
     public static boolean isFree(View view) {
         Optional<MemberName> released = FailsafeNotice.released(view.cluster());
@@ -39,7 +40,7 @@ public record FailsafeMemory(Optional<Long> firstTurnAt, boolean beganFree, Sort
                         && released.equals(view.memory().leadership().lastLed().flatMap(Cluster::leader)));
     }
 
-    /** When this agent made its first turn, which may be this one. */
+    /** The time of this agent's first HA cycle, which may be the current one. */
     public static long firstTurnAt(View view) {
         return view.memory().failsafe().firstTurnAt().orElse(view.now());
     }

@@ -9,21 +9,21 @@ import io.regent.dcs.Versioned;
 import java.util.Optional;
 
 /**
- * This member's promise to a leader that goes on without the store: until then the cluster counts as led by it, whatever the
- * store says of the leader key.
+ * A failsafe check that this member has accepted. Until it expires, the member treats the sender as the leader even
+ * without a leader key, and so stays out of the leader race.
  *
- * @param until {@code ttl} after the request came in, and so never before the leader stops counting on the promise
+ * @param until {@code ttl} after the request was received, which is never before the sender's own deadline
  */
 public record FailsafeNotice(FailsafeLeader leader, Deadline until) {
 
-    /** Whether the promise still binds. */
+    /** Whether the accepted check is still in effect. */
     public boolean isActiveAt(long nowNanos) {
         return !until.passedAt(nowNanos);
     }
 
     /**
-     * Who has given the vacant lease away itself: it has said where its log ends, and takes that back before its server accepts a write again
-     * (decision 55). Empty when nobody has, as far as can be known.
+     * The leader that is known to have released the vacant lease, if any. The proof is its final LSN in the failover
+     * key, which it removes before accepting writes again (decision 55).
      */
     public static Optional<MemberName> released(Cluster cluster) {
         return cluster.failover()
@@ -34,8 +34,8 @@ public record FailsafeNotice(FailsafeLeader leader, Deadline until) {
     }
 
     /**
-     * The view with the promise kept: a store that shows no leader, or none that can be read, counts as one that shows the
-     * leader to whom it was given. A primary has given none that binds it, and a holder that the store names is one.
+     * Applies an accepted failsafe check to the view: if the DCS is unreachable or shows no leader, the sender appears
+     * as the leader. The view is unchanged on a primary, and if the DCS names a leader.
      */
     public static View kept(View view) {
         return view.notice()

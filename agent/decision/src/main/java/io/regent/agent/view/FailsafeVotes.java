@@ -7,16 +7,16 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Whether the members let this primary go on without the store. */
+/** The result of the failsafe check, which lets a primary run without the DCS. */
 public sealed interface FailsafeVotes {
 
-    /** They were not asked in this cycle. */
+    /** No check was made in this HA cycle. */
     record NotAsked() implements FailsafeVotes {}
 
     /**
-     * Every one of them said yes in time, or there is nobody else: none of them leads until then.
+     * All other members, if any, accepted in time. None of them acquires the leader lease before {@code until}.
      *
-     * @param positions how far the logs of those go that said so
+     * @param positions the LSNs that members reported
      */
     record Accepted(Deadline until, SortedMap<MemberName, Lsn> positions) implements FailsafeVotes {
 
@@ -30,9 +30,9 @@ public sealed interface FailsafeVotes {
     }
 
     /**
-     * Somebody did not say yes.
+     * At least one member did not accept in time.
      *
-     * @param reasons by member; empty when no time was left to ask
+     * @param reasons by member; empty if time ran out
      */
     record Refused(SortedMap<MemberName, String> reasons) implements FailsafeVotes {
 

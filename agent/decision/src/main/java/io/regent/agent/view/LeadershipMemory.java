@@ -5,22 +5,21 @@ import io.regent.dcs.Deadline;
 import java.util.Optional;
 
 /**
- * What is remembered of leases and leaders.
+ * The state of lease and leadership kept between HA cycles. Times are in nanoseconds of the monotonic clock.
  *
- * @param lastLed the cluster as last seen with a leader
- * @param leaseWon whether this member has the lease because it has won the race for it
- * @param otherLeader who led before this member was named as the leader without having won the lease
- * @param confirmedUntil the end of the lease, or of the members' consent, as last confirmed; empty when it is known not to be
- *     ours
- * @param promotionFailedAt when the last promotion failed, or the lease was given up to a member that can make better use of it, in nanoseconds of the monotonic clock
- * @param releasedAt when the lease was given up on purpose, in nanoseconds of the monotonic clock
- * @param leaderlessSince since when nobody has led, in nanoseconds of the monotonic clock; empty while somebody leads
- * @param promotionAwaitedSince since when a new leader has been let alone so that it can become the primary, in nanoseconds of the monotonic clock
- * @param successorAwaitedSince since when a switchover waits for somebody who gets all of this server's log, be it before the stop or after it, in
- *     nanoseconds of the monotonic clock
- * @param leaseUnusedSince since when this member has the lease and accepts no writes, without a stop that is under way, in nanoseconds of the
- *     monotonic clock
- * @param dcsFailures when the DCS did not answer
+ * @param lastLed the last DCS read that showed a leader
+ * @param leaseWon whether this member got its lease by winning the leader race
+ * @param otherLeader the last other leader seen, unless this member has won a leader race since
+ * @param confirmedUntil the expiry of the lease or of its failsafe extension; empty if the lease is known not to be
+ *     held
+ * @param promotionFailedAt when a promotion last failed, or the lease was given up because clients could not commit
+ * @param releasedAt when this member released the lease
+ * @param leaderlessSince when the lease was first seen vacant; empty while there is a leader
+ * @param promotionAwaitedSince when this member began to wait for a new leader's promotion
+ * @param successorAwaitedSince when a switchover began to wait for a candidate, before or after the shutdown
+ * @param leaseUnusedSince since when this member has held the lease without accepting writes, other than during a
+ *     shutdown
+ * @param dcsFailures the recent failures to reach the DCS
  */
 @Inlined
 public record LeadershipMemory(

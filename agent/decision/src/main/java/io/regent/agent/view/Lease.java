@@ -4,26 +4,26 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 
 /**
- * What this cycle knows of the leader lease. Only {@link Mine} is proof of anything: it comes from a confirmed conditional
- * write or renewal of this very cycle.
+ * The state of the leader lease in this HA cycle. Only {@link Mine} proves leadership: it results from a conditional
+ * write or a renewal that the DCS confirmed in this cycle.
  */
 public sealed interface Lease {
 
-    /** The store shows no holder. */
+    /** The DCS shows no leader. */
     record Vacant() implements Lease {}
 
-    /** The store names us as the holder, which a renewal in this cycle has not confirmed yet. */
+    /** The DCS names this member as the leader, but the lease has not been renewed in this HA cycle yet. */
     record Claimed() implements Lease {}
 
-    /** Confirmed in this cycle: ours until the deadline. */
+    /** Acquired or renewed in this HA cycle, and valid until the deadline. */
     record Mine(Deadline until) implements Lease {}
 
-    /** Asked in this cycle, and refused: it is not ours. */
+    /** Acquiring or renewing was refused in this HA cycle. */
     record Lost() implements Lease {}
 
-    /** The store shows another holder. */
+    /** The DCS names another member as the leader. */
     record Theirs(MemberName holder) implements Lease {}
 
-    /** The store did not answer, neither yes nor no. */
+    /** The holder is unknown, usually because the DCS is unreachable. */
     record Unanswered(String cause) implements Lease {}
 }

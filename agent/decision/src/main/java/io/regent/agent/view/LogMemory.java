@@ -4,17 +4,17 @@ import io.regent.postgres.wal.Lsn;
 import java.util.Optional;
 
 /**
- * What is remembered of the local log: whether it is the leader's, and who has it.
+ * The state of WAL and replication kept between HA cycles. Times are in nanoseconds of the monotonic clock.
  *
- * @param divergenceDue the local history must be compared with the leader's
- * @param rewind what became of the last rewinds
- * @param standstill since when this standby has not got on
- * @param lastPosition where the log of this standby ended in an earlier cycle in which its server answered; turns that follow each other at
- *     once keep it, because nothing could grow in between
- * @param lastPositionAt when that was, in nanoseconds of the monotonic clock
+ * @param divergenceDue whether the timeline history must be compared with the leader's
+ * @param rewind the results of recent pg_rewind attempts
+ * @param standstill since when this standby has made no progress
+ * @param lastPosition the local LSN in an earlier HA cycle; not updated by cycles in quick succession, which leave it
+ *     no time to advance
+ * @param lastPositionAt when that LSN was read
  * @param walArrival when WAL last arrived at this standby; empty unless it streams
- * @param unheardSince since when no member has streamed from this primary, in nanoseconds of the monotonic clock
- * @param waitingCommits what of this primary's log the standbys have not confirmed
+ * @param unheardSince since when no member has streamed from this primary
+ * @param waitingCommits the WAL that the synchronous standbys have not acknowledged
  */
 @Inlined
 public record LogMemory(

@@ -20,7 +20,7 @@ public record Memory(
     /** An agent that has just started: it has seen nothing, and must compare histories before it trusts its own. */
     public static final Memory NEW = begun(FailsafeMemory.UNKNOWN);
 
-    /** The same, where the agent before it has left word that no promise binds this member. */
+    /** The same, if the previous agent process recorded that no accepted failsafe check is in effect. */
     public static final Memory NEW_AND_FREE = begun(FailsafeMemory.FREE);
 
     private static Memory begun(FailsafeMemory failsafe) {

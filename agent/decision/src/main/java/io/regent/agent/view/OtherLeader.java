@@ -5,14 +5,14 @@ import io.regent.dcs.MemberName;
 import java.util.Optional;
 
 /**
- * Another member that the store named as the leader, and that this one has not won the lease after since: it may still lead, whatever
- * the store says by now.
+ * The last other member that the DCS named as the leader. Unless this member has won a leader race since, that one may
+ * still act as the leader, whatever the DCS shows now.
  *
- * @param seenAt when the store last said so, in nanoseconds of the monotonic clock
+ * @param seenAt when the DCS last named it, in nanoseconds of the monotonic clock
  */
 public record OtherLeader(MemberName name, long seenAt) {
 
-    /** What is remembered after a cycle. Who won the race saw that nobody had the lease. */
+    /** The value for the next HA cycle. Winning the leader race clears it, because the lease was vacant. */
     public static Optional<OtherLeader> after(View view) {
         if (view.answers().raceWon()) {
             return Optional.empty();

@@ -6,12 +6,13 @@ import io.regent.postgres.wal.Lsn;
 import java.util.Optional;
 
 /**
- * What previous cycles left behind about synchronous replication.
+ * The state of synchronous replication kept between HA cycles.
  *
- * @param change since when commits wait for the names in force; empty when this server is no primary
- * @param promise what the store promised when it last promised anything, for as long as the mode is on: a promise that was wiped
- *     out is not taken back
- * @param releaseAskedAt since when this member asks to be no synchronous standby any more, in nanoseconds of the monotonic clock
+ * @param change when the current {@code synchronous_standby_names} took effect; empty except on a primary
+ * @param promise the last known content of the sync key, kept while synchronous mode is on, so that wiping the key does
+ *     not make asynchronous standbys eligible for promotion
+ * @param releaseAskedAt when this member asked to be removed from the synchronous standbys, in nanoseconds of the
+ *     monotonic clock
  */
 public record SyncMemory(Optional<Change> change, Optional<SyncState> promise, Optional<Long> releaseAskedAt) {
 
@@ -19,9 +20,9 @@ public record SyncMemory(Optional<Change> change, Optional<SyncState> promise, O
     public static final SyncMemory NONE = new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
-     * A change of the names.
+     * A change of {@code synchronous_standby_names}.
      *
-     * @param end the end of the log when the server was first seen to use them
+     * @param end the flush LSN when the new value was first seen in effect
      */
     public record Change(SyncNames names, Lsn end) {}
 }

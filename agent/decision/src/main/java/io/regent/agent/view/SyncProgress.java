@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was done about synchronous replication in this cycle.
+ * The changes made to synchronous replication in this HA cycle.
  *
- * @param given the names that the server was given, one after the other; empty for the user's own
- * @param failed a step did not succeed: the server did not take the names, or another wrote the promise; the next cycle begins anew
+ * @param given the values set for {@code synchronous_standby_names}, in order; an empty one restores the user's setting
+ * @param failed whether PostgreSQL did not apply a value or a write of the sync key conflicted; the next cycle starts
+ *     over
  */
 public record SyncProgress(List<Optional<SyncNames>> given, boolean failed) {
 
@@ -20,7 +21,7 @@ public record SyncProgress(List<Optional<SyncNames>> given, boolean failed) {
         given = List.copyOf(given);
     }
 
-    /** The server took the names. */
+    /** Records that PostgreSQL has applied the value. */
     public SyncProgress with(Optional<SyncNames> names) {
         var all = new ArrayList<>(given);
         all.add(names);
@@ -32,7 +33,7 @@ public record SyncProgress(List<Optional<SyncNames>> given, boolean failed) {
         return new SyncProgress(given, true);
     }
 
-    /** The names that the server was given last. */
+    /** The last value set for {@code synchronous_standby_names}. */
     public Optional<SyncNames> last() {
         return given.isEmpty() ? Optional.empty() : given.getLast();
     }

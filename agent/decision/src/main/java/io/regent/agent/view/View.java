@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param now nanoseconds of the monotonic clock
  * @param wallClock for the schedules of operators, and for nothing else
  * @param watchdog what can be expected of the hardware watchdog
- * @param notice what this member has promised to a leader that goes on without the store
+ * @param notice the failsafe check that this member has accepted, if any
  * @param vitals how the running server and its disk are
  * @param request what an operator asked of this member
  * @param stopping whether the agent was told to stop
@@ -227,7 +227,7 @@ public record View(
         return answers.claim();
     }
 
-    /** Whether this member leads: by a lease that was confirmed in this cycle, or by the consent of all members. */
+    /** Whether this member leads: by a lease that was confirmed in this cycle, or by a successful failsafe check. */
     public boolean leads() {
         return lease instanceof Lease.Mine
                 || (lease instanceof Lease.Unanswered && answers.votes() instanceof FailsafeVotes.Accepted);
@@ -305,7 +305,7 @@ public record View(
                 stopping, memory);
     }
 
-    /** The same view with the members' consent, or without it. */
+    /** The same view with the result of the failsafe check. */
     public View with(FailsafeVotes learned) {
         return learned(dcs, lease, answers.with(learned));
     }
@@ -315,7 +315,7 @@ public record View(
         return learned(seen, lease, answers);
     }
 
-    /** The same view after this member has promised not to lead. */
+    /** The same view after this member has accepted a failsafe check. */
     public View with(FailsafeNotice promised) {
         return new View(
                 now,

@@ -71,8 +71,8 @@ public final class RandomAnswers {
             case Action.AnnounceReplacement _ -> unlessSilent(view, announced(view));
             case Action.SetSyncNames(Optional<SyncNames> names) ->
                 random.nextInt(5) == 0 ? failed(view) : waiting(view, names);
-            case Action.WriteSync(Optional<SyncState> promise) ->
-                random.nextInt(5) == 0 ? failed(view) : unlessRefused(view, promising(view, promise));
+            case Action.WriteSync(Optional<SyncState> syncState) ->
+                random.nextInt(5) == 0 ? failed(view) : unlessRefused(view, promising(view, syncState));
         };
     }
 
@@ -109,8 +109,8 @@ public final class RandomAnswers {
                 : given;
     }
 
-    private static View promising(View view, Optional<SyncState> promise) {
-        return view.with(view.cluster().withSync(promise.map(made -> new Versioned<>(made, 2))));
+    private static View promising(View view, Optional<SyncState> syncState) {
+        return view.with(view.cluster().withSync(syncState.map(made -> new Versioned<>(made, 2))));
     }
 
     private Lease lease() {

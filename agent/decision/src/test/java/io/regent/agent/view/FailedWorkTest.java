@@ -95,7 +95,7 @@ class FailedWorkTest {
                         copying(1, 10).with(new Failed(Task.CLONE, "no route")).view()))
                 .contains("bootstrap from another member failed 2 times in a row: no route");
         assertThat(MemberProblem.of(copying(0, 10).view()))
-                .contains("bootstrap from another member has to wait: no space");
+                .contains("bootstrap from another member is postponed: no space");
         var rewind = new FailedWork(Task.REWIND, "no ancestor", 2, Views.NOW);
         assertThat(rewind.words(seenBy("pg-2").withHalfDone(Work.REWIND).view()))
                 .isEqualTo(

@@ -98,7 +98,7 @@ class PowerLossScenariosTest {
                     .satisfies(memberFinding -> {
                         assertThat(memberFinding.rule()).contains(Rule.NOT_SYNC);
                         assertThat(memberFinding.words())
-                                .contains("every acknowledged commit is with each of")
+                                .contains("all acknowledged commits are on each of")
                                 .contains(nodes.lastLeader().name().value())
                                 .contains(nodes.standby().name().value())
                                 .contains("this member holds");

@@ -42,8 +42,9 @@ class RaceScenariosTest {
 
             assertThat(led).isFalse();
             assertThat(stage.story())
-                    .containsPattern("LAGGING: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: .* behind, limit 1 MB;"
-                            + " the last leader published 0/");
+                    .containsPattern(
+                            "LAGGING: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: .* behind, limit 1 MB;"
+                                    + " the last leader published 0/");
         });
     }
 

@@ -82,7 +82,7 @@ class StartScenariosTest {
                     .isTrue();
             String before = stage.story();
             assertThat(becomesHealthy(stage)).isTrue();
-            assertThat(stage.story().substring(before.length())).contains("COMPARE: comparing histories");
+            assertThat(stage.story().substring(before.length())).contains("COMPARE: comparing my timeline history");
         });
     }
 

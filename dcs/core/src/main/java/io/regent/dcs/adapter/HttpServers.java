@@ -132,7 +132,8 @@ public final class HttpServers implements AutoCloseable {
             }
         } catch (HttpFailure e) {
             endIfInterrupted();
-            throw new StoreUnavailable(e.isTimeout() ? server + ": timed out reading the response" : described(server, e));
+            throw new StoreUnavailable(
+                    e.isTimeout() ? server + ": timed out reading the response" : described(server, e));
         }
     }
 
@@ -164,8 +165,8 @@ public final class HttpServers implements AutoCloseable {
             return server.toString();
         }
         try {
-            HostPort named =
-                    HostPort.ofUrl(server.toString()).orElseThrow(() -> new IOException("no DCS server address is known"));
+            HostPort named = HostPort.ofUrl(server.toString())
+                    .orElseThrow(() -> new IOException("no DCS server address is known"));
             String address = Dialer.lookUp(named.host(), budget.left())[0].getHostAddress();
             return server.getScheme() + "://" + new HostPort(address, named.port()).text();
         } catch (IOException e) {

@@ -31,7 +31,7 @@ import io.regent.postgres.Role;
 import io.regent.postgres.wal.SystemIdentifier;
 import java.util.Optional;
 
-/** Is there data, is it whole, and is it this cluster's (T6)? */
+/** Handles a data directory that is missing, unreadable, incomplete or from another cluster (T6). */
 public final class DataDirectoryRules {
 
     private DataDirectoryRules() {}
@@ -48,8 +48,8 @@ public final class DataDirectoryRules {
     }
 
     /**
-     * Whether a server may run on data that cannot be seen: one was seen before, or nobody has looked yet since the agent was started, and
-     * it was not stopped since. In pause a server that was never seen is the operator's.
+     * Whether PostgreSQL may be running although its data directory is unusable. That is assumed until this agent has
+     * stopped it. In a paused cluster, a server that this agent has never seen is left to the operator.
      */
     public static boolean mayStillRun(View view) {
         boolean stopFailed = view.work() instanceof BackgroundWork.Failed(Task task, String _) && task == Task.DEMOTE;
@@ -69,7 +69,8 @@ public final class DataDirectoryRules {
             return Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.STOP_WITHOUT_DATA);
         }
         if (view.request().isPresent()) {
-            // Answered further on: a restart is refused at once, and nobody waits for it.
+            // OperatorRequests handles it, and rejects a restart at once so that the caller does
+            // not wait.
             return Decisions.nothing();
         }
         if (view.paused() && !isUnfinished(view)) {
@@ -86,7 +87,10 @@ public final class DataDirectoryRules {
         };
     }
 
-    /** Whether work failed that an operator asked for, and has taken the data away: it is tried again in a pause as well. */
+    /**
+     * Whether a task that an operator requested has failed and left no usable data directory. It is retried even while
+     * the cluster is paused.
+     */
     private static boolean isUnfinished(View view) {
         return view.memory().server().mayRejoinPaused()
                 && view.cluster().leader().isPresent()
@@ -94,8 +98,8 @@ public final class DataDirectoryRules {
     }
 
     /**
-     * Only a cluster that exists nowhere is initialised, by exactly one member. One that was led before lives on
-     * whatever the store has forgotten.
+     * Bootstraps a new cluster on the one member that wins the initialize key. A member that has ever seen a leader
+     * does not bootstrap, even if the DCS was wiped.
      */
     private static Optional<Decision> initialise(View view) {
         boolean may = view.cluster().initialization() instanceof Initialization.Absent
@@ -116,7 +120,7 @@ public final class DataDirectoryRules {
         };
     }
 
-    /** Who could not lead the new cluster leaves it to another member to make one. */
+    /** A member without its required watchdog could not become the leader, so it leaves the bootstrap to another. */
     private static Optional<Decision> claimed(View view) {
         return WatchdogArming.isImpossible(view)
                 ? Decisions.waits(Rule.CLAIM_WITHOUT_WATCHDOG)
@@ -144,8 +148,9 @@ public final class DataDirectoryRules {
     }
 
     /**
-     * The data of a cluster that exists may come from a backup, while there is nobody to copy them from. Without a dynamic configuration its
-     * first leader is still starting, perhaps on data that were restored to an earlier point than the backup.
+     * While an existing cluster has no leader, a replica may be created from a backup. That waits for the dynamic
+     * configuration: without it the first leader is still starting, perhaps restored to an earlier point than the
+     * backup.
      */
     private static Optional<Decision> withoutLeader(View view) {
         return view.cluster().initialization() instanceof Initialization.Done
@@ -156,7 +161,10 @@ public final class DataDirectoryRules {
                 : Decisions.nothing();
     }
 
-    /** A marked directory is never started: the work is done again, or another copy is made. */
+    /**
+     * PostgreSQL is never started after an unfinished clone or rewind. The task is repeated, or the member is
+     * reinitialized.
+     */
     private static Optional<Decision> finish(View view, HalfDone.Work work) {
         boolean canRewind = view.settings().rewindAllowed();
         boolean giveUpRewind = view.settings().removeDataAfterFailedRewind()
@@ -167,9 +175,9 @@ public final class DataDirectoryRules {
                 if (giveUpRewind && KnownMembers.leader(view).isPresent()) {
                     yield copy(view, Rule.CLONE_AFTER_REWIND);
                 }
-                yield FollowTarget.historian(view)
-                        .filter(historian -> canRewind)
-                        .flatMap(historian -> Rejoin.rewind(view, historian, Rule.FINISH_REWIND))
+                yield FollowTarget.historySource(view)
+                        .filter(historySource -> canRewind)
+                        .flatMap(historySource -> Rejoin.rewind(view, historySource, Rule.FINISH_REWIND))
                         .or(() -> Decisions.waits(Rule.HALF_DONE));
             }
         };
@@ -186,11 +194,14 @@ public final class DataDirectoryRules {
                     ? Decisions.does(new Action.ReleaseLease(Optional.empty()), Rule.RELEASE_FOREIGN_DATA)
                     : Decisions.waits(Rule.FOREIGN_DATA_PAUSED);
         }
-        return removed(view).or(() -> exit(view, theirs));
+        return stopForeignPrimary(view).or(() -> exit(view, theirs));
     }
 
-    /** A primary of another cluster does not go on accepting writes under this cluster's leader, nor as its leader. */
-    private static Optional<Decision> removed(View view) {
+    /**
+     * Before the agent exits on a system ID mismatch, stops a primary if this cluster has a leader, and releases the
+     * lease if this member holds it.
+     */
+    private static Optional<Decision> stopForeignPrimary(View view) {
         boolean standsStill = view.postgres() instanceof Stopped || !(view.isPrimary() || isSilent(view));
         return switch (view.lease()) {
             case Lease.Mine _ ->
@@ -212,10 +223,12 @@ public final class DataDirectoryRules {
     private static Optional<Decision> exit(View view, SystemIdentifier theirs) {
         String ours = view.system().map(SystemIdentifier::digits).orElse("unknown");
         return Decisions.does(
-                new Action.Exit(1, "the data directory has system ID " + ours + ", the cluster in the DCS has " + theirs), Rule.FOREIGN_DATA);
+                new Action.Exit(
+                        1, "the data directory has system ID " + ours + ", the cluster in the DCS has " + theirs),
+                Rule.FOREIGN_DATA);
     }
 
-    /** Only the leader, or a primary that nobody leads, may say what the cluster is; a standby never. */
+    /** The DCS has no system identifier. Only the leader may write it, or a primary while the lease is vacant. */
     private static Optional<Decision> unknown(View view) {
         return switch (view.lease()) {
             case Lease.Mine _ -> adopt(view, Rule.RESTORE_IDENTITY);

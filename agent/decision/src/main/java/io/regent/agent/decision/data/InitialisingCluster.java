@@ -19,9 +19,9 @@ import io.regent.postgres.wal.SystemIdentifier;
 import java.util.Optional;
 
 /**
- * This member initialises the cluster (T4): when the new server runs, its identity, then the settings, then the lease are
- * written. Until then nobody else can use the cluster, and a failure gives the right back. A standby cluster begins
- * with a copy of the remote primary, which is started as a standby, and so it has the remote's identity.
+ * This member bootstraps the cluster (T4). Once PostgreSQL runs, it writes the system identifier, the dynamic
+ * configuration and the leader key, in that order. Other members wait until then, and a failure deletes the initialize
+ * key. A standby cluster starts from a clone of the remote primary, and so has its system identifier.
  */
 public final class InitialisingCluster {
 
@@ -61,10 +61,11 @@ public final class InitialisingCluster {
         if (view.cluster().initialization() instanceof Initialization.Done(SystemIdentifier theirs)
                 && !theirs.equals(facts.system())) {
             return Decisions.does(
-                    new Action.AbandonBootstrap("another member has initialized the cluster with system ID " + theirs), Rule.BOOTSTRAP_FAILED);
+                    new Action.AbandonBootstrap("another member has initialized the cluster with system ID " + theirs),
+                    Rule.BOOTSTRAP_FAILED);
         }
-        var withoutWatchdog = new Decision(
-                new Action.AbandonBootstrap("watchdog.mode is required"), Rule.BOOTSTRAP_WITHOUT_WATCHDOG);
+        var withoutWatchdog =
+                new Decision(new Action.AbandonBootstrap("watchdog.mode is required"), Rule.BOOTSTRAP_WITHOUT_WATCHDOG);
         return Optional.of(view)
                 .filter(found -> found.lease() instanceof Lease.Vacant)
                 .flatMap(found -> WatchdogArming.decide(found, withoutWatchdog))

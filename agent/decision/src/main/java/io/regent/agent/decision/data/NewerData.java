@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Whether what is here was written after what the leader has: the leader was restored or lost the end of its log, and a copy of it would
- * destroy what nobody else may have. A leader that has not said yet that it is promoted is not judged.
+ * Refuses to reinitialize a member that has newer WAL than the leader. If the leader was restored or lost WAL, this
+ * member may have the only copy of those commits. The check is skipped until the leader reports that it is promoted.
  */
 public final class NewerData {
 
@@ -28,7 +28,7 @@ public final class NewerData {
 
     private NewerData() {}
 
-    /** Refuses to throw the data here away, or asks the leader first; empty when they are not newer. */
+    /** Refuses the request, or queries the leader first. Empty if the local WAL is not newer. */
     public static Optional<Decision> keep(View view) {
         return view.cluster()
                 .leaderMember()
@@ -43,7 +43,7 @@ public final class NewerData {
                         .formatted(view.timeline().orElseThrow(), theirs)));
     }
 
-    /** What the leader published may be as old as its last turn, so that only its answer of this moment counts. */
+    /** The leader's published LSN may be one HA cycle old, so the leader is asked for its current LSN. */
     private static Optional<Decision> longerLog(View view, MemberName leader) {
         if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))
                 || !facts.position().lsn().isAfter(view.cluster().status().optime())) {

@@ -16,16 +16,16 @@ import io.regent.postgres.Divergence;
 import java.util.Optional;
 
 /**
- * How a member whose history diverged comes back (T8): by rewind where allowed and possible, else by a new copy where allowed. In a standby cluster
- * nothing is removed: the only other copy may be the one that is on another site.
+ * How a diverged member rejoins (T8): by pg_rewind if that is enabled and possible, otherwise by reinitializing if that
+ * is enabled. A standby cluster never removes a data directory, because the only other copy may be at another site.
  */
 public final class Rejoin {
 
     private Rejoin() {}
 
-    /** Empty when nothing is allowed. */
+    /** Empty if neither pg_rewind nor reinitializing is possible. */
     public static Optional<Decision> decide(View view, DataSource dataSource) {
-        if (isRewound(view)) {
+        if (shouldRewind(view)) {
             return rewind(view, dataSource, dataSource instanceof DataSource.Peer ? Rule.REWIND : Rule.REWIND_REMOTE);
         }
         return mayRemove(view)
@@ -36,28 +36,34 @@ public final class Rejoin {
     }
 
     /**
-     * Whether a rewind is the way back. One that failed has changed no file, or else the data directory would be marked; its cause, such as a
-     * missing privilege or WAL segment, can be fixed. So it is retried unless the operator prefers a clone.
+     * Whether to use pg_rewind. A failed run has changed no file, or the data directory would be marked as unfinished,
+     * and its cause (such as a missing privilege or WAL segment) can be fixed. So it is retried unless the settings ask
+     * for reinitializing.
      */
-    public static boolean isRewound(View view) {
+    public static boolean shouldRewind(View view) {
         return view.settings().rewindAllowed() && !isFutile(view) && !(rewindFailed(view) && mayRemove(view));
     }
 
     private static boolean isFutile(View view) {
-        return view.memory().log().rewind().futile() || changedNothing(view) || isBlindTo(view);
+        return view.memory().log().rewind().futile() || changedNothing(view) || divergedWithinTimeline(view);
     }
 
     /** Whether a rewind has failed, or would not help. */
     public static boolean rewindFailed(View view) {
-        return view.memory().log().rewind().failed().isPresent() || changedNothing(view) || isBlindTo(view);
+        return view.memory().log().rewind().failed().isPresent()
+                || changedNothing(view)
+                || divergedWithinTimeline(view);
     }
 
-    /** Whether a rewind, which goes by the numbers of timelines, would believe that there is nothing to do. */
-    public static boolean isBlindTo(View view) {
+    /**
+     * Whether the WAL differs within one timeline ID. pg_rewind compares timeline histories only, and would find
+     * nothing to do.
+     */
+    public static boolean divergedWithinTimeline(View view) {
         return view.divergence().orElse(null) instanceof Divergence.Irreconcilable;
     }
 
-    /** Whether the diverged data may be thrown away for a new copy. */
+    /** Whether the diverged data directory may be removed and cloned again. */
     public static boolean mayRemove(View view) {
         Settings settings = view.settings();
         boolean wanted =
@@ -65,7 +71,7 @@ public final class Rejoin {
         return wanted && !view.isStandbyCluster();
     }
 
-    /** A rewind that ended well, and the histories still differ: it would do so for ever. */
+    /** Whether pg_rewind has just succeeded and the timelines still diverge. Repeating it would not help. */
     public static boolean changedNothing(View view) {
         return view.work() instanceof BackgroundWork.Succeeded(Task task)
                 && task == Task.REWIND
@@ -73,8 +79,8 @@ public final class Rejoin {
     }
 
     /**
-     * Before its first checkpoint after a promotion the leader still looks like its past. What a remote primary looks
-     * like was seen when the histories were compared.
+     * Waits for the leader's first checkpoint after its promotion, because until then pg_rewind finds the old timeline
+     * in its control file. A remote primary was checked when the timeline histories were compared.
      */
     static Optional<Decision> rewind(View view, DataSource dataSource, Rule rule) {
         return isReady(view, dataSource)
@@ -82,7 +88,7 @@ public final class Rejoin {
                 : Decisions.waits(Rule.REWIND_LATER);
     }
 
-    /** Whether the origin can be rewound from. */
+    /** Whether the server is ready to be the source of pg_rewind. */
     public static boolean isReady(View view, DataSource dataSource) {
         return switch (dataSource) {
             case DataSource.Peer(MemberName leader) ->

@@ -17,27 +17,28 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * When a member that nobody has asked to may throw its data away for a new copy: while another standby is whole. What made this one believe that
- * its data are of no use may make the others believe the same, and then the primary's would be the only copy.
+ * Keeps standbys from all reinitializing themselves at once. Whatever made this one appear diverged may affect the
+ * others too, which would leave the primary with the only copy. So a member removes its data directory only while
+ * another standby is healthy.
  *
- * <p>So each says in its record that it is about to do it, and looks at the others' records only after that: of two that do so at the same time
- * at least one sees the other. Where no standby is whole, one goes after the other, the first by name first. Where there is no other standby, there is
- * nothing to wait for.
+ * <p>Each member announces its intent in its member key and then reads the other keys, so of two concurrent members at
+ * least one sees the other. If no standby is healthy, they proceed one at a time, ordered by name. A sole standby does
+ * not wait.
  */
 public final class Replacement {
 
     private Replacement() {}
 
-    /** The copy when it may be made now, or what comes before it. */
+    /** Returns {@code copy} if the clone may start now; otherwise the announcement or a wait. */
     static Optional<Decision> decide(View view, Decision copy) {
         List<Member> others = others(view);
-        boolean spare = others.stream().anyMatch(member -> isWhole(view, member));
+        boolean spare = others.stream().anyMatch(member -> isHealthy(view, member));
         if (!spare && !awaited(view).isEmpty()) {
             return Decisions.waits(Rule.AWAIT_WHOLE_STANDBY);
         }
         List<MemberName> rivals =
                 others.stream().filter(Member::replacesData).map(Member::name).toList();
-        if (!isSaid(view)) {
+        if (!hasAnnounced(view)) {
             return spare || rivals.isEmpty()
                     ? Decisions.does(new Action.AnnounceReplacement(), Rule.ANNOUNCE_REPLACEMENT)
                     : Decisions.waits(Rule.AWAIT_TURN);
@@ -50,20 +51,21 @@ public final class Replacement {
     }
 
     /**
-     * Whether the record of this member says that its data are being replaced: from before the first change until a server runs on the new copy.
+     * Whether the member key has to announce the reinitialization: from before the first change until PostgreSQL runs
+     * on the new clone.
      *
-     * @param decision what the turn ended with
+     * @param decision the last decision of this HA cycle
      */
     public static boolean isAnnounced(View view, Decision decision) {
         boolean copying = view.work() instanceof BackgroundWork.Running running && running.task() == Task.CLONE;
         return switch (decision.rule()) {
             case CLONE_DIVERGED, NEXT_TURN -> true;
             case AWAIT_TURN, AWAIT_WHOLE_STANDBY -> false;
-            default -> isSaid(view) && (copying || !(view.postgres() instanceof PostgresState.Running));
+            default -> hasAnnounced(view) && (copying || !(view.postgres() instanceof PostgresState.Running));
         };
     }
 
-    /** For whom this member waits. */
+    /** The names of the members that this one waits for. */
     public static String words(View view) {
         List<MemberName> awaited = awaited(view);
         return (awaited.isEmpty()
@@ -73,7 +75,7 @@ public final class Replacement {
                 .collect(Collectors.joining(", "));
     }
 
-    private static boolean isSaid(View view) {
+    private static boolean hasAnnounced(View view) {
         return view.cluster().member(view.me()).filter(Member::replacesData).isPresent();
     }
 
@@ -84,7 +86,7 @@ public final class Replacement {
                 .toList();
     }
 
-    private static boolean isWhole(View view, Member member) {
+    private static boolean isHealthy(View view, Member member) {
         Optional<Timeline> led = view.cluster().leaderMember().flatMap(Member::timeline);
         return member.isRunning()
                 && !member.replacesData()
@@ -93,10 +95,10 @@ public final class Replacement {
                 && member.timeline().equals(led);
     }
 
-    /** Those that are no whole standbys yet, and know of nothing that keeps them from being one. */
+    /** The standbys that are not healthy yet, but report no problem and are expected to become healthy. */
     private static List<MemberName> awaited(View view) {
         return others(view).stream()
-                .filter(member -> !isWhole(view, member) && !member.replacesData())
+                .filter(member -> !isHealthy(view, member) && !member.replacesData())
                 .filter(member -> member.stuck().isEmpty() && member.problem().isEmpty())
                 .filter(member -> member.state().filter(Replacement::isOnItsWay).isPresent())
                 .map(Member::name)

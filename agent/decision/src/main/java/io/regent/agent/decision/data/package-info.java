@@ -1,4 +1,4 @@
-/** What may happen to the local data: keep, rewind, copy anew, initialise? */
+/** Decisions about the data directory: bootstrap, clone, rewind and reinitialize. */
 @NullMarked
 package io.regent.agent.decision.data;
 

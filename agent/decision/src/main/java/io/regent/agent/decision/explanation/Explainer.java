@@ -161,17 +161,18 @@ public final class Explainer {
 
     /** The local data went another way than the leader's, or the remote primary's. */
     private static Stream<MemberFinding> rejoin(View view) {
-        Optional<DataSource> historian = FollowTarget.historian(view);
-        boolean diverged = view.divergence().orElse(null) instanceof Divergence.Diverged || Rejoin.isBlindTo(view);
-        if (historian.isEmpty() || !diverged) {
+        Optional<DataSource> historySource = FollowTarget.historySource(view);
+        boolean diverged =
+                view.divergence().orElse(null) instanceof Divergence.Diverged || Rejoin.divergedWithinTimeline(view);
+        if (historySource.isEmpty() || !diverged) {
             return Stream.empty();
         }
         Settings settings = view.settings();
         return Stream.of(
                         unless(settings.rewindAllowed(), "pg_rewind is not used: use_pg_rewind is off"),
                         unless(
-                                !Rejoin.rewindFailed(view) || Rejoin.isRewound(view),
-                                Rejoin.isBlindTo(view)
+                                !Rejoin.rewindFailed(view) || Rejoin.shouldRewind(view),
+                                Rejoin.divergedWithinTimeline(view)
                                         ? "pg_rewind cannot help: it does not detect divergence within one timeline ID"
                                         : "pg_rewind is not retried: "
                                                 + view.memory()
@@ -180,9 +181,9 @@ public final class Explainer {
                                                         .failed()
                                                         .orElse("it succeeded but changed nothing")),
                         unless(
-                                Rejoin.isReady(view, historian.orElseThrow()),
+                                Rejoin.isReady(view, historySource.orElseThrow()),
                                 "pg_rewind waits for %s to run and to write its checkpoint after the promotion"
-                                        .formatted(historian.orElseThrow().words())),
+                                        .formatted(historySource.orElseThrow().words())),
                         unless(
                                 Rejoin.mayRemove(view),
                                 view.isStandbyCluster()

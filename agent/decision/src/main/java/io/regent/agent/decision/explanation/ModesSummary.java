@@ -20,7 +20,7 @@ final class ModesSummary {
         view.cluster()
                 .sync()
                 .map(Versioned::value)
-                .ifPresent(promise -> facts.put("every commit is with", holders(promise)));
+                .ifPresent(syncState -> facts.put("every commit is with", holders(syncState)));
         failsafe(view).ifPresent(words -> facts.put("failsafe mode", words));
         view.settings().standbyCluster().ifPresent(remote -> facts.put("replicates", remote(remote)));
         if (view.holdsWrites()) {
@@ -30,14 +30,14 @@ final class ModesSummary {
     }
 
     /** Who may lead without losing what was acknowledged. */
-    private static String holders(SyncState promise) {
-        if (promise.standbys().isEmpty()) {
-            return promise.leader().value();
+    private static String holders(SyncState syncState) {
+        if (syncState.standbys().isEmpty()) {
+            return syncState.leader().value();
         }
-        String names = promise.standbys().stream().map(MemberName::value).collect(Collectors.joining(", "));
-        return promise.quorum() == 0
-                ? "%s, %s".formatted(promise.leader(), names)
-                : "%s, or any %d of %s".formatted(promise.leader(), promise.quorum() + 1, names);
+        String names = syncState.standbys().stream().map(MemberName::value).collect(Collectors.joining(", "));
+        return syncState.quorum() == 0
+                ? "%s, %s".formatted(syncState.leader(), names)
+                : "%s, or any %d of %s".formatted(syncState.leader(), syncState.quorum() + 1, names);
     }
 
     private static Optional<String> failsafe(View view) {

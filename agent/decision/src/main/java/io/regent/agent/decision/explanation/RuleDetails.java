@@ -45,7 +45,9 @@ final class RuleDetails {
             case BEHIND_TIMELINE, RELEASE_BEHIND_TIMELINE, OLD_PRIMARY, PAUSED_SUPERSEDED -> timelines(view);
             case PEER_AHEAD, PEER_PREFERRED -> rival(view, rule);
             case RACE_LATER ->
-                facts(view).filter(facts -> RaceBackoff.isFed(view, facts)).isPresent()
+                facts(view)
+                                .filter(facts -> RaceBackoff.receivesWal(view, facts))
+                                .isPresent()
                         ? "wal position moved since last heart beat loop"
                         : "";
             case PRIMARY_ALIVE, ANOTHER_PRIMARY, RELEASE_PRIMARY_ALIVE -> primaries(view);
@@ -55,8 +57,8 @@ final class RuleDetails {
                         .map(MemberName::value)
                         .orElse("");
             case HAND_OVER -> successor(view);
-case RELEASE_PEER_AHEAD -> rival(view, Rule.PEER_AHEAD);
-case PROMOTION_FAILED -> failedPromotion(view);
+            case RELEASE_PEER_AHEAD -> rival(view, Rule.PEER_AHEAD);
+            case PROMOTION_FAILED -> failedPromotion(view);
             case LEAD_UNCONFIRMED, YIELD_CUT_OFF -> WaitingCommits.words(view).orElse("");
             case LEAD_AILING, YIELD_DISK_FULL ->
                 BlockedWrites.faultOfLeader(view).map(WritesBlocked::detail).orElse("");
@@ -86,12 +88,20 @@ case PROMOTION_FAILED -> failedPromotion(view);
     }
 
     private static String successor(View view) {
-Optional<ShutdownCheckpoint> end = shutDownAt(view).or(() -> view.postgres() instanceof PostgresState.Stopped(var control) ? Optional.of(LeaseHandOver.lastRecord(control)) : Optional.empty());
-return asked(view).findFirst().flatMap(asked -> end.flatMap(checkpoint -> LeaseHandOver.successor(view, asked, checkpoint))
-.map(member -> "%s has received all WAL (%s)".formatted(member, asked.of(member).orElseThrow().position()))).orElse("");
-}
+        Optional<ShutdownCheckpoint> end = shutDownAt(view)
+                .or(() -> view.postgres() instanceof PostgresState.Stopped(var control)
+                        ? Optional.of(LeaseHandOver.lastRecord(control))
+                        : Optional.empty());
+        return asked(view)
+                .findFirst()
+                .flatMap(asked -> end.flatMap(checkpoint -> LeaseHandOver.successor(view, asked, checkpoint))
+                        .map(member -> "%s has received all WAL (%s)"
+                                .formatted(
+                                        member, asked.of(member).orElseThrow().position())))
+                .orElse("");
+    }
 
-private static String unreadableTime(View view) {
+    private static String unreadableTime(View view) {
         return view.unreadableTime()
                 .map(text -> "'%s' is not a timestamp with a time zone, such as 2030-01-31T10:00+01:00".formatted(text))
                 .orElse("");

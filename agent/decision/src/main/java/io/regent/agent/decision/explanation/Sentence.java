@@ -61,7 +61,7 @@ public final class Sentence {
                 .replace("{refusals}", refusals(view.answers().votes()))
                 .replace("{no session}", noSession(view))
                 .replace("{failsafe wait}", failsafeWait(view))
-.replace("{task}", task(view.work()));
+                .replace("{task}", task(view.work()));
     }
 
     static String noSession(View view) {
@@ -69,12 +69,12 @@ public final class Sentence {
     }
 
     /** The seconds left of the wait after an agent restart, rounded up. */
-private static String failsafeWait(View view) {
-Duration left = view.settings().unhurried().ttl().minusNanos(view.now() - FailsafeMemory.firstTurnAt(view));
-return Long.toString(left.plusSeconds(1).minusNanos(1).toSeconds());
-}
+    private static String failsafeWait(View view) {
+        Duration left = view.settings().unhurried().ttl().minusNanos(view.now() - FailsafeMemory.firstTurnAt(view));
+        return Long.toString(left.plusSeconds(1).minusNanos(1).toSeconds());
+    }
 
-private static String refusals(FailsafeVotes votes) {
+    private static String refusals(FailsafeVotes votes) {
         return votes instanceof FailsafeVotes.Refused(var reasons) && !reasons.isEmpty()
                 ? " (%s)"
                         .formatted(reasons.entrySet().stream()

@@ -14,14 +14,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The list of members in {@code /failsafe}: whoever is on it may take the lease, and is asked before a leader goes on
- * without the store. That nobody else may take it is what makes the consent of all on it enough.
+ * The failsafe topology, stored in {@code /failsafe}. Only listed members may acquire the leader lease. A primary
+ * without the DCS is therefore safe as long as all listed members accept its failsafe check.
  */
 public final class FailsafeMembers {
 
     private FailsafeMembers() {}
 
-    /** The list to write; empty when there is nothing to write. */
+    /** The topology that the primary has to write; empty if no update is due. */
     public static Optional<SortedMap<String, String>> toPublish(View view) {
         boolean leads = view.settings().failsafe()
                 && view.lease() instanceof Lease.Mine
@@ -36,8 +36,8 @@ public final class FailsafeMembers {
     }
 
     /**
-     * After an outage no record is left, and the members come back one by one: who is on the list stays for {@code ttl} without a
-     * record, because a member that is not on it could not take over.
+     * All member keys expire during a DCS outage and return one by one. A listed member without a key stays listed for
+     * {@code ttl}, because it could not be promoted otherwise.
      */
     private static SortedMap<String, String> wanted(View view) {
         var wanted = new TreeMap<String, String>();
@@ -59,17 +59,19 @@ public final class FailsafeMembers {
                 .isPresent();
     }
 
-    /** Whether this member is on the list that was read last. */
+    /** Whether this member is in the topology as last read. */
     static boolean isListed(View view) {
         return view.cluster().failsafe().containsKey(view.me().value());
     }
 
-    /** Whether a list that others are on leaves this member out, so that it may not lead. */
+    /**
+     * Whether failsafe mode is on and a non-empty topology omits this member, which then must not become the leader.
+     */
     public static boolean leavesOut(View view) {
         return view.settings().failsafe() && !view.cluster().failsafe().isEmpty() && !isListed(view);
     }
 
-    /** Everybody else who may be on the list, with the address to ask at. */
+    /** The REST API URLs of all other members that are listed, or may be listed by an unconfirmed write. */
     public static SortedMap<MemberName, String> voters(View view) {
         var voters = new TreeMap<MemberName, String>();
         view.memory().failsafe().underWay().forEach((name, url) -> voters.put(new MemberName(name), url));
@@ -78,13 +80,16 @@ public final class FailsafeMembers {
         return voters;
     }
 
-    /** What is left behind by a turn that ended with this view. */
+    /** The failsafe state to carry over to the next HA cycle. */
     public static FailsafeMemory remembered(View view) {
         return new FailsafeMemory(
                 Optional.of(FailsafeMemory.firstTurnAt(view)), FailsafeMemory.isFree(view), underWay(view));
     }
 
-    /** Pessimistic: a write whose answer was good is under way as well, until a reading shows it. */
+    /**
+     * The members in unconfirmed writes of the topology. Even a successful write counts as unconfirmed until a read
+     * shows it.
+     */
     private static SortedMap<String, String> underWay(View view) {
         var names = new TreeMap<String, String>();
         SortedMap<String, String> before = view.memory().failsafe().underWay();

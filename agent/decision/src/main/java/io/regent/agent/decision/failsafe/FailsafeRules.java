@@ -13,15 +13,18 @@ import io.regent.postgres.PostgresState;
 import java.util.Optional;
 
 /**
- * The failsafe mode (T1): a primary whose lease, or whose members' last consent, has not ended goes on without the store
- * for as long as every member that could take the lease consents. The argument that nobody else leads meanwhile is in
- * docs/decisions/0013-failsafe.md.
+ * Failsafe mode (T1): a primary keeps running without the DCS while every member that could acquire the leader lease
+ * accepts its failsafe check. Each check must succeed before the lease, or the previous extension, expires. The safety
+ * argument is in docs/decisions/0013-failsafe.md.
  */
 public final class FailsafeRules {
 
     private FailsafeRules() {}
 
-    /** For a running primary and a silent store; nothing when the mode does not apply, and the primary has to be demoted. */
+    /**
+     * Decides for a running primary that cannot reach the DCS. Empty if failsafe mode does not apply; the primary must
+     * then be demoted.
+     */
     public static Optional<Decision> decide(View view) {
         if (!applies(view)) {
             return Decisions.nothing();
@@ -39,8 +42,8 @@ public final class FailsafeRules {
     }
 
     /**
-     * Whether this member's lease, or the members' consent, has not ended, so that nobody else has led since. A missing or unreadable list, or one
-     * without this member, is as good as no mode at all.
+     * Whether failsafe mode applies and the lease, or its failsafe extension, has not expired, so that there has been
+     * no other leader. The mode does not apply if the topology is missing, unreadable or omits this member.
      */
     public static boolean stillLeads(View view) {
         boolean confirmed = view.memory()
@@ -52,10 +55,9 @@ public final class FailsafeRules {
     }
 
     /**
-     * A promise that this member knows of binds it even if the store names it as the holder, by a request of old that came late:
-     * the lease is given back.
+     * Releases a lease that a delayed request has acquired after this member accepted another primary's failsafe check.
      */
-    public static Optional<Decision> keepsPromise(View view) {
+    public static Optional<Decision> releaseForFailsafe(View view) {
         boolean harmless = view.postgres() instanceof PostgresState.Stopped
                 || (view.postgres() instanceof PostgresState.Running && !view.isPrimary());
         boolean bound = view.lease() instanceof Lease.Claimed
@@ -71,14 +73,14 @@ public final class FailsafeRules {
         if (FailsafeMembers.leavesOut(view)) {
             return Optional.of(Rule.NOT_LISTED);
         }
-        return mayHavePromised(view) ? Optional.of(Rule.MAY_HAVE_PROMISED) : Optional.empty();
+        return mustWaitAfterRestart(view) ? Optional.of(Rule.MAY_HAVE_PROMISED) : Optional.empty();
     }
 
     /**
-     * Promises are not kept on disk: a new agent waits until every promise that the one before it may have given is over, unless it knows that
-     * none of them binds it.
+     * Accepted failsafe checks are not persisted. After a restart the agent therefore stays out of the leader race for
+     * {@code ttl}, unless it knows that no primary relies on a check accepted before the restart.
      */
-    private static boolean mayHavePromised(View view) {
+    private static boolean mustWaitAfterRestart(View view) {
         boolean alone =
                 FailsafeMembers.isListed(view) && view.cluster().failsafe().size() == 1;
         long running = view.now() - FailsafeMemory.firstTurnAt(view);

@@ -1,4 +1,4 @@
-/** May the leader go on without the store, and who has promised it what? */
+/** Failsafe mode: when a primary may run without the DCS, and when a standby must stay out of the leader race. */
 @NullMarked
 package io.regent.agent.decision.failsafe;
 

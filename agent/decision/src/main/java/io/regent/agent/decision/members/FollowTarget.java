@@ -37,10 +37,10 @@ public sealed interface FollowTarget {
     }
 
     /**
-     * Whose history the local one must be part of: the leader's, and in a standby cluster the remote primary's, because the leader
-     * there is a standby itself. Empty when there is nobody to ask, as in a write hold: pg_rewind needs a primary.
+     * The server whose timeline history the local one is compared with: the leader or, in a standby cluster, the remote
+     * primary. Empty if there is no primary, as in a write hold, because pg_rewind needs one.
      */
-    static Optional<DataSource> historian(View view) {
+    static Optional<DataSource> historySource(View view) {
         return view.isStandbyCluster()
                 ? remote(view)
                 : KnownMembers.leader(view).filter(_ -> !view.holdsWrites()).map(FollowTarget::peer);

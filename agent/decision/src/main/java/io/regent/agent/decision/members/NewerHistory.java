@@ -12,18 +12,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Whether the cluster has gone on without the local data, as far as the store and the members tell: whoever leads from here
- * would throw away what was acknowledged there.
+ * Detects that the cluster has a newer timeline or more WAL than this member. Making this member the leader would
+ * discard acknowledged commits.
  */
 public final class NewerHistory {
 
     private NewerHistory() {}
 
     /**
-     * Whether the published history, a member's record or a member's answer is on a newer timeline. A newer timeline that ends further
-     * behind the published position than a failover may lose was left behind itself: a leader of an older one has published since, as
-     * one may that got its lease back in pause. Its member cannot lead, and must not keep the others from it. In a standby cluster the remote
-     * primary's history counts and nobody else's.
+     * Whether the history key, a member key or a peer's response shows a newer timeline. A member whose lag exceeds
+     * {@code maximum_lag_on_failover} is ignored: its timeline was abandoned, for example because an older primary
+     * regained the lease during a pause. It cannot be promoted, and must not block the others. Always false in a
+     * standby cluster, where only the remote primary's history counts.
      */
     public static boolean exists(View view) {
         return view.timeline()
@@ -33,8 +33,8 @@ public final class NewerHistory {
     }
 
     /**
-     * Whether the published history is on a newer timeline, and another member began that. A primary that an operator put back to an
-     * older state is on an older timeline as well, but nobody else has led since.
+     * Whether the history key shows a newer timeline that another member began. This excludes a primary that an
+     * operator restored to an older timeline, with no other leader since.
      */
     public static boolean isAnothers(View view) {
         History published = view.cluster().history();
@@ -52,14 +52,14 @@ public final class NewerHistory {
                         .isPresent();
     }
 
-    /** The newest timeline that the published history, the other members' records and their answers know of. */
+    /** The newest timeline in the history key, the other member keys and the peers' responses. */
     public static Optional<Timeline> newest(View view) {
         return Stream.of(published(view), recorded(view), answered(view))
                 .flatMap(timelines -> timelines)
                 .max(Comparator.naturalOrder());
     }
 
-    /** Whether somebody else has led the timeline of this primary further than it knows. */
+    /** Whether a leader has published an LSN beyond {@code end} on the same timeline. */
     public static boolean isLonger(View view, WalPosition end) {
         boolean current = view.cluster()
                 .history()
@@ -69,7 +69,7 @@ public final class NewerHistory {
         return current && view.cluster().status().optime().isAfter(end.lsn());
     }
 
-    /** Whether a log that ends there is further behind the published position than a failover may lose. */
+    /** Whether {@code end} is more than {@code maximum_lag_on_failover} behind the leader's published LSN. */
     public static boolean isLeftBehind(View view, Lsn end) {
         return TakeoverObstacle.lag(
                         end, view.cluster().status().optime(), view.settings().maximumLagOnFailover())

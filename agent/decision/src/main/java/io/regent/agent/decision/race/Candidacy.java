@@ -25,10 +25,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** May this running standby take the vacant lease (T11a, T11b)? */
+/** Decides whether this running standby may acquire the vacant leader lease (T11a, T11b). */
 public final class Candidacy {
 
-    /** Longer than a hand-over takes. */
+    /** Longer than a named candidate needs to acquire the lease. */
     private static final Duration HEAD_START = Duration.ofSeconds(1);
 
     /** Longer than a member takes to ask the others and to acquire the lease, also if one of them is unreachable. */
@@ -46,7 +46,10 @@ public final class Candidacy {
         });
     }
 
-    /** Another was chosen: its questions, and those to its server, are answered sooner when nobody else asks any. */
+    /**
+     * Waits briefly if the failover key names another candidate, so that this member's status requests do not slow that
+     * candidate down.
+     */
     private static Optional<Decision> headStart(View view) {
         boolean another = request(view)
                 .flatMap(FailoverRequest::candidate)
@@ -59,14 +62,14 @@ public final class Candidacy {
                 : Decisions.nothing();
     }
 
-    /** The request of an operator that holds now. */
+    /** The switchover or failover request that is due now. */
     public static Optional<FailoverRequest> request(View view) {
         return view.failover().filter(wanted -> isDue(view, wanted));
     }
 
     /**
-     * Nobody races beside a primary that says it is one, or that may still have its lease, whoever was chosen: the old leader may be
-     * alive.
+     * Even a named candidate waits while another member reports being a primary, or while the former leader's lease may
+     * still be valid.
      */
     private static Optional<Decision> race(
             View view, ServerFacts facts, Peers.Asked asked, Optional<FailoverRequest> request) {
@@ -78,10 +81,10 @@ public final class Candidacy {
                         ? SyncEntitlement.against(view, facts, asked, request)
                                 .<Optional<Decision>>map(Decisions::waits)
                                 .orElseGet(() -> onRequest(view, facts, asked, request.orElseThrow()))
-                        : CatchUp.decide(view, facts, asked).or(() -> unasked(view, facts, asked)));
+                        : CatchUp.decide(view, facts, asked).or(() -> automaticFailover(view, facts, asked)));
     }
 
-    /** A leader that has named its successor has not vanished. */
+    /** The wait for a vanished leader is skipped if that leader has named this member as its successor. */
     private static Optional<Decision> vanished(View view, ServerFacts facts, Peers.Asked asked) {
         return NamedSuccessor.isNamed(view, facts) ? Decisions.nothing() : VanishedLeader.decide(view, asked);
     }
@@ -93,14 +96,14 @@ public final class Candidacy {
                 .isPresent();
     }
 
-    /** A scheduled request holds from its time on, but not in pause. */
+    /** A scheduled request is due from its time on, unless the cluster is paused. */
     private static boolean isDue(View view, FailoverRequest request) {
         return request.scheduledAt()
                 .map(at -> !view.paused() && !at.isAfter(view.wallClock()))
                 .orElse(true);
     }
 
-    /** Everything in this member itself that keeps it from racing; the first one speaks. */
+    /** The local conditions that exclude this member from the leader race. The first one is logged. */
     public static Stream<Rule> exclusions(View view) {
         boolean chosen = isChosen(view);
         boolean failedLately = view.promotionFailedAt().isPresent();
@@ -123,7 +126,10 @@ public final class Candidacy {
         return holds ? Optional.of(rule) : Optional.empty();
     }
 
-    /** The named candidate goes first, the member that stepped down goes last. */
+    /**
+     * The leader race after a switchover or failover request: the named candidate has priority, and the demoted leader
+     * is the last resort.
+     */
     private static Optional<Decision> onRequest(
             View view, ServerFacts facts, Peers.Asked asked, FailoverRequest request) {
         if (isChosen(view)) {
@@ -162,7 +168,7 @@ public final class Candidacy {
                 .or(() -> Decisions.does(new Action.AcquireLease(), Rule.RACE_ON_REQUEST));
     }
 
-    private static Optional<Decision> unasked(View view, ServerFacts facts, Peers.Asked asked) {
+    private static Optional<Decision> automaticFailover(View view, ServerFacts facts, Peers.Asked asked) {
         return shortcomings(view, facts)
                 .findFirst()
                 .or(() -> SyncEntitlement.against(view, facts, asked, Optional.empty()))
@@ -197,7 +203,7 @@ public final class Candidacy {
         return faster ? Decisions.looksAgain(left, Rule.PEER_REPLAYED) : Decisions.nothing();
     }
 
-    /** What the local data lacks for a race that nobody asked for, whatever the others hold. */
+    /** The conditions that exclude this member from an automatic failover, but not from a requested one. */
     public static Stream<Rule> shortcomings(View view, ServerFacts facts) {
         boolean lags = lag(view, facts).isPresent() && !mayLeadDespiteLag(view);
         return Stream.of(
@@ -208,7 +214,7 @@ public final class Candidacy {
                 .flatMap(Optional::stream);
     }
 
-    /** How far the local data is behind what the last leader published, when that is too far. */
+    /** The lag behind the last leader's published LSN, if it exceeds {@code maximum_lag_on_failover}. */
     public static Optional<TakeoverObstacle> lag(View view, ServerFacts facts) {
         return TakeoverObstacle.lag(
                 facts.position().lsn(),
@@ -216,7 +222,10 @@ public final class Candidacy {
                 view.settings().maximumLagOnFailover());
     }
 
-    /** The operator would rather have the most advanced member than none, after a time. */
+    /**
+     * Whether the cluster has had no leader for the configured time after which {@code maximum_lag_on_failover} is
+     * ignored.
+     */
     private static boolean mayLeadDespiteLag(View view) {
         return view.settings()
                 .failover()
@@ -249,7 +258,10 @@ public final class Candidacy {
         return view.cluster().member(member).isPresent() || view.leaderless().compareTo(patience) < 0 || backFromOutage;
     }
 
-    /** A member that lags too far to lead while this one does not is ahead by the number of its timeline only. */
+    /**
+     * Whether the peer exceeds {@code maximum_lag_on_failover} while this member does not. A higher timeline ID does
+     * not make such a peer the better candidate.
+     */
     private static boolean isLeftBehind(View view, ServerFacts facts, PeerAnswer.Reached peer) {
         return NewerHistory.isLeftBehind(view, peer.position())
                 && lag(view, facts).isEmpty();

@@ -17,8 +17,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Nobody leads, and the most advanced member may not: a member that may lead first streams what the other has, so that nothing is lost
- * and no timeline forks behind its back. After {@code regent.catch_up_timeout} it races all the same.
+ * If the member with the most WAL cannot be promoted, a candidate first streams the missing WAL from it. Then no commit
+ * is lost, and that member does not diverge from the new timeline. After {@code regent.catch_up_timeout} the candidate
+ * enters the leader race anyway.
  */
 final class CatchUp {
 
@@ -26,7 +27,10 @@ final class CatchUp {
 
     private CatchUp() {}
 
-    /** Empty when there is nothing to be had from such a member, or not in time, and where the remote primary has it all. */
+    /**
+     * Empty if no such member is ahead, after the timeout, and in a standby cluster, where the remote primary has all
+     * WAL.
+     */
     static Optional<Decision> decide(View view, ServerFacts facts, Peers.Asked asked) {
         Duration left = view.settings().failover().catchUp().minus(view.leaderless());
         if (!left.isPositive() || view.isStandbyCluster()) {

@@ -30,7 +30,7 @@ import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.WalPosition;
 import java.util.Optional;
 
-/** Nobody holds the lease (T11). */
+/** Decides while the leader lease is vacant (T11). */
 public final class LeaderRace {
 
     private LeaderRace() {}
@@ -70,7 +70,10 @@ public final class LeaderRace {
                         || !NewerHistory.isLonger(view, new WalPosition(control.timeline(), control.checkpoint())));
     }
 
-    /** In failsafe mode the leader key expires while the primary leads on. Nobody else has written WAL since, so no query has to show its position. */
+    /**
+     * In failsafe mode the leader key expires while the primary keeps running. No other member has written WAL since,
+     * so the primary's LSN need not be queried.
+     */
     private static boolean outlastedTheDcs(View view) {
         return view.isPrimary() && !view.paused() && FailsafeRules.stillLeads(view);
     }
@@ -84,7 +87,7 @@ public final class LeaderRace {
                 : Decisions.waits(Rule.SILENT_SERVER);
     }
 
-    /** A primary without a leader takes the lease back, unless the cluster has moved on without it. */
+    /** A running primary acquires the vacant lease, unless another member has been promoted in the meantime. */
     private static Optional<Decision> asPrimary(View view, boolean lacksPublishedWal) {
         if (view.paused()) {
             if (!mayLeadPaused(view)) {
@@ -118,7 +121,7 @@ public final class LeaderRace {
                 : Decisions.does(new Action.AcquireLease(), Rule.TAKE_BACK);
     }
 
-    /** A store that was emptied does not know whose data this is; the leader puts it back. */
+    /** A wiped DCS has no system identifier to compare with; the leader restores it. */
     private static boolean mayLeadPaused(View view) {
         return view.isOfThisCluster() || view.cluster().initialization() instanceof Initialization.Absent;
     }

@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The race is put off while the last leader's server may only have lost its agent ({@code primary_race_backoff}).
- * Only a log that grows counts as life, and there is a hard end, so that a leader whose disk is dead holds nobody up.
+ * Delays the leader race while the former primary may only have lost its agent ({@code primary_race_backoff}). Only
+ * arriving WAL counts as a sign of life, and the delay is bounded, so a primary with a dead disk does not block the
+ * failover.
  */
 public final class RaceBackoff {
 
@@ -35,7 +36,7 @@ public final class RaceBackoff {
         if (left.isPositive() && view.isPositionFresh()) {
             return Decisions.looksAgain(Duration.ofSeconds(1), Rule.RACE_LATER);
         }
-        return left.isPositive() && isFed(view, facts)
+        return left.isPositive() && receivesWal(view, facts)
                 ? Decisions.looksAgain(left, Rule.RACE_LATER)
                 : Decisions.nothing();
     }
@@ -45,8 +46,8 @@ public final class RaceBackoff {
         return !chosen && !view.paused() && view.wantsPrimary();
     }
 
-    /** Whether somebody still sends log here: there is more of it than in the last turn. */
-    public static boolean isFed(View view, ServerFacts facts) {
+    /** Whether this standby is streaming and its LSN has advanced since the previous HA cycle. */
+    public static boolean receivesWal(View view, ServerFacts facts) {
         boolean streaming = facts.replay().filter(ReplayProgress::streaming).isPresent();
         return streaming
                 && view.memory()

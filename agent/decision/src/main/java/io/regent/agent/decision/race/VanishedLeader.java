@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The leader key is gone, but neither released nor expired: somebody deleted it. A leader that releases says first in its
- * record that its server stops, and a record expires together with the lease, so a record that still tells of a running server
- * belongs to a lease that may go on, be it a primary's or that of a standby which is about to be promoted. If that member cannot be
- * asked, nobody races before its lease must have ended.
+ * Prevents split brain after the leader key was deleted from outside. A leader that releases its lease first marks its
+ * server as stopping in its member key, and a lease that expires takes the member key with it. So if that key still
+ * says "running", the former leader may believe that it holds the lease, as a primary or during its promotion. If it is
+ * also unreachable, the leader race waits until its lease must have expired.
  */
 public final class VanishedLeader {
 
@@ -27,7 +27,7 @@ public final class VanishedLeader {
 
     private VanishedLeader() {}
 
-    /** Empty when the former leader has let go, as far as can be known. */
+    /** Empty if nothing suggests that the former leader still relies on its lease. */
     static Optional<Decision> decide(View view, Peers.Asked asked) {
         boolean mayLead = formerLeader(view)
                 .filter(former -> asked.of(former).isEmpty())
@@ -64,12 +64,18 @@ public final class VanishedLeader {
                 : Decisions.nothing();
     }
 
-    /** Where a record has a lease of its own, that ends a moment after the leader key's. Beside a short lease a second would count. */
+    /**
+     * The polling interval. In some DCSs the member key has its own lease, which expires just after the leader key.
+     * With a short ttl, a whole second would add noticeably to the failover time.
+     */
     private static Duration untilTheRecordEnds(View view) {
         return view.settings().timing().isShort() ? view.leaderless().plus(A_MOMENT) : SOON;
     }
 
-    /** The store names this member, which has not won the lease: it was put back, and whoever led may not know yet. */
+    /**
+     * Delays the promotion if the DCS names this member without a leader race, as after a restore of the DCS. An
+     * unreachable former leader may rely on its lease for up to {@code ttl}.
+     */
     public static Optional<Decision> beforePromotion(View view, Peers.Asked asked) {
         if (view.hasWonLease()) {
             return Decisions.nothing();

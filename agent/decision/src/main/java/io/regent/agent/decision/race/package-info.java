@@ -1,4 +1,4 @@
-/** Nobody leads: may this member? */
+/** The leader race: whether this member may acquire the vacant leader lease. */
 @NullMarked
 package io.regent.agent.decision.race;
 

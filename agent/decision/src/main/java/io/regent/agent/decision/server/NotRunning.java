@@ -129,20 +129,20 @@ public final class NotRunning {
     /** Starts as a standby of whom it may be one, once the histories were compared if there is anybody to compare with. */
     static Optional<Decision> behind(View view, ControlData control, Rule rule) {
         var start = new Action.StartStandby(FollowTarget.of(view).upstream());
-        Optional<DataSource> historian = FollowTarget.historian(view);
-        if (historian.isEmpty() || !view.memory().log().divergenceDue()) {
+        Optional<DataSource> historySource = FollowTarget.historySource(view);
+        if (historySource.isEmpty() || !view.memory().log().divergenceDue()) {
             return Decisions.does(start, rule);
         }
         if (view.divergence().isEmpty()) {
-            return Decisions.does(new Action.ExamineDivergence(historian.orElseThrow()), Rule.COMPARE_BEFORE_START);
+            return Decisions.does(new Action.ExamineDivergence(historySource.orElseThrow()), Rule.COMPARE_BEFORE_START);
         }
         return switch (view.divergence().orElseThrow()) {
             case Divergence.Follows _ -> Decisions.does(start, rule);
             case Divergence.NotKnown _ -> uncompared(view, control, start, rule);
             case Divergence.Irreconcilable _ ->
-                Rejoin.decide(view, historian.orElseThrow()).or(() -> Decisions.waits(Rule.IRRECONCILABLE));
+                Rejoin.decide(view, historySource.orElseThrow()).or(() -> Decisions.waits(Rule.IRRECONCILABLE));
             case Divergence.Diverged _ ->
-                Rejoin.decide(view, historian.orElseThrow())
+                Rejoin.decide(view, historySource.orElseThrow())
                         .or(() -> Decisions.does(
                                 start,
                                 view.memory().log().rewind().futile() ? Rule.START_UNREWOUND : Rule.START_DIVERGED));

@@ -53,13 +53,13 @@ public final class RunningStandby {
     }
 
     private static Optional<Decision> diverged(View view, ServerFacts facts) {
-        Optional<DataSource> historian = FollowTarget.historian(view);
+        Optional<DataSource> historySource = FollowTarget.historySource(view);
         boolean nothingToFollow = view.paused() && redirected(view, facts).isEmpty();
-        if (nothingToFollow || historian.isEmpty() || !comparisonIsDue(view, facts)) {
+        if (nothingToFollow || historySource.isEmpty() || !comparisonIsDue(view, facts)) {
             return Decisions.nothing();
         }
         if (view.divergence().isEmpty()) {
-            return Decisions.does(new Action.ExamineDivergence(historian.orElseThrow()), Rule.COMPARE);
+            return Decisions.does(new Action.ExamineDivergence(historySource.orElseThrow()), Rule.COMPARE);
         }
         Rule stuck = view.isStandbyLeader() ? Rule.DIVERGED_STANDBY_LEADER : Rule.DIVERGED_STANDBY;
         return switch (view.divergence().orElseThrow()) {
@@ -71,18 +71,18 @@ public final class RunningStandby {
             case Divergence.Diverged _ ->
                 view.paused()
                         ? Decisions.nothing()
-                        : Rejoin.decide(view, historian.orElseThrow()).or(() -> Decisions.waits(stuck));
-            case Divergence.Irreconcilable _ -> apart(view, facts, historian.orElseThrow());
+                        : Rejoin.decide(view, historySource.orElseThrow()).or(() -> Decisions.waits(stuck));
+            case Divergence.Irreconcilable _ -> apart(view, facts, historySource.orElseThrow());
         };
     }
 
     /** Nothing but a new copy helps, and until there is one the leader's log must not get into this one. */
-    private static Optional<Decision> apart(View view, ServerFacts facts, DataSource historian) {
-        Optional<Decision> copy = view.paused() ? Decisions.nothing() : Rejoin.decide(view, historian);
+    private static Optional<Decision> apart(View view, ServerFacts facts, DataSource historySource) {
+        Optional<Decision> copy = view.paused() ? Decisions.nothing() : Rejoin.decide(view, historySource);
         if (copy.filter(next -> !(next.action() instanceof Action.Wait)).isPresent()) {
             return copy;
         }
-        boolean follows = UpstreamChoice.of(historian, view)
+        boolean follows = UpstreamChoice.of(historySource, view)
                 .flatMap(leader -> facts.upstream().filter(leader::isSameAs))
                 .isPresent();
         return follows
@@ -97,7 +97,7 @@ public final class RunningStandby {
     static boolean needsProof(View view) {
         return FollowTarget.of(view)
                 .upstream()
-                .flatMap(dataSource -> FollowTarget.historian(view).filter(dataSource::equals))
+                .flatMap(dataSource -> FollowTarget.historySource(view).filter(dataSource::equals))
                 .isPresent();
     }
 

@@ -61,7 +61,7 @@ public final class StuckStandby {
                 .log()
                 .rewind()
                 .failed()
-                .filter(_ -> !Rejoin.isRewound(view))
+                .filter(_ -> !Rejoin.shouldRewind(view))
                 .map("; pg_rewind cannot fix this, reinitialize the member with regentctl reinit: %s"::formatted)
                 .or(() -> FailedWork.known(view)
                         .filter(failedWork -> failedWork.task() == Task.REWIND)

@@ -113,9 +113,8 @@ public final class UnusedLease {
                         >= view.settings().unhurried().loopWait().toNanos())
                 .isPresent();
         return forLong && isPromoting(view) && !acceptsWrites(view)
-                ? Optional.of(
-                        "the promotion has not finished: PostgreSQL must first replay all its WAL, and all that"
-                                + " restore_command returns")
+                ? Optional.of("the promotion has not finished: PostgreSQL must first replay all its WAL, and all that"
+                        + " restore_command returns")
                 : Optional.empty();
     }
 }

@@ -11,10 +11,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What a server assures of every commit that it acknowledges: that at least so many of the standbys have it.
+ * What a value of {@code synchronous_standby_names} guarantees: each acknowledged commit is on a minimum number of the
+ * named standbys.
  *
- * @param acknowledgements how many; never more than there are names
- * @param names without the case that does not count
+ * @param acknowledgements that number; at most the number of names
+ * @param names the standby names, case-folded
  */
 record CommitGuarantee(int acknowledgements, Set<String> names) {
 
@@ -23,7 +24,9 @@ record CommitGuarantee(int acknowledgements, Set<String> names) {
         acknowledgements = Math.min(acknowledgements, names.size());
     }
 
-    /** Of a {@code FIRST} list, too, it is known how many have a commit, and not which ones, unless all of them must. */
+    /**
+     * {@code FIRST n} is treated like {@code ANY n}: which standbys have a commit is unknown unless all are required.
+     */
     static CommitGuarantee of(SyncNames value) {
         return switch (value) {
             case SyncNames.Listed(SyncNames.Method _, int number, var names) ->
@@ -34,28 +37,29 @@ record CommitGuarantee(int acknowledgements, Set<String> names) {
     }
 
     /**
-     * Whether whoever wins under the promise holds every commit that was acknowledged under this guarantee. A winner has seen
-     * {@code quorum + 1} of the voters, none of which is ahead of it, so among them must be one that acknowledged the commit:
-     * {@code quorum + acknowledgements >= |voters and names|}. Where nobody can win, nothing can be lost.
+     * Whether every member that the sync state allows to be promoted has all commits acknowledged under this guarantee.
+     * A winner has found {@code quorum + 1} voters not ahead of itself, and one of them must have acknowledged the
+     * commit: {@code quorum + acknowledgements >= |union(voters, names)|}. Trivially true if there are too few voters
+     * for any standby to win.
      */
-    boolean backs(SyncState promise) {
-        Set<String> voters = folded(promise.standbys());
+    boolean backs(SyncState syncState) {
+        Set<String> voters = folded(syncState.standbys());
         Set<String> everybody = new HashSet<>(voters);
         everybody.addAll(names);
-        return promise.quorum() + 1 > voters.size() || promise.quorum() + acknowledgements >= everybody.size();
+        return syncState.quorum() + 1 > voters.size() || syncState.quorum() + acknowledgements >= everybody.size();
     }
 
-    /** The names by which the server knows the members, without the case that does not count. */
+    /** The members' standby names in PostgreSQL, case-folded. */
     static Set<String> folded(Collection<MemberName> members) {
         return members.stream().map(CommitGuarantee::folded).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The same of one member. */
+    /** The member's standby name in PostgreSQL, case-folded. */
     static String folded(MemberName member) {
         return SyncNames.folded(StandbyName.of(member.value()));
     }
 
-    /** Those of the first that are not among the second. */
+    /** The set difference. */
     static Set<String> without(Set<String> first, Set<String> second) {
         return first.stream().filter(name -> !second.contains(name)).collect(Collectors.toSet());
     }

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a primary with a confirmed lease sees to besides leading (T12a): that its commits wait for the right standbys, and that
- * nobody else may take over. In pause as well, because commits would wait for a standby that has gone.
+ * Maintains {@code synchronous_standby_names} and the sync key on a primary with a confirmed lease (T12a). This
+ * continues while the cluster is paused, because commits would otherwise wait for a standby that is gone.
  */
 public final class PrimaryDuties {
 
@@ -29,42 +29,45 @@ public final class PrimaryDuties {
             return Decisions.nothing();
         }
         ServerFacts facts = ((Running) view.postgres()).facts();
-        return Synchronous.isOn(view) ? keep(view, facts) : give(view, facts);
+        return Synchronous.isOn(view) ? maintain(view, facts) : turnOff(view, facts);
     }
 
-    private static Optional<Decision> keep(View view, ServerFacts facts) {
-        Optional<SyncState> promise = Synchronous.recorded(view);
+    private static Optional<Decision> maintain(View view, ServerFacts facts) {
+        Optional<SyncState> syncState = Synchronous.recorded(view);
         List<StreamingStandby> standbys = StreamingStandby.of(
                 view.me(),
                 facts,
                 view.cluster().members(),
-                promise.map(SyncState::standbys).map(Set::copyOf).orElse(Set.of()),
+                syncState.map(SyncState::standbys).map(Set::copyOf).orElse(Set.of()),
                 view.settings().sync().maximumLag());
         SyncTarget syncTarget = SyncTarget.of(
-                view.me(), Synchronous.wish(view), promise, WaitingCommits.withTheSilentLast(view, standbys));
+                view.me(), Synchronous.wanted(view), syncState, WaitingCommits.withUnresponsiveLast(view, standbys));
         Lsn since = Synchronous.change(view).map(SyncMemory.Change::end).orElse(facts.flushed());
         var change = new SyncChange(
-                view.me(), facts.sync().names(), promise, StreamingStandby.confirmed(facts, since), syncTarget);
+                view.me(), facts.sync().names(), syncState, StreamingStandby.confirmed(facts, since), syncTarget);
         return switch (next(view, change)) {
             case SyncStep.SetNames(var names) ->
                 Decisions.does(new Action.SetSyncNames(Optional.of(names)), Rule.SET_SYNC_NAMES);
-            case SyncStep.WritePromise(var other) ->
+            case SyncStep.WriteSyncKey(var other) ->
                 Decisions.does(new Action.WriteSync(Optional.of(other)), Rule.WRITE_SYNC);
             case SyncStep.AwaitStandbys _ -> Decisions.waits(Rule.AWAIT_STANDBYS);
             case SyncStep.Settled _ -> syncTarget.blocked() ? Decisions.waits(Rule.LEAD_BLOCKED) : Decisions.nothing();
         };
     }
 
-    /** A promise that the store will not take is not made, and the one that holds is kept. */
+    /** If the sync key cannot be written, only takes steps that uphold its current value. */
     private static SyncStep next(View view, SyncChange change) {
         SyncStep next = change.next();
-        return next instanceof SyncStep.WritePromise && !Synchronous.mayPromise(view)
-                ? change.nextUnderThisPromise()
+        return next instanceof SyncStep.WriteSyncKey && !Synchronous.mayWriteSyncKey(view)
+                ? change.nextWithoutKeyWrite()
                 : next;
     }
 
-    /** First nobody may rely on the standbys any more, then nobody waits for them. */
-    private static Optional<Decision> give(View view, ServerFacts facts) {
+    /**
+     * Turns synchronous mode off. The sync key is cleared first, so that no failover relies on standbys that commits no
+     * longer wait for.
+     */
+    private static Optional<Decision> turnOff(View view, ServerFacts facts) {
         if (Synchronous.recorded(view).isPresent()) {
             return withdrawn(view);
         }
@@ -73,9 +76,9 @@ public final class PrimaryDuties {
                 : Decisions.nothing();
     }
 
-    /** What was promised once binds nobody: the mode is off, or the cluster has no commits of its own any more. */
+    /** Clears the sync key, because synchronous mode is off or the cluster has become a standby cluster. */
     public static Optional<Decision> withdrawn(View view) {
-        return Synchronous.recorded(view).isPresent() && Synchronous.mayPromise(view)
+        return Synchronous.recorded(view).isPresent() && Synchronous.mayWriteSyncKey(view)
                 ? Decisions.does(new Action.WriteSync(Optional.empty()), Rule.WRITE_SYNC)
                 : Decisions.nothing();
     }

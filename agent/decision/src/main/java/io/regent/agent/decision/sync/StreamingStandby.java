@@ -20,33 +20,33 @@ import java.util.stream.Stream;
  * A member that streams from this server and may be a synchronous standby.
  *
  * @param priority {@code sync_priority}
- * @param isElectable whether it may become leader at all
- * @param isPromised whether the promise names it
- * @param rank how near the server counts it: 0 for sync, 1 for quorum, 2 for potential, 3 for async
- * @param reached how far it has come with what a commit waits for
+ * @param isElectable whether its tags allow promotion
+ * @param isInSyncKey whether the sync key lists it
+ * @param rank its {@code sync_state}: 0 for sync, 1 for quorum, 2 for potential, 3 for async
+ * @param reached its write, flush or replay LSN, according to {@code synchronous_commit}
  */
 public record StreamingStandby(
-        MemberName name, int priority, boolean isElectable, boolean isPromised, int rank, Lsn reached) {
+        MemberName name, int priority, boolean isElectable, boolean isInSyncKey, int rank, Lsn reached) {
 
     private static final Comparator<StreamingStandby> BEST_FIRST = Comparator.comparing(
                     StreamingStandby::isElectable, Comparator.reverseOrder())
             .thenComparing(Comparator.comparingInt(StreamingStandby::priority).reversed())
-            .thenComparing(StreamingStandby::isPromised, Comparator.reverseOrder())
+            .thenComparing(StreamingStandby::isInSyncKey, Comparator.reverseOrder())
             .thenComparingInt(StreamingStandby::rank)
             .thenComparing(StreamingStandby::reached, Comparator.reverseOrder())
             .thenComparing(StreamingStandby::name);
 
     /**
-     * Who may be chosen, the best first. A standby that is one already goes before the others, whatever their positions, so that
-     * nothing changes under load.
+     * The candidates for synchronous standby, best first. Being synchronous already outweighs the LSN, so that the
+     * choice is stable under load.
      *
      * @param me the leader, which is never its own standby
-     * @param promised whom the promise names
+     * @param inSyncKey the standbys in the sync key
      * @param maximumLag {@code maximum_lag_on_syncnode}, in bytes; zero or less for no limit
      */
     public static List<StreamingStandby> of(
-            MemberName me, ServerFacts facts, List<Member> members, Set<MemberName> promised, long maximumLag) {
-        Set<String> known = CommitGuarantee.folded(promised);
+            MemberName me, ServerFacts facts, List<Member> members, Set<MemberName> inSyncKey, long maximumLag) {
+        Set<String> known = CommitGuarantee.folded(inSyncKey);
         List<StreamingStandby> streaming = members.stream()
                 .filter(member -> mayBeNamed(member, me, members))
                 .filter(member -> !streamsFromAnother(member, me, facts))
@@ -64,7 +64,7 @@ public record StreamingStandby(
                 .toList();
     }
 
-    /** Whether commits may wait for this member at all, wherever it streams from. */
+    /** Whether the member may appear in {@code synchronous_standby_names}, regardless of its current upstream. */
     public static boolean mayBeNamed(Member member, MemberName me, List<Member> members) {
         return !isSame(member.name(), me)
                 && isWilling(member)
@@ -72,8 +72,8 @@ public record StreamingStandby(
     }
 
     /**
-     * The other members that the server cannot tell from this one. None of them is a synchronous standby: an answer of one would count for
-     * the other.
+     * The other members with the same standby name in PostgreSQL. None of them may be synchronous, because one's
+     * acknowledgement would count for the other.
      */
     public static SortedSet<MemberName> namesakes(MemberName name, MemberName me, List<Member> members) {
         return Stream.concat(Stream.of(me), members.stream().map(Member::name))
@@ -83,9 +83,9 @@ public record StreamingStandby(
     }
 
     /**
-     * The standbys that the server waits for and that have everything up to the position.
+     * The streaming standbys in state sync or quorum that have acknowledged WAL up to an LSN.
      *
-     * @param since the end of the log when the server had begun to wait for them
+     * @param since that LSN, usually the flush LSN when {@code synchronous_standby_names} took effect
      */
     public static Set<String> confirmed(ServerFacts facts, Lsn since) {
         CommitGuarantee inForce = CommitGuarantee.of(facts.sync().names());
@@ -100,17 +100,17 @@ public record StreamingStandby(
                 .collect(Collectors.toSet());
     }
 
-    private static StreamingStandby seen(Member member, WalSender sender, Set<String> promised, CommitLevel level) {
+    private static StreamingStandby seen(Member member, WalSender sender, Set<String> inSyncKey, CommitLevel level) {
         return new StreamingStandby(
                 member.name(),
                 member.tags().syncPriority(),
                 member.tags().mayLead(),
-                promised.contains(CommitGuarantee.folded(member.name())),
+                inSyncKey.contains(CommitGuarantee.folded(member.name())),
                 rank(sender),
                 sender.reached(level).orElse(Lsn.NONE));
     }
 
-    /** A name that stands for everybody in the server's list would make a commit wait for anybody at all. */
+    /** A member named "*" is excluded, because that name matches any standby in {@code synchronous_standby_names}. */
     private static boolean isWilling(Member member) {
         return member.isRunning()
                 && !member.tags().nosync()
@@ -118,7 +118,10 @@ public record StreamingStandby(
                 && !member.name().value().equals("*");
     }
 
-    /** It is about to leave for the member that it is to stream from. */
+    /**
+     * Whether the member's {@code replicatefrom} upstream is streaming, so that the member is about to become a
+     * cascading standby.
+     */
     private static boolean streamsFromAnother(Member member, MemberName me, ServerFacts facts) {
         return member.tags()
                 .replicatefrom()

@@ -7,40 +7,41 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * What a new leader promises before its server accepts writes, and whom the server waits for from its first commit on.
+ * The sync key and the {@code synchronous_standby_names} that a new leader sets before it accepts writes.
  *
- * @param promise never empty-handed: its leader is the new one
+ * @param syncState the value for the sync key, which names the new leader
  */
-public record SyncAtTakeover(SyncState promise, SyncNames names) {
+public record SyncAtTakeover(SyncState syncState, SyncNames names) {
 
     /**
-     * Prepares a member that won.
+     * Computes both values for the winner of the leader race.
      *
-     * <p>Where chosen standbys hold everything, the promise begins with none of them, because none follows yet. It goes on with
-     * them and the former leader where commits must not do without (strict), and where any standbys may hold a commit: there
-     * nobody knows which, so that as many votes are needed as before.
+     * <p>In plain synchronous mode the list starts empty, because no standby follows the new leader yet. In strict mode
+     * and in quorum mode it keeps the other standbys and adds the former leader. In quorum mode it is unknown which of
+     * them have a given commit, so the quorum is not lowered.
      *
-     * @param before the promise under which the member won; empty when nothing was promised
+     * @param before the sync state under which the member won, if any
      */
     public static SyncAtTakeover by(MemberName me, WantedSync wantedSync, Optional<SyncState> before) {
-        SyncState promise = before.map(made -> promise(me, wantedSync, made)).orElseGet(() -> SyncTarget.nobody(me));
-        return new SyncAtTakeover(promise, again(promise, wantedSync));
+        SyncState syncState =
+                before.map(stored -> syncState(me, wantedSync, stored)).orElseGet(() -> SyncTarget.nobody(me));
+        return new SyncAtTakeover(syncState, again(syncState, wantedSync));
     }
 
-    /** Whom the server waits for when its own promise goes on. */
-    public static SyncNames again(SyncState promise, WantedSync wantedSync) {
-        if (promise.standbys().isEmpty()) {
+    /** The {@code synchronous_standby_names} with which a leader upholds its own sync state. */
+    public static SyncNames again(SyncState syncState, WantedSync wantedSync) {
+        if (syncState.standbys().isEmpty()) {
             return wantedSync.strict() ? SyncTarget.placeholder(wantedSync) : new SyncNames.Nobody();
         }
-        return SyncTarget.namesFor(promise, wantedSync.quorum());
+        return SyncTarget.namesFor(syncState, wantedSync.quorum());
     }
 
-    /** Whether the member made the promise; case does not count. */
-    public static boolean isBy(SyncState promise, MemberName member) {
-        return SyncTarget.isBy(promise, member);
+    /** Whether the member is the leader in the sync state; case-insensitive. */
+    public static boolean isBy(SyncState syncState, MemberName member) {
+        return SyncTarget.isBy(syncState, member);
     }
 
-    private static SyncState promise(MemberName me, WantedSync wantedSync, SyncState before) {
+    private static SyncState syncState(MemberName me, WantedSync wantedSync, SyncState before) {
         boolean anybody = wantedSync.quorum() || before.quorum() > 0;
         if (!anybody && !wantedSync.strict()) {
             return SyncTarget.nobody(me);

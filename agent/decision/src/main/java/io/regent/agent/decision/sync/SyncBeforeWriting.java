@@ -9,43 +9,47 @@ import io.regent.postgres.SyncNames;
 import java.util.Optional;
 
 /**
- * A server must wait for the right standbys before it accepts its first commit. Empty when it does.
+ * Sets up synchronous replication before a server accepts its first commit. Each method returns the next step, or empty
+ * when done.
  */
 public final class SyncBeforeWriting {
 
     private SyncBeforeWriting() {}
 
-    /** Before a standby is promoted: the promise first, so that only the winner of this race is a leader by it. */
+    /** Before a promotion. The sync key is written first, so that it names the winner of this race as the leader. */
     public static Optional<Decision> promoted(View view) {
         return Synchronous.isOn(view) ? taken(view) : Decisions.nothing();
     }
 
-    /** Before a crashed primary is started where it is: what it promised still holds, and its standbys may still take over. */
+    /**
+     * Before a crashed primary is restarted. Its sync key stays valid, so its synchronous standbys remain eligible for
+     * promotion.
+     */
     public static Optional<Decision> started(View view) {
         if (!Synchronous.isOn(view)) {
             return Decisions.nothing();
         }
         return Synchronous.recorded(view)
-                .filter(promise -> SyncAtTakeover.isBy(promise, view.me()))
-                .map(promise -> named(view, SyncAtTakeover.again(promise, Synchronous.wish(view))))
+                .filter(syncState -> SyncAtTakeover.isBy(syncState, view.me()))
+                .map(syncState -> named(view, SyncAtTakeover.again(syncState, Synchronous.wanted(view))))
                 .orElseGet(() -> taken(view));
     }
 
-    /** Before the leader of a new cluster is known: a strict one never commits without a standby. */
+    /** Before a new cluster gets its leader key. In strict mode even the first commit must wait for a standby. */
     public static Optional<Decision> initialised(View view) {
         boolean strict = Synchronous.isOn(view) && view.settings().sync().strict();
-        return strict ? named(view, SyncTarget.placeholder(Synchronous.wish(view))) : Decisions.nothing();
+        return strict ? named(view, SyncTarget.placeholder(Synchronous.wanted(view))) : Decisions.nothing();
     }
 
     private static Optional<Decision> taken(View view) {
-        var wanted = SyncAtTakeover.by(view.me(), Synchronous.wish(view), Synchronous.promise(view));
+        var wanted = SyncAtTakeover.by(view.me(), Synchronous.wanted(view), Synchronous.syncState(view));
         boolean written =
-                Synchronous.recorded(view).filter(wanted.promise()::equals).isPresent();
+                Synchronous.recorded(view).filter(wanted.syncState()::equals).isPresent();
         if (written) {
             return named(view, wanted.names());
         }
-        return Synchronous.mayPromise(view)
-                ? Decisions.does(new Action.WriteSync(Optional.of(wanted.promise())), Rule.SYNC_BEFORE_WRITING)
+        return Synchronous.mayWriteSyncKey(view)
+                ? Decisions.does(new Action.WriteSync(Optional.of(wanted.syncState())), Rule.SYNC_BEFORE_WRITING)
                 : Decisions.waits(Rule.SYNC_POSTPONED);
     }
 

@@ -10,94 +10,99 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The way from what is to what is wanted, one safe step at a time.
+ * Moves synchronous replication to its target state, one safe step at a time.
  *
- * <p>Two things can be changed, never both at once: whom the server waits for, and what the store promises. At every instant the
- * first backs the second ({@link CommitGuarantee#backs}), so that whoever may lead holds every acknowledged commit. The order of steps
- * is not written down anywhere: it follows from asking of each step whether it keeps this. Something new is made before something
- * old is given up.
+ * <p>{@code synchronous_standby_names} and the sync key cannot be changed together atomically. The invariant is that
+ * the former always backs the latter ({@link CommitGuarantee#backs}), so every member eligible for promotion has all
+ * acknowledged commits. There is no fixed order of steps: each is chosen because it preserves the invariant. New
+ * standbys are added before old ones are removed.
  *
- * @param inForce whom the server waits for, as it says itself
- * @param promise what the store says; empty when it says nothing
- * @param confirmed the standbys that the server waits for and that hold everything acknowledged before it began to, by
+ * @param inForce {@code synchronous_standby_names} as PostgreSQL reports it
+ * @param syncState the content of the sync key, if any
+ * @param confirmed the synchronous standbys that also have all commits from before they became synchronous, by
  *     {@link SyncNames#folded} name
  */
 public record SyncChange(
-        MemberName me, SyncNames inForce, Optional<SyncState> promise, Set<String> confirmed, SyncTarget target) {
+        MemberName me, SyncNames inForce, Optional<SyncState> syncState, Set<String> confirmed, SyncTarget target) {
 
     public SyncChange {
         confirmed = Set.copyOf(confirmed);
     }
 
     /**
-     * The way of a leader that has not accepted a write yet towards letting others take over.
+     * The change by which a leader that has not accepted writes yet makes other members eligible for promotion.
      *
-     * @param made its own promise
-     * @param holders who has every commit that was ever acknowledged; at least one
+     * @param stored the sync state that this leader wrote
+     * @param holders the members that have all acknowledged commits; at least one
      */
     public static SyncChange towards(
-            Collection<MemberName> holders, MemberName me, WantedSync wantedSync, SyncNames inForce, SyncState made) {
+            Collection<MemberName> holders, MemberName me, WantedSync wantedSync, SyncNames inForce, SyncState stored) {
         SyncTarget syncTarget = SyncTarget.successors(me, wantedSync, holders);
-        return new SyncChange(me, inForce, Optional.of(made), CommitGuarantee.folded(holders), syncTarget);
+        return new SyncChange(me, inForce, Optional.of(stored), CommitGuarantee.folded(holders), syncTarget);
     }
 
     /** The next step. */
     public SyncStep next() {
-        if (promise.filter(made -> SyncTarget.isBy(made, me)).isEmpty()) {
-            return new SyncStep.WritePromise(SyncTarget.nobody(me));
+        if (syncState.filter(stored -> SyncTarget.isBy(stored, me)).isEmpty()) {
+            return new SyncStep.WriteSyncKey(SyncTarget.nobody(me));
         }
-        SyncState made = promise.orElseThrow();
-        if (!CommitGuarantee.of(inForce).backs(made)) {
-            return new SyncStep.WritePromise(SyncTarget.nobody(me));
+        SyncState stored = syncState.orElseThrow();
+        if (!CommitGuarantee.of(inForce).backs(stored)) {
+            return new SyncStep.WriteSyncKey(SyncTarget.nobody(me));
         }
         boolean waitsForTarget = target.names().means(inForce);
-        if (isSame(made, target.promise())) {
+        if (isSame(stored, target.syncState())) {
             return waitsForTarget ? new SyncStep.Settled() : new SyncStep.SetNames(target.names());
         }
-        if (mayReplace(made, target.promise())) {
-            return new SyncStep.WritePromise(target.promise());
+        if (mayReplace(stored, target.syncState())) {
+            return new SyncStep.WriteSyncKey(target.syncState());
         }
         if (waitsForTarget) {
             return new SyncStep.AwaitStandbys();
         }
-        return CommitGuarantee.of(target.names()).backs(made)
+        return CommitGuarantee.of(target.names()).backs(stored)
                 ? new SyncStep.SetNames(target.names())
-                : throughBoth(made);
+                : throughBoth(stored);
     }
 
     /**
-     * The next step while the store takes no other promise. Commits wait for everybody whom the one that holds entitles, be it that clients
-     * wait for a standby that has gone.
+     * The next step while the sync key cannot be written. Commits must keep waiting for the standbys that it lists,
+     * even if one is gone and clients block.
      */
-    public SyncStep nextUnderThisPromise() {
-        return promise.filter(made -> SyncTarget.isBy(made, me))
-                .filter(made -> !CommitGuarantee.of(inForce).backs(made))
-                .<SyncStep>map(made -> new SyncStep.SetNames(SyncTarget.namesFor(made, false)))
+    public SyncStep nextWithoutKeyWrite() {
+        return syncState
+                .filter(stored -> SyncTarget.isBy(stored, me))
+                .filter(stored -> !CommitGuarantee.of(inForce).backs(stored))
+                .<SyncStep>map(stored -> new SyncStep.SetNames(SyncTarget.namesFor(stored, false)))
                 .orElseGet(SyncStep.Settled::new);
     }
 
-    /** Old and new together: commits wait for all of them, or, where any will do, more votes are asked for. */
-    private SyncStep throughBoth(SyncState made) {
-        var both = new TreeSet<>(made.standbys());
-        both.addAll(target.promise().standbys());
-        if (target.promise().quorum() == 0) {
+    /**
+     * An intermediate step over the union of old and new standbys: commits wait for all of them or, in quorum mode, the
+     * quorum is raised.
+     */
+    private SyncStep throughBoth(SyncState stored) {
+        var both = new TreeSet<>(stored.standbys());
+        both.addAll(target.syncState().standbys());
+        if (target.syncState().quorum() == 0) {
             SyncNames all = target.names() instanceof SyncNames.Listed listed && listed.method() == SyncNames.Method.ANY
                     ? SyncNames.anyOf(both.size(), SyncTarget.texts(both))
                     : SyncNames.allOf(SyncTarget.texts(both));
             return all.means(inForce) ? new SyncStep.AwaitStandbys() : new SyncStep.SetNames(all);
         }
-        Set<String> voters = CommitGuarantee.folded(made.standbys());
+        Set<String> voters = CommitGuarantee.folded(stored.standbys());
         int added =
                 CommitGuarantee.without(CommitGuarantee.folded(both), voters).size();
         int afterwards = CommitGuarantee.folded(both).size()
                 - CommitGuarantee.of(target.names()).acknowledgements();
-        return new SyncStep.WritePromise(new SyncState(me, both, Math.max(made.quorum() + added, afterwards)));
+        return new SyncStep.WriteSyncKey(new SyncState(me, both, Math.max(stored.quorum() + added, afterwards)));
     }
 
     /**
-     * Whether the one promise may take the other's place. What will be acknowledged from now on is the server's matter; what was
-     * acknowledged before is held by the confirmed standbys, and by every winner under the old promise. So each winner under the
-     * new one must have seen a confirmed standby, or enough of the old voters to win under the old one.
+     * Whether the sync key may change from {@code old} to {@code other}. Future commits are safe if
+     * {@code synchronous_standby_names} backs the new value. Past commits are on the confirmed standbys and on any
+     * winner under the old value. So any winner under the new value must have compared its LSN with a confirmed
+     * standby, or with enough old voters to win under the old value.
      */
     private boolean mayReplace(SyncState old, SyncState other) {
         Set<String> unconfirmed = CommitGuarantee.without(CommitGuarantee.folded(other.standbys()), confirmed);

@@ -17,15 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Who may lead, as far as the promise about synchronous commits is concerned. */
+/** Decides which members the sync key allows to be promoted. */
 public final class SyncEntitlement {
 
     private SyncEntitlement() {}
 
     /**
-     * Why the promise keeps this standby from leading; empty when it does not. A failover to a named member is the operator's own risk.
+     * Why the sync state forbids promoting this standby; empty if it does not. A manual failover to this member skips
+     * the check, at the operator's risk.
      *
-     * @param request what an operator asked for; empty when nobody did
+     * @param request the switchover or failover request, if any
      */
     public static Optional<Rule> against(
             View view, ServerFacts facts, Peers.Asked asked, Optional<FailoverRequest> request) {
@@ -33,38 +34,39 @@ public final class SyncEntitlement {
                 .flatMap(FailoverRequest::candidate)
                 .filter(view.me()::equals)
                 .isPresent();
-        return promise(view)
-                .filter(made -> !forced)
-                .filter(made ->
-                        !SyncVotes.suffice(made, Synchronous.wish(view), view.me(), notAhead(facts.position(), asked)))
-                .filter(made -> !isOutdated(view, facts, asked, made))
-                .map(made -> isByQuorum(view, made) ? Rule.TOO_FEW_VOTES : Rule.NOT_SYNC);
+        return syncState(view)
+                .filter(stored -> !forced)
+                .filter(stored -> !SyncVotes.suffice(
+                        stored, Synchronous.wanted(view), view.me(), notAhead(facts.position(), asked)))
+                .filter(stored -> !isOutdated(view, facts, asked, stored))
+                .map(stored -> isByQuorum(view, stored) ? Rule.TOO_FEW_VOTES : Rule.NOT_SYNC);
     }
 
     /**
-     * Whether a member that is ahead is to be preferred. With chosen standbys only those of the promise are; and what the former
-     * leader has beyond them was acknowledged to nobody. A promise from before a failover that the store has forgotten
-     * says nothing of what was acknowledged since.
+     * Whether this standby must yield to the member if that one is ahead. Outside quorum mode only synchronous standbys
+     * count. The former leader does not count, because its extra WAL was never acknowledged to a client. If the DCS has
+     * missed a failover, the sync key is stale and every member counts.
      */
     public static boolean isRival(View view, ServerFacts facts, MemberName member) {
-        return promise(view)
-                .filter(_ -> !isFromThePast(view, facts))
-                .map(made -> !SyncAtTakeover.isBy(made, member) && (isByQuorum(view, made) || made.names(member)))
+        return syncState(view)
+                .filter(_ -> !isDcsHistoryStale(view, facts))
+                .map(stored ->
+                        !SyncAtTakeover.isBy(stored, member) && (isByQuorum(view, stored) || stored.names(member)))
                 .orElse(true);
     }
 
     /**
-     * Whether the positions let another member lead as well, whom an operator has chosen: one that lacks what this member or others have
-     * acknowledged never will, and nobody may wait for it.
+     * Whether the requested candidate reaches the quorum with its LSN; always true outside quorum mode. One that does
+     * not can never win, so the others must not wait for it.
      */
     public static boolean hasVotes(View view, ServerFacts facts, Peers.Asked asked, MemberName chosen) {
         Optional<WalPosition> end = asked.of(chosen)
                 .map(answer -> new WalPosition(answer.timeline().orElse(facts.timeline()), answer.position()));
-        return promise(view)
-                .filter(made -> isByQuorum(view, made))
-                .map(made -> end.filter(position -> SyncVotes.suffice(
-                                made,
-                                Synchronous.wish(view),
+        return syncState(view)
+                .filter(stored -> isByQuorum(view, stored))
+                .map(stored -> end.filter(position -> SyncVotes.suffice(
+                                stored,
+                                Synchronous.wanted(view),
                                 chosen,
                                 Stream.concat(
                                                 notAhead(position, asked).stream(),
@@ -76,9 +78,9 @@ public final class SyncEntitlement {
                 .orElse(true);
     }
 
-    /** Whether another member has promised to lead since this primary last did. */
+    /** Whether the sync key names another known member as the leader, which means that this primary was replaced. */
     public static boolean isSuperseded(View view) {
-        return promise(view)
+        return syncState(view)
                 .map(SyncState::leader)
                 .filter(leader -> !leader.value().equalsIgnoreCase(view.me().value()))
                 .filter(leader -> isKnown(view.cluster(), leader)
@@ -91,28 +93,34 @@ public final class SyncEntitlement {
     }
 
     /**
-     * Whether these members are enough for one of them to take over from this leader.
+     * Whether the sync state allows one of the healthy members to succeed this leader.
      *
-     * @param request why it steps down; empty when nobody asked
+     * @param request the switchover or failover request, if any
      */
     public static boolean letsTakeOver(View view, List<MemberName> fit, Optional<FailoverRequest> request) {
         Optional<MemberName> candidate = request.flatMap(FailoverRequest::candidate);
         boolean plain = candidate.isPresent()
                 && request.filter(FailoverRequest::isSwitchover).isEmpty();
-        boolean namedCandidate = promise(view)
-                .filter(made -> candidate.isPresent() && isByQuorum(view, made))
+        boolean namedCandidate = syncState(view)
+                .filter(stored -> candidate.isPresent() && isByQuorum(view, stored))
                 .isPresent();
         return !fit.isEmpty() && (plain || namedCandidate || letsOneOf(view, fit));
     }
 
-    /** Whether one of these members could lead, if the others are there as well. */
+    /**
+     * Whether these members include a synchronous standby or, in quorum mode, enough voters. Without a sync state any
+     * member will do.
+     */
     public static boolean letsOneOf(View view, List<MemberName> fit) {
-        return promise(view)
-                .map(made -> named(made, fit).size() > (isByQuorum(view, made) ? made.quorum() : 0))
+        return syncState(view)
+                .map(stored -> named(stored, fit).size() > (isByQuorum(view, stored) ? stored.quorum() : 0))
                 .orElse(!fit.isEmpty());
     }
 
-    /** Whether the leader may let go because this member has everything: it will be able to lead. */
+    /**
+     * Whether the sync state and the failover key allow this member to be the next leader, provided that it has all
+     * WAL.
+     */
     public static boolean mayBeNext(View view, MemberName member) {
         Optional<FailoverRequest> request = view.failover();
         boolean chosen = request.flatMap(FailoverRequest::candidate)
@@ -120,28 +128,30 @@ public final class SyncEntitlement {
                 .isPresent();
         boolean anybody = chosen
                 && (request.filter(FailoverRequest::isSwitchover).isEmpty()
-                        || promise(view).filter(made -> isByQuorum(view, made)).isPresent());
-        return anybody || promise(view).map(made -> made.names(member)).orElse(true);
+                        || syncState(view)
+                                .filter(stored -> isByQuorum(view, stored))
+                                .isPresent());
+        return anybody || syncState(view).map(stored -> stored.names(member)).orElse(true);
     }
 
-    /** Whether the other members' positions say who may lead. */
+    /** Whether quorum rules apply, so that a candidate must compare its LSN with those of its peers. */
     public static boolean needsVotes(View view) {
-        return promise(view).filter(made -> isByQuorum(view, made)).isPresent();
+        return syncState(view).filter(stored -> isByQuorum(view, stored)).isPresent();
     }
 
-    private static Optional<SyncState> promise(View view) {
-        return Synchronous.isOn(view) ? Synchronous.promise(view) : Optional.empty();
+    private static Optional<SyncState> syncState(View view) {
+        return Synchronous.isOn(view) ? Synchronous.syncState(view) : Optional.empty();
     }
 
-    private static boolean isByQuorum(View view, SyncState made) {
-        return Synchronous.wish(view).quorum() || made.quorum() > 0;
+    private static boolean isByQuorum(View view, SyncState stored) {
+        return Synchronous.wanted(view).quorum() || stored.quorum() > 0;
     }
 
-    private static List<MemberName> named(SyncState made, Collection<MemberName> members) {
-        return members.stream().filter(made::names).toList();
+    private static List<MemberName> named(SyncState stored, Collection<MemberName> members) {
+        return members.stream().filter(stored::names).toList();
     }
 
-    /** Those that may lead themselves and do not have more. */
+    /** The reachable, promotable peers that are not ahead of {@code end}. */
     private static List<MemberName> notAhead(WalPosition end, Peers.Asked asked) {
         return asked.answers().keySet().stream()
                 .filter(member -> asked.of(member)
@@ -152,21 +162,21 @@ public final class SyncEntitlement {
     }
 
     /**
-     * A promise in a store that knows an older timeline than this member may come from before a failover that the store has
-     * forgotten. Then only a member counts that everybody else, and everybody whom the promise names, shows not to be
-     * behind.
+     * Whether a stale sync key may be ignored. If the DCS shows an older timeline than this member's, the key may
+     * predate a failover. This member may then be promoted if all other members, including all in the sync key, are
+     * reachable and not ahead of it.
      */
-    private static boolean isOutdated(View view, ServerFacts facts, Peers.Asked asked, SyncState made) {
+    private static boolean isOutdated(View view, ServerFacts facts, Peers.Asked asked, SyncState stored) {
         boolean all = KnownMembers.others(view).stream().allMatch(member -> isNotAhead(facts, asked, member));
-        return isFromThePast(view, facts)
+        return isDcsHistoryStale(view, facts)
                 && all
-                && everybody(made)
+                && everybody(stored)
                         .filter(member -> !member.equals(view.me()))
                         .allMatch(member -> isNotAhead(facts, asked, member));
     }
 
-    /** Whether the store knows of an older timeline than this member. */
-    private static boolean isFromThePast(View view, ServerFacts facts) {
+    /** Whether the history key ends on an older timeline than this member's, as after a restore of the DCS. */
+    private static boolean isDcsHistoryStale(View view, ServerFacts facts) {
         return view.cluster().history().current().orElse(Timeline.FIRST).isBefore(facts.timeline());
     }
 
@@ -176,8 +186,8 @@ public final class SyncEntitlement {
                 .isPresent();
     }
 
-    private static Stream<MemberName> everybody(SyncState made) {
-        return Stream.concat(Stream.of(made.leader()), made.standbys().stream());
+    private static Stream<MemberName> everybody(SyncState stored) {
+        return Stream.concat(Stream.of(stored.leader()), stored.standbys().stream());
     }
 
     private static boolean isKnown(Cluster cluster, MemberName member) {

@@ -17,8 +17,9 @@ import java.util.Collections;
 import java.util.Optional;
 
 /**
- * A synchronous standby asks the leader to be released before its server stops, so that no commit waits for it; not for
- * long, and neither without the DCS nor in a write hold. Empty when it may stop now.
+ * Before a synchronous standby stops PostgreSQL, it asks the leader to remove it from the synchronous standbys, so that
+ * commits do not block. It waits for at most twice {@code loop_wait}, and not at all without the DCS or during a write
+ * hold.
  */
 public final class SyncRelease {
 
@@ -42,12 +43,12 @@ public final class SyncRelease {
         return standby && relied && !waitedLongEnough ? Decisions.waits(Rule.ASK_RELEASE) : Decisions.nothing();
     }
 
-    /** Whether this member publishes that it wants to be released, after a turn that ended like this. */
+    /** Whether the member key has to carry the request for removal after this decision. */
     public static boolean isAsked(View view, Decision decision) {
         return askedAt(view, decision).isPresent();
     }
 
-    /** Since when this member asks to be no synchronous standby any more, after a turn that ended like this. */
+    /** When this member first requested its removal; empty if it no longer does after this decision. */
     public static Optional<Long> askedAt(View view, Decision decision) {
         boolean going = view.work() instanceof BackgroundWork.Running
                 || decision.action() instanceof Action.Restart

@@ -3,18 +3,18 @@ package io.regent.agent.decision.sync;
 import io.regent.dcs.SyncState;
 import io.regent.postgres.SyncNames;
 
-/** What to do next in a change of synchronous replication. After each step it is safe to do nothing more, ever. */
+/** The next step in a change of synchronous replication. It is safe to stop permanently after any step. */
 public sealed interface SyncStep {
 
-    /** The server must wait for others. */
+    /** Sets {@code synchronous_standby_names}. */
     record SetNames(SyncNames names) implements SyncStep {}
 
-    /** The promise changes. */
-    record WritePromise(SyncState promise) implements SyncStep {}
+    /** Writes the sync key. */
+    record WriteSyncKey(SyncState syncState) implements SyncStep {}
 
-    /** The server waits for the right standbys, and they do not have everything yet. */
+    /** Waits for the new synchronous standbys to catch up. */
     record AwaitStandbys() implements SyncStep {}
 
-    /** Everything is as it should be. */
+    /** The target state is reached. */
     record Settled() implements SyncStep {}
 }

@@ -11,33 +11,33 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Where a change is to end: whom the server waits for, and what is promised then. The names always back the promise.
+ * The target values of {@code synchronous_standby_names} and the sync key. The names always back the sync state.
  *
- * @param blocked whether commits wait although no standby is there, because they must not do without
+ * @param blocked whether commits block because strict mode is on and no standby is available
  */
-public record SyncTarget(SyncNames names, SyncState promise, boolean blocked) {
+public record SyncTarget(SyncNames names, SyncState syncState, boolean blocked) {
 
-    /** Stands for the standby that is not there; no member may have this name. */
+    /** The standby name that blocks commits in strict mode when there is no standby. No member may have this name. */
     public static final String PLACEHOLDER = "__patroni_strict_sync_replica_placeholder__";
 
     /**
-     * The target of a leader.
+     * The target for a running primary.
      *
-     * @param promise what is promised now; empty when nothing is
-     * @param standbys who may be chosen, the best first
+     * @param syncState the current content of the sync key, if any
+     * @param standbys the candidates, best first
      */
     public static SyncTarget of(
-            MemberName me, WantedSync wantedSync, Optional<SyncState> promise, List<StreamingStandby> standbys) {
+            MemberName me, WantedSync wantedSync, Optional<SyncState> syncState, List<StreamingStandby> standbys) {
         if (standbys.isEmpty()) {
-            return wantedSync.strict() ? withoutAny(me, wantedSync, promise) : relaxed(me);
+            return wantedSync.strict() ? withoutAny(me, wantedSync, syncState) : relaxed(me);
         }
         return wantedSync.quorum() ? quorum(me, wantedSync, standbys) : chosen(me, wantedSync, standbys);
     }
 
-    /** Each of these may take over, whoever else is there, because commits wait for all of them. */
+    /** A target in which commits wait for all the given members, so that each can be promoted without the others. */
     static SyncTarget successors(MemberName me, WantedSync wantedSync, Collection<MemberName> holders) {
-        var promise = new SyncState(me, new TreeSet<>(holders), 0);
-        return new SyncTarget(namesFor(promise, wantedSync.quorum()), promise, false);
+        var syncState = new SyncState(me, new TreeSet<>(holders), 0);
+        return new SyncTarget(namesFor(syncState, wantedSync.quorum()), syncState, false);
     }
 
     private static SyncTarget chosen(MemberName me, WantedSync wantedSync, List<StreamingStandby> standbys) {
@@ -65,38 +65,45 @@ public record SyncTarget(SyncNames names, SyncState promise, boolean blocked) {
         return new SyncTarget(new SyncNames.Nobody(), nobody(me), false);
     }
 
-    /** The standbys of the promise hold everything, so they stay; without any the server waits for nobody there ever is. */
-    private static SyncTarget withoutAny(MemberName me, WantedSync wantedSync, Optional<SyncState> promise) {
-        return promise.filter(made -> isBy(made, me))
-                .filter(made -> !made.standbys().isEmpty())
-                .map(made -> new SyncTarget(namesFor(made, wantedSync.quorum()), made, true))
+    /**
+     * Strict mode with no streaming standby. The standbys in the sync key have all commits, so they stay listed. If
+     * there are none, commits wait for the placeholder.
+     */
+    private static SyncTarget withoutAny(MemberName me, WantedSync wantedSync, Optional<SyncState> syncState) {
+        return syncState
+                .filter(stored -> isBy(stored, me))
+                .filter(stored -> !stored.standbys().isEmpty())
+                .map(stored -> new SyncTarget(namesFor(stored, wantedSync.quorum()), stored, true))
                 .orElseGet(() -> new SyncTarget(placeholder(wantedSync), nobody(me), true));
     }
 
-    /** The promise that names nobody but the leader. */
+    /** A sync state without synchronous standbys. */
     static SyncState nobody(MemberName me) {
         return new SyncState(me, new TreeSet<>(), 0);
     }
 
-    /** The fewest acknowledgements that back the promise, and at least one where there is anybody to ask. */
-    static SyncNames namesFor(SyncState promise, boolean quorum) {
-        SortedSet<String> texts = texts(promise.standbys());
-        int number = Math.max(1, texts.size() - promise.quorum());
-        return quorum || promise.quorum() > 0 ? SyncNames.anyOf(number, texts) : SyncNames.allOf(texts);
+    /**
+     * The {@code synchronous_standby_names} with the fewest acknowledgements that back the sync state, but at least
+     * one.
+     */
+    static SyncNames namesFor(SyncState syncState, boolean quorum) {
+        SortedSet<String> texts = texts(syncState.standbys());
+        int number = Math.max(1, texts.size() - syncState.quorum());
+        return quorum || syncState.quorum() > 0 ? SyncNames.anyOf(number, texts) : SyncNames.allOf(texts);
     }
 
-    /** Whom a server waits for that has no standby and must not do without. */
+    /** The {@code synchronous_standby_names} for strict mode without a standby. */
     public static SyncNames placeholder(WantedSync wantedSync) {
         List<String> reserved = List.of(PLACEHOLDER);
         return wantedSync.quorum() ? SyncNames.anyOf(1, reserved) : SyncNames.allOf(reserved);
     }
 
-    /** Whether the member made the promise; case does not count. */
-    static boolean isBy(SyncState promise, MemberName member) {
-        return promise.leader().value().equalsIgnoreCase(member.value());
+    /** Whether the member is the leader in the sync state; case-insensitive. */
+    static boolean isBy(SyncState syncState, MemberName member) {
+        return syncState.leader().value().equalsIgnoreCase(member.value());
     }
 
-    /** The names by which the server knows the members. */
+    /** The members' standby names in PostgreSQL. */
     static SortedSet<String> texts(Collection<MemberName> members) {
         var texts = new TreeSet<String>();
         members.forEach(member -> texts.add(StandbyName.of(member.value())));

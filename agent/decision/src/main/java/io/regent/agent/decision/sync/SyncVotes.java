@@ -8,35 +8,35 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Who may lead under a promise, so that no acknowledged commit is lost. */
+/** The check in the leader race that prevents the loss of acknowledged commits. */
 public final class SyncVotes {
 
     private SyncVotes() {}
 
     /**
-     * Whether the candidate holds every acknowledged commit. The leader of the promise does; so does whoever is not behind
-     * {@code quorum + 1} of the members that the promise names, itself included. With chosen standbys only those that are named
-     * may lead: all of them hold everything.
+     * Whether the candidate provably has all acknowledged commits. The leader in the sync key does. In quorum mode, so
+     * does a member that is not behind {@code quorum + 1} of the listed members, itself included. Otherwise only the
+     * listed synchronous standbys do.
      *
-     * @param notAhead other members that answered, may vote, and are not ahead of the candidate
+     * @param notAhead the other members that responded, may vote, and are not ahead of the candidate
      */
     public static boolean suffice(
-            SyncState promise, WantedSync wantedSync, MemberName candidate, Collection<MemberName> notAhead) {
-        if (SyncTarget.isBy(promise, candidate)) {
+            SyncState syncState, WantedSync wantedSync, MemberName candidate, Collection<MemberName> notAhead) {
+        if (SyncTarget.isBy(syncState, candidate)) {
             return true;
         }
-        if (!wantedSync.quorum() && promise.quorum() == 0) {
-            return promise.names(candidate);
+        if (!wantedSync.quorum() && syncState.quorum() == 0) {
+            return syncState.names(candidate);
         }
-        Set<String> named = new TreeSet<>(folded(promise.standbys()));
-        named.addAll(folded(Set.of(promise.leader())));
+        Set<String> named = new TreeSet<>(folded(syncState.standbys()));
+        named.addAll(folded(Set.of(syncState.leader())));
         Set<String> seen = new TreeSet<>(folded(notAhead));
         seen.addAll(folded(Set.of(candidate)));
         seen.retainAll(named);
-        return seen.size() > promise.quorum();
+        return seen.size() > syncState.quorum();
     }
 
-    /** Votes are of members, whatever a server calls them. */
+    /** Votes are counted by member name, not by the standby name in PostgreSQL. */
     private static Set<String> folded(Collection<MemberName> members) {
         return members.stream().map(MemberName::value).map(SyncNames::folded).collect(Collectors.toSet());
     }

@@ -12,50 +12,60 @@ import io.regent.postgres.SyncNames;
 import io.regent.settings.SynchronousSettings;
 import java.util.Optional;
 
-/** Whether commits of this cluster wait for standbys, and what is promised about them. */
+/** Reads the settings and the state of synchronous replication from a view. */
 public final class Synchronous {
 
     private Synchronous() {}
 
-    /** A standby cluster has no commits of its own. */
+    /** Whether synchronous mode applies. It never does in a standby cluster, which has no commits of its own. */
     public static boolean isOn(View view) {
         return view.settings().sync().mode() != SynchronousMode.OFF
                 && view.settings().standbyCluster().isEmpty();
     }
 
-    /** Whether a commit waits for a standby, be it by the operator's own parameter. */
+    /**
+     * Whether commits wait for a standby, by synchronous mode or by the user's own {@code synchronous_standby_names}.
+     */
     public static boolean commitsWait(View view) {
         return isOn(view) || view.settings().failover().commitsWait();
     }
 
-    public static WantedSync wish(View view) {
+    public static WantedSync wanted(View view) {
         SynchronousSettings sync = view.settings().sync();
         return new WantedSync(sync.mode() == SynchronousMode.QUORUM, sync.strict(), sync.nodeCount());
     }
 
-    /** The promise of the store, or else the last one that was read. */
-    public static Optional<SyncState> promise(View view) {
+    /** The content of the sync key or, if the key is missing, its last known content. */
+    public static Optional<SyncState> syncState(View view) {
         return recorded(view).or(() -> view.memory().sync().promise());
     }
 
-    /** The promise of the store. */
+    /** The content of the sync key. */
     public static Optional<SyncState> recorded(View view) {
         return view.cluster().sync().map(Versioned::value);
     }
 
-    /** Whether another promise can be made in this turn: nobody else has just made one, and the store takes writes. */
-    static boolean mayPromise(View view) {
+    /**
+     * Whether the sync key may be written in this HA cycle: no earlier step has failed, and the DCS has rejected no
+     * write.
+     */
+    static boolean mayWriteSyncKey(View view) {
         return !view.answers().sync().failed() && view.answers().refusal().isEmpty();
     }
 
-    /** Whom a running server's commits wait for, or a stopped server's will when it is started. */
+    /**
+     * The {@code synchronous_standby_names} of a running server, or the value set in this HA cycle for a stopped one.
+     */
     static Optional<SyncNames> inForce(View view) {
         return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
                 ? Optional.of(facts.sync().names())
                 : view.answers().sync().last();
     }
 
-    /** Since when commits wait for the names in force; what was known before is worth nothing once they were changed. */
+    /**
+     * The primary's {@code synchronous_standby_names}, and the flush LSN at which the value was first seen. Setting the
+     * parameter resets the LSN.
+     */
     public static Optional<SyncMemory.Change> change(View view) {
         if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts)) || facts.role() != Role.PRIMARY) {
             return Optional.empty();

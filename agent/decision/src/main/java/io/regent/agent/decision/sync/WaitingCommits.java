@@ -19,17 +19,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Whether clients of this primary wait for standbys that do not confirm their commits. A standby whose line is cut counts as one that
- * streams until {@code wal_sender_timeout}, a minute later, and seems to lag by nothing, because nothing is committed.
+ * Detects commits that wait for a synchronous standby. After a network failure PostgreSQL shows the standby as
+ * streaming until {@code wal_sender_timeout} (a minute by default), and with almost no lag, because nothing commits.
  */
 public final class WaitingCommits {
 
-    /** A standby in order confirms within milliseconds. */
+    /** A healthy standby acknowledges within milliseconds. */
     private static final Duration UNUSUAL = Duration.ofSeconds(3);
 
     private WaitingCommits() {}
 
-    /** What is known after a turn that ended with this view; empty when commits wait for nobody. */
+    /** The unacknowledged WAL to remember for the next HA cycle; empty if there is none. */
     public static Optional<UnconfirmedLog> after(View view) {
         return primary(view)
                 .filter(facts -> needed(facts) > 0)
@@ -42,19 +42,20 @@ public final class WaitingCommits {
                                 : Optional.of(new UnconfirmedLog(facts.flushed(), view.now()))));
     }
 
-    /** The commits that have been waiting for longer than a standby in order takes. */
+    /** The WAL that has been unacknowledged for at least {@link #UNUSUAL}. */
     static Optional<UnconfirmedLog> forLong(View view) {
         return after(view).filter(waiting -> view.now() - waiting.since() >= UNUSUAL.toNanos());
     }
 
     /**
-     * Those who may be synchronous standbys, in their order, but the ones last that do not answer: commits wait for them, or they lack what the log
-     * had a turn ago. So another takes the place of a standby whose line is cut, and keeps it until that one has caught up.
+     * Moves unresponsive candidates to the end: synchronous standbys that block commits, and others that lack the WAL
+     * of the previous HA cycle. A disconnected standby is thus replaced, and is not preferred again until it has caught
+     * up.
      */
-    static List<StreamingStandby> withTheSilentLast(View view, List<StreamingStandby> standbys) {
+    static List<StreamingStandby> withUnresponsiveLast(View view, List<StreamingStandby> standbys) {
         Optional<Lsn> awaited = forLong(view).map(UnconfirmedLog::end);
         return standbys.stream()
-                .sorted(Comparator.comparing(streamingStandby -> (streamingStandby.isPromised()
+                .sorted(Comparator.comparing(streamingStandby -> (streamingStandby.isInSyncKey()
                                 ? awaited
                                 : view.memory().log().lastPosition())
                         .filter(position -> streamingStandby.reached().compareTo(position) < 0)
@@ -62,12 +63,12 @@ public final class WaitingCommits {
                 .toList();
     }
 
-    /** Whether clients of this primary wait for standbys that do not answer: for the record of this member. */
+    /** Whether commits on this leader are blocked by a synchronous standby; published in the member key. */
     public static boolean areStuck(View view) {
         return view.lease() instanceof Lease.Mine && forLong(view).isPresent();
     }
 
-    /** Whom they wait for, in words. */
+    /** Describes the standbys that commits wait for. */
     public static Optional<String> words(View view) {
         return primary(view).flatMap(facts -> forLong(view).map(waiting -> words(facts, waiting)));
     }

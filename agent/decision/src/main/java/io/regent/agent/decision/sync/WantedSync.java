@@ -1,10 +1,10 @@
 package io.regent.agent.decision.sync;
 
 /**
- * What operators want of synchronous replication, where it is on.
+ * The settings of synchronous mode, when it is on.
  *
- * @param quorum any so many standbys instead of chosen ones ({@code synchronous_mode: quorum})
- * @param strict never without a synchronous standby, not even when none is left
- * @param count how many standbys must have a commit; 1 or more
+ * @param quorum {@code synchronous_mode: quorum}
+ * @param strict {@code synchronous_mode_strict}
+ * @param count {@code synchronous_node_count}; 1 or more
  */
 public record WantedSync(boolean quorum, boolean strict, int count) {}

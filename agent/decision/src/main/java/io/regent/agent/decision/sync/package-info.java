@@ -1,4 +1,4 @@
-/** Whom do commits wait for, and who may lead so that none is lost? */
+/** Synchronous replication: choosing the synchronous standbys, and who may be promoted without losing a commit. */
 @NullMarked
 package io.regent.agent.decision.sync;
 

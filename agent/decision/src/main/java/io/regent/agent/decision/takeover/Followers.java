@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who gets the last records of this primary if it is stopped. A stopping server sends them to whoever streams from it at that moment, and to nobody
- * else; so before a switchover somebody has to stream who can take over. Right after a restart of the primary nobody does, because a standby looks
- * for its primary every {@code wal_retrieve_retry_interval}.
+ * Checks before a switchover that a candidate is streaming. A primary that shuts down sends its last WAL only to the
+ * standbys connected at that time. Just after a restart of the primary there are none, because standbys reconnect only
+ * every {@code wal_retrieve_retry_interval}.
  */
 final class Followers {
 
@@ -31,8 +31,9 @@ final class Followers {
     private Followers() {}
 
     /**
-     * Waits for a member that can take over, streams and has no large replay lag, while the server goes on; the request is dropped if there is none.
-     * Empty when there is one. A server that does not say who streams from it is believed to have somebody; the stop will show it.
+     * Keeps the primary running until a candidate streams and has no large replay lag; drops the request after a
+     * timeout. Empty if there is such a candidate. Also empty if PostgreSQL cannot be queried: the check after the
+     * shutdown then decides.
      */
     static Optional<Decision> await(View view, FailoverRequest request) {
         if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))
@@ -63,9 +64,9 @@ final class Followers {
     }
 
     /**
-     * Whether the member streams from this server, or from one that does.
+     * Whether the member streams from this server, directly or by cascading replication.
      *
-     * @param others how many there may be in between
+     * @param others the maximum number of intermediate standbys
      */
     private static boolean streams(ServerFacts facts, Peers.Asked asked, MemberName member, int others) {
         return isSentTo(facts, member)
@@ -76,7 +77,7 @@ final class Followers {
                                 .isPresent());
     }
 
-    /** Whether the member is connected to this server and gets its log. */
+    /** Whether the member streams directly from this server. */
     static boolean isSentTo(ServerFacts facts, MemberName member) {
         return facts.senders().stream().filter(WalSender::isStreaming).anyMatch(sender -> sender.isTo(member.value()));
     }

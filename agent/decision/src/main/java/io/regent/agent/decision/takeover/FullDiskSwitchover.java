@@ -87,7 +87,10 @@ public final class FullDiskSwitchover {
                 .map(VolumeSpace::freeBytes);
     }
 
-    /** Only a request that is scheduled for later is replaced, as any change of the leader ends it. */
+    /**
+     * An existing request is overwritten only if it is a scheduled one, which any change of the leader would cancel
+     * anyway.
+     */
     private static boolean isDue(View view) {
         return view.settings().fencing().switchoverOnFullDisk()
                 && !view.paused()

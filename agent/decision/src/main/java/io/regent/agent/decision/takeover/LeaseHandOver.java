@@ -27,13 +27,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Giving the lease up while the server still stops: as soon as the shutdown checkpoint is written, a member that may lead has
- * all of it, and so nothing can be lost. What is published is where the record begins, so that every candidate that has
- * the log is beyond it. With a named candidate only the candidate counts.
+ * Releases the leader lease while PostgreSQL is still shutting down. No commit can be lost once the shutdown checkpoint
+ * is written and an eligible member has received it. The start LSN of that record is published, so every member that
+ * has the record is past the published LSN. If the request names a candidate, only that member counts.
  */
 public final class LeaseHandOver {
 
-    /** How long the end of the log may be on its way to the candidate, by way of another standby, when the server has stopped. */
+    /** How long after the shutdown the last WAL may take to reach the candidate through a cascading standby. */
     private static final Duration ON_ITS_WAY = Duration.ofSeconds(2);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
@@ -45,15 +45,16 @@ public final class LeaseHandOver {
 
     private LeaseHandOver() {}
 
-    /** The server is being stopped, and has written its last record. */
+    /** Decides while PostgreSQL is shutting down and has written its shutdown checkpoint. */
     public static Optional<Decision> decide(View view, ShutdownCheckpoint shutDownAt) {
         return decide(view, shutDownAt, () -> Decisions.waits(meanwhile(view)));
     }
 
     /**
-     * The server has stopped for a switchover, and nobody was found to have all of its log: a member that does not stream at that moment gets
-     * the rest from nobody. Instead of losing commits the switchover is called off, and the server accepts writes again. So it does, whatever it
-     * has stopped for, when the store takes no writes any more and nobody could take the lease. Empty when the lease is to be released.
+     * Decides when PostgreSQL has stopped and the lease is still held. If no candidate of a switchover receives all
+     * WAL, the switchover is canceled and the primary restarted, so that no commit is lost. The primary is also
+     * restarted if the DCS rejects writes, because no member could acquire the lease. Empty if the caller is to release
+     * the lease.
      */
     public static Optional<Decision> afterStop(View view, ControlData control) {
         Optional<FailoverRequest> request = view.failover();
@@ -77,8 +78,8 @@ public final class LeaseHandOver {
     }
 
     /**
-     * The agent is told to stop, and its server has ended before a turn saw the last record: the successor is named all the same. Empty when there
-     * is none: the members are asked once, and nobody is given time to catch up.
+     * Names a successor at agent shutdown if PostgreSQL stopped before an HA cycle saw its shutdown checkpoint. Empty
+     * if there is none: the members are queried once, and get no time to catch up.
      */
     public static Optional<Decision> beforeExit(View view, ControlData control) {
         boolean handsOver = view.lease() instanceof Lease.Mine
@@ -88,12 +89,15 @@ public final class LeaseHandOver {
         return handsOver ? decide(view, lastRecord(control), Decisions::nothing) : Decisions.nothing();
     }
 
-    /** The control file tells only where it begins, and every commit comes before that. */
+    /**
+     * The shutdown checkpoint according to the control file. Only its start LSN is known, which suffices because all
+     * commits precede it.
+     */
     public static ShutdownCheckpoint lastRecord(ControlData control) {
         return new ShutdownCheckpoint(control.timeline(), control.checkpoint(), control.checkpoint());
     }
 
-    /** Whether a server that was stopped as the primary may be it again: it was not stopped because it must not lead. */
+    /** Whether the stopped primary may be started as the primary again. */
     private static boolean mayGoOn(View view, ControlData control) {
         return control.isFromPrimary()
                 && view.wantsPrimary()
@@ -101,7 +105,7 @@ public final class LeaseHandOver {
                 && !FailsafeMembers.leavesOut(view);
     }
 
-    /** Without the request, for which the server would be stopped again. */
+    /** Restarts the primary. The failover key is deleted first, because it would trigger another demotion. */
     private static Optional<Decision> goOn(View view) {
         return view.failover().isPresent() && view.answers().refusal().isEmpty()
                 ? Decisions.does(new Action.ClearFailover(), Rule.REQUEST_REFUSED)
@@ -130,7 +134,7 @@ public final class LeaseHandOver {
         };
     }
 
-    /** While the store takes no writes the lease is kept, because the successor could not take it. */
+    /** The lease is kept while the DCS rejects writes, because the successor could not acquire it. */
     private static Optional<Decision> release(View view, MemberName successor, ShutdownCheckpoint shutDownAt) {
         if (Takeover.isRefused(view)) {
             return Decisions.waits(Rule.BUSY_WITH_LOCK);
@@ -140,14 +144,17 @@ public final class LeaseHandOver {
         return NamedSuccessor.name(view, successor, shutDownAt).or(() -> Takeover.onceWritable(view, released));
     }
 
-    /** Whoever was chosen, or everybody. */
+    /** The named candidate, or all other members if there is none. */
     private static SortedSet<MemberName> wanted(View view) {
         var wanted = new TreeSet<>(KnownMembers.others(view));
         wanted.removeIf(member -> !isWanted(view, member));
         return wanted;
     }
 
-    /** The member that may lead and has everything; of several one that can hold the virtual IP, then one without a large replay lag, then by priority, then the one that has replayed most. */
+    /**
+     * The best eligible member that has all WAL. In order of importance: it can hold the virtual IP, has no large
+     * replay lag, has the highest {@code failover_priority}, and has replayed most.
+     */
     public static Optional<MemberName> successor(View view, Peers.Asked asked, ShutdownCheckpoint shutDownAt) {
         boolean passOverLagging = hasReplayedCandidate(view, asked);
         boolean needsVip = candidates(view, asked).anyMatch(member -> Takeover.canHoldVip(view, member));
@@ -161,7 +168,10 @@ public final class LeaseHandOver {
                         .thenComparing(member -> asked.of(member).orElseThrow(), PREFERENCE));
     }
 
-    /** A switchover waits for such a member to receive the shutdown checkpoint, even if one with a large replay lag has received it first. */
+    /**
+     * Whether a candidate has no large replay lag. A switchover waits for that one, even if a lagging member receives
+     * the shutdown checkpoint first.
+     */
     private static boolean hasReplayedCandidate(View view, Peers.Asked asked) {
         return candidates(view, asked)
                 .anyMatch(member -> asked.of(member).orElseThrow().replayLag().isEmpty());
@@ -174,7 +184,7 @@ public final class LeaseHandOver {
                 .filter(member -> SyncEntitlement.mayBeNext(view, member));
     }
 
-    /** Everything that keeps a member that answered from being handed the lease. */
+    /** All reasons why a reachable member cannot be the successor. */
     public static Stream<TakeoverObstacle> obstacles(
             View view, PeerAnswer.Reached peer, ShutdownCheckpoint shutDownAt) {
         return Stream.concat(

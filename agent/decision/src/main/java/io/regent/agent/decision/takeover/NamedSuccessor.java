@@ -22,24 +22,28 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A leader that hands over writes into the store who has all of its log. That member can take over at once: there is no primary any more, and
- * nobody can have a longer log, so that it need not ask (decision 55).
+ * Speeds up a switchover: the demoted leader writes its final LSN, and a member that has received it, to the failover
+ * key. That member acquires the lease without querying its peers, because no primary is left and no member can have
+ * more WAL (decision 55).
  *
- * <p>What is written there holds until somebody else is about to lead, because whoever does removes the request before its server accepts writes.
+ * <p>The entry cannot become stale, because every leader removes it before accepting writes.
  */
 public final class NamedSuccessor {
 
     /** Longer than most promotions take. */
     public static final Duration TIME_TO_PROMOTE = Duration.ofSeconds(1);
 
-    /** What a standby that runs gives of it: it takes little from the new leader, and may follow it before it is promoted. */
+    /**
+     * The shorter wait of a running standby, which puts little load on the new leader and may follow it before its
+     * promotion.
+     */
     public static final Duration HEAD_START = Duration.ofMillis(300);
 
     private NamedSuccessor() {}
 
     /**
-     * Empty when the successor is named already, when nobody in this cluster will accept writes, and when an operator forces the lead upon a
-     * member, because that request says more than who is next.
+     * Writes the successor to the failover key. Empty if that is done, if the cluster is to have no primary, and in a
+     * manual failover, whose request must stay because it also waives checks.
      */
     static Optional<Decision> name(View view, MemberName successor, ShutdownCheckpoint shutDownAt) {
         var end = new WalPosition(shutDownAt.timeline(), shutDownAt.end());
@@ -56,8 +60,8 @@ public final class NamedSuccessor {
     }
 
     /**
-     * The leader could not let go, and its server is to accept writes again: from then on nobody has all of its log, and only the request is
-     * left. Empty when nobody is named.
+     * Removes the final LSN from the failover key before the old primary accepts writes again, because the successor
+     * will then no longer have all WAL. An ordinary request remains. Empty if the key has no LSN.
      */
     static Optional<Decision> withdraw(View view) {
         return view.failover()
@@ -68,19 +72,25 @@ public final class NamedSuccessor {
                         : Decisions.does(new Action.NameSuccessor(request), Rule.WITHDRAW_SUCCESSOR));
     }
 
-    /** The store would not forget the request. That is in nobody's way, unless it says who has all of a log that is about to go on. */
+    /**
+     * The DCS refused to change the failover key. That blocks writes only if the key has a final LSN, which new WAL
+     * would make false.
+     */
     public static Optional<Decision> kept(View view) {
         return view.failover().flatMap(FailoverRequest::endOfLog).isPresent()
                 ? Decisions.waits(Rule.SUCCESSOR_KEPT)
                 : Decisions.nothing();
     }
 
-    /** Whom this standby has to ask before it takes the vacant lease: nobody, when the last leader has named it. */
+    /** The peers to query before acquiring the vacant lease; none if this standby is the named successor. */
     public static SortedSet<MemberName> toAsk(View view, ServerFacts facts) {
         return isNamed(view, facts) ? Collections.emptySortedSet() : KnownMembers.others(view);
     }
 
-    /** Whether the last leader has named this standby, and its word is enough: in quorum mode the others' positions count. */
+    /**
+     * Whether the last leader named this standby, and the standby has its final LSN. Always false in quorum mode, where
+     * the peers' LSNs must be compared.
+     */
     public static boolean isNamed(View view, ServerFacts facts) {
         return view.failover()
                         .filter(request ->
@@ -94,8 +104,8 @@ public final class NamedSuccessor {
     }
 
     /**
-     * A new leader is about to be promoted: nothing can be had from it before, and on its machine, or in its server, nobody should be in the way.
-     * With synchronous replication its first commit waits for a standby. Empty when there is nothing to wait for.
+     * Waits briefly for a new leader's promotion, so that this member's requests do not slow it down. Empty if there is
+     * nothing to wait for, and with synchronous replication, where the first commit needs a standby.
      */
     public static Optional<Decision> awaitPromotion(View view, Duration atMost) {
         boolean promoted = view.cluster()
@@ -111,14 +121,20 @@ public final class NamedSuccessor {
                 .flatMap(left -> standBack(view, left, Rule.AWAIT_PROMOTION));
     }
 
-    /** How long the last leader leaves its successor the processors and the store, before it brings its own server back. */
+    /**
+     * How long the demoted leader stays idle before restarting PostgreSQL, to leave CPU and DCS capacity to its
+     * successor.
+     */
     static Duration rest(View view) {
         return view.stopping() || !view.wantsPrimary() || Synchronous.commitsWait(view)
                 ? Duration.ZERO
                 : TIME_TO_PROMOTE;
     }
 
-    /** Where the new leader's first commit waits for a standby, that has to hear of it at once. */
+    /**
+     * Waits. With synchronous replication DCS changes still wake the HA loop, because the new leader's first commit
+     * needs a standby.
+     */
     public static Optional<Decision> standBack(View view, Duration atMost, Rule rule) {
         return Synchronous.commitsWait(view)
                 ? Decisions.looksAgain(atMost, rule)

@@ -20,18 +20,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A leader whose commits wait for standbys that it does not reach hands over to one that reaches more members than it does itself. It cannot ask
- * them, so they speak through the store: the leader's record says that commits wait, and the others then say in theirs whom they reach. A standby
- * that answers the leader is only slow, and so would its successor's be.
+ * Handles a network partition in which the leader reaches the DCS but not its synchronous standbys. The leader reports
+ * blocked commits in its member key, and the standbys publish in theirs which members they reach. The leader demotes
+ * itself if an eligible standby reaches more members than it does. A reachable standby is merely slow, which a failover
+ * would not fix.
  *
- * <p>Only where the promise about synchronous commits says who has them all. An asynchronous leader goes on: its clients wait for nobody,
- * and whoever took over would lack what they were told.
+ * <p>This applies in synchronous mode only. An asynchronous primary is not blocked, and a failover would lose
+ * acknowledged commits.
  */
 public final class ReachableStandbys {
 
     private ReachableStandbys() {}
 
-    /** For the leader; empty when it goes on. */
+    /** Decides on the leader; empty if it keeps the lease. */
     public static Optional<Decision> makeWay(View view) {
         boolean concerns = Synchronous.isOn(view) && !view.paused() && WaitingCommits.areStuck(view);
         List<Member> successors = concerns
@@ -58,7 +59,7 @@ public final class ReachableStandbys {
                 && member.reaches().size() > asked.reached().count();
     }
 
-    /** Whether the member can take over from this leader without losing a commit. */
+    /** Whether the member can be promoted without losing a commit. */
     private static boolean mayLead(View view, Member member) {
         var together = new ArrayList<MemberName>(member.reaches());
         together.add(member.name());
@@ -76,14 +77,14 @@ public final class ReachableStandbys {
                         .isPresent();
     }
 
-    /** For a standby, which is to find out whom it reaches; empty when nobody wants to know. */
+    /** Makes a standby query its peers while the leader reports blocked commits; otherwise empty. */
     public static Optional<Decision> find(View view) {
         return isWanted(view) && view.peers() instanceof Peers.NotAsked
                 ? Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_WHOM_I_REACH)
                 : Decisions.nothing();
     }
 
-    /** Whom this standby reaches besides the leader, for its record; nobody when that is not wanted. */
+    /** The standbys that this one reaches, for its member key; empty unless the leader reports blocked commits. */
     public static List<MemberName> toTell(View view) {
         return isWanted(view) && view.peers() instanceof Peers.Asked asked
                 ? asked.those(peer -> !peer.accepting()).stream()

@@ -11,12 +11,15 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.wal.Lsn;
 import java.util.Optional;
 
-/** A primary that is stopped, and still has the lease, is started where it is. */
+/** Restarts a stopped primary that still holds the leader lease. */
 public final class StartInPlace {
 
     private StartInPlace() {}
 
-    /** Starts it if the watchdog allows a primary. One whose last WAL segment is closed needs a new timeline, which a promotion begins. */
+    /**
+     * Starts the primary if the watchdog allows it. If its last WAL segment was closed for archiving, it needs a new
+     * timeline, so it starts as a standby and is promoted.
+     */
     public static Optional<Decision> decide(View view, Rule rule) {
         if (view.postgres() instanceof PostgresState.Stopped(ControlData control) && control.lastSegmentClosed()) {
             return Decisions.does(new Action.StartStandby(Optional.empty()), Rule.START_FOR_NEW_TIMELINE);
@@ -29,8 +32,9 @@ public final class StartInPlace {
     }
 
     /**
-     * Where the log ends that others can have. A recovery in single-user mode writes on in it, a whole segment where the log is archived, which
-     * nobody ever gets: who published that would keep the lease from everybody else.
+     * The LSN to publish when releasing the lease. Empty after crash recovery in single-user mode, which writes WAL
+     * that no standby receives (a whole segment if archiving is on). Publishing that LSN would make every standby
+     * appear to lag too much for promotion.
      */
     public static Optional<Lsn> endOfLog(View view) {
         return view.memory().server().recoveryUsed() ? Optional.empty() : view.endOfLog();

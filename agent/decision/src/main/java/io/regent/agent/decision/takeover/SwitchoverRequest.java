@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Optional;
 
-/** A failover request, seen by the member that holds the lease (T10). Empty when there is nothing to do about it. */
+/** Handles the failover key on the leader (T10). */
 public final class SwitchoverRequest {
 
     private SwitchoverRequest() {}
 
-    /** One that could not be removed, because the store takes no writes, keeps the leader from none of its other duties. */
+    /**
+     * Empty if there is nothing to do. A request that cannot be deleted because the DCS rejects writes is skipped, so
+     * that it does not block the leader's other work.
+     */
     public static Optional<Decision> decide(View view) {
         if (view.answers().refusal().isPresent()) {
             return Decisions.nothing();
@@ -60,7 +63,7 @@ public final class SwitchoverRequest {
         };
     }
 
-    /** A read-only leader accepts no writes that anybody could lose, so its server runs on. */
+    /** Demotes a primary. A read-only leader has no commits to lose, so it only releases the lease. */
     private static Optional<Decision> stepDown(View view, FailoverRequest request) {
         Decision givenUp = view.isPrimary()
                 ? new Decision(new Action.Demote(Demotion.GRACEFUL), Rule.STEP_DOWN)

@@ -27,29 +27,30 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Who may take over from a member that won the lease and cannot use it, because its promotion does not end, or is refused. The
- * promise that it made before ({@link SyncBeforeWriting}) lets nobody else lead, or members that are gone, so that its lease would be of no use
- * to anybody.
+ * Makes a failover possible when the winner of the leader race cannot be promoted. It has already rewritten the sync
+ * key ({@link SyncBeforeWriting}), which now lists no standby or only lost ones, so no other member could use a
+ * released lease.
  *
- * <p>It was entitled to lead, so its log has every commit that was acknowledged before, and since then nobody could acknowledge any. Whoever
- * has all of this log has them all, whatever became of the members that were promised earlier. A promotion may end at any moment: therefore
- * the server first waits for those members, and is seen in recovery after that, before they are promised.
+ * <p>The winner was eligible, so it has all acknowledged commits, and there have been none since. Any member with all
+ * of its WAL can therefore be listed. The promotion may still finish at any time, so the order is: set
+ * {@code synchronous_standby_names}, verify that PostgreSQL is still in recovery, write the sync key.
  */
 public final class SyncBeforeGivingUp {
 
     private SyncBeforeGivingUp() {}
 
-    /** Whether this member has made the promise, and its server has not accepted a write since. */
+    /** Whether the sync key names this member as the leader while PostgreSQL is still in recovery. */
     public static boolean concerns(View view) {
         return Synchronous.isOn(view)
                 && recovering(view).isPresent()
-                && ownPromise(view).isPresent();
+                && ownSyncState(view).isPresent();
     }
 
     /**
-     * The next step towards a promise of exactly those who have everything; empty when there is nobody, or when it has to wait.
+     * The next step towards a sync key that lists exactly the members with all WAL. Empty if there are none, or if the
+     * step has to wait.
      *
-     * @param settled what to do when they may take over
+     * @param settled what to do once they are eligible for promotion
      */
     public static Optional<Decision> decide(View view, Supplier<Optional<Decision>> settled) {
         return switch (view.peers()) {
@@ -68,27 +69,30 @@ public final class SyncBeforeGivingUp {
         var change = SyncChange.towards(
                 holders,
                 view.me(),
-                Synchronous.wish(view),
+                Synchronous.wanted(view),
                 facts.sync().names(),
-                ownPromise(view).orElseThrow());
+                ownSyncState(view).orElseThrow());
         return switch (change.next()) {
             case SyncStep.SetNames(var names) ->
                 Decisions.does(new Action.SetSyncNames(Optional.of(names)), Rule.SYNC_BEFORE_GIVING_UP);
-            case SyncStep.WritePromise(var promise) -> promised(view, promise);
+            case SyncStep.WriteSyncKey(var syncState) -> writeSyncKey(view, syncState);
             case SyncStep.AwaitStandbys _ -> Decisions.nothing();
             case SyncStep.Settled _ -> settled.get();
         };
     }
 
-    /** During a promotion only a turn after the names were changed, when every process of the server has heard of them. */
-    private static Optional<Decision> promised(View view, SyncState promise) {
+    /**
+     * Writes the sync key. During a promotion this waits one HA cycle after a change of
+     * {@code synchronous_standby_names}, so that every PostgreSQL process has reloaded it.
+     */
+    private static Optional<Decision> writeSyncKey(View view, SyncState syncState) {
         boolean changedNow = !view.answers().sync().given().isEmpty();
         return changedNow && view.work() instanceof BackgroundWork.Running
                 ? Decisions.nothing()
-                : Decisions.does(new Action.WriteSync(Optional.of(promise)), Rule.SYNC_BEFORE_GIVING_UP);
+                : Decisions.does(new Action.WriteSync(Optional.of(syncState)), Rule.SYNC_BEFORE_GIVING_UP);
     }
 
-    /** The members that could lead, may be waited for, and have all of the log. */
+    /** The members that can be promoted, may be synchronous standbys, and have all local WAL. */
     private static List<MemberName> holders(View view, Peers.Asked asked, ServerFacts facts) {
         if (!facts.knowsEndOfLog()) {
             return List.of();
@@ -105,13 +109,13 @@ public final class SyncBeforeGivingUp {
                 .toList();
     }
 
-    /** On another timeline, or on one that it does not know, its position says nothing of this log. */
+    /** An LSN on a different or unknown timeline cannot be compared. */
     private static boolean hasAll(PeerAnswer.Reached peer, WalPosition end) {
         return peer.timeline().filter(end.timeline()::equals).isPresent() && peer.compareTo(end) >= 0;
     }
 
-    private static Optional<SyncState> ownPromise(View view) {
-        return Synchronous.recorded(view).filter(made -> SyncAtTakeover.isBy(made, view.me()));
+    private static Optional<SyncState> ownSyncState(View view) {
+        return Synchronous.recorded(view).filter(stored -> SyncAtTakeover.isBy(stored, view.me()));
     }
 
     private static Optional<ServerFacts> recovering(View view) {

@@ -20,19 +20,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Whether another member could take over from this one right now ("is failover possible?" of T12a). */
+/** Whether another member could be promoted now, like Patroni's {@code is_failover_possible} (T12a). */
 public enum Takeover {
     /** The peers were not asked in this cycle. */
     UNKNOWN,
     YES,
     NO;
 
-    /** Whether any member could. */
+    /** Whether any member can be promoted. */
     public static Takeover possible(View view) {
         return possible(view, Optional.empty());
     }
 
-    /** Whether the request's candidate could, or any member when it names none. */
+    /** Whether the request's candidate can be promoted, or any member if it names none. */
     public static Takeover possible(View view, FailoverRequest request) {
         return possible(view, Optional.of(request));
     }
@@ -81,33 +81,35 @@ public enum Takeover {
     }
 
     /**
-     * Gives the lease up, or stops the server for that, once the store has taken a write: while it takes none, nobody could take the lease. Empty
-     * when it takes none.
+     * Returns the given release or demotion once a test write to the DCS has succeeded. Empty if the DCS rejects
+     * writes, because no member could then acquire the lease.
      */
     public static Optional<Decision> onceWritable(View view, Decision givenUp) {
         return isRefused(view) ? Decisions.nothing() : tryWrite(view).or(() -> Optional.of(givenUp));
     }
 
-    /** Finds out whether the store takes writes; empty when that is known. */
+    /** Makes a test write to the DCS; empty if this HA cycle has already made one. */
     static Optional<Decision> tryWrite(View view) {
         return view.answers().trial() instanceof WriteTrial.NotMade
                 ? Decisions.does(new Action.TryWrite(), Rule.TRY_WRITE)
                 : Decisions.nothing();
     }
 
-    /** Whether the store takes no writes, so that nobody could take the lease. */
+    /** Whether the DCS rejects writes, so that no member could acquire the lease. */
     static boolean isRefused(View view) {
         return refusal(view).isPresent();
     }
 
-    /** Why the store takes no writes. */
+    /** The error with which the DCS rejected a write. */
     public static Optional<String> refusal(View view) {
         return view.answers().trial() instanceof WriteTrial.Refused(String cause)
                 ? Optional.of(cause)
                 : view.answers().refusal();
     }
 
-    /** The members that nothing in themselves keeps from taking over; with a candidate at most that one. */
+    /**
+     * The members that can be promoted, disregarding the sync key. If the request names a candidate, at most that one.
+     */
     static List<MemberName> fit(View view, Peers.Asked asked, Optional<FailoverRequest> request) {
         return healthy(view, asked, request).stream()
                 .filter(member -> request.filter(Takeover::needsVip).isEmpty() || canHoldVip(view, member))
@@ -139,7 +141,7 @@ public enum Takeover {
         return obstacles(view, peer).findAny().isEmpty();
     }
 
-    /** Everything that keeps a member that answered from taking over. */
+    /** All reasons why a reachable member cannot be promoted. */
     public static Stream<TakeoverObstacle> obstacles(View view, PeerAnswer.Reached peer) {
         return Stream.concat(
                 toSucceeding(view, peer),
@@ -148,7 +150,7 @@ public enum Takeover {
                         .stream());
     }
 
-    /** What keeps a member that answered from following this one as the leader, wherever its log ends. */
+    /** The reasons why a reachable member cannot be promoted that do not depend on its LSN. */
     static Stream<TakeoverObstacle> toSucceeding(View view, PeerAnswer.Reached peer) {
         Optional<TakeoverObstacle> accepting =
                 peer.accepting() ? Optional.of(new TakeoverObstacle.Accepting()) : Optional.empty();
@@ -162,7 +164,7 @@ public enum Takeover {
                         new TakeoverObstacle.OlderTimeline(peer.timeline().orElse(wanted), wanted));
     }
 
-    /** The position that a successor must be near: our own while the server tells it, else the last one we published. */
+    /** The LSN against which lag is measured: the last published one, or the local one if that is known and higher. */
     private static Lsn reference(View view) {
         Lsn published = view.cluster().status().optime();
         return view.postgres() instanceof PostgresState.Running(ServerFacts facts)

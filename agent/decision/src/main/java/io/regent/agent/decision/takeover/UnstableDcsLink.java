@@ -54,7 +54,7 @@ public final class UnstableDcsLink {
                 && hasSuccessor(view);
     }
 
-    /** What this member tells the leader: whether the DCS has answered it in every HA cycle within {@code crash_window}. */
+    /** Whether the DCS was reachable in every HA cycle within {@code crash_window}; reported to the leader. */
     public static boolean isStable(View view) {
         return !isFailing(view)
                 && failures(view).dcsFailedAt().filter(at -> isRecent(view, at)).isEmpty();
@@ -75,7 +75,10 @@ public final class UnstableDcsLink {
                         .toList());
     }
 
-    /** An operator's pause or request goes first. */
+    /**
+     * Whether the link has failed more often than the crash budget allows. A pause or a failover request takes
+     * precedence.
+     */
     private static boolean isOverBudget(View view) {
         int allowed = view.settings().fencing().crashes().allowed();
         return allowed > 0
@@ -85,7 +88,10 @@ public final class UnstableDcsLink {
                 && view.failover().isEmpty();
     }
 
-    /** It must have all local WAL: no commit is lost then, and it does not stand back for this member in the race. */
+    /**
+     * A successor must have all local WAL, so that no commit is lost and it does not yield to this member in the leader
+     * race.
+     */
     private static boolean hasSuccessor(View view) {
         return view.peers() instanceof Peers.Asked asked
                 && view.postgres() instanceof PostgresState.Running(ServerFacts facts)

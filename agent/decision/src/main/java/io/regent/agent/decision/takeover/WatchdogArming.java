@@ -8,16 +8,16 @@ import io.regent.agent.view.View;
 import io.regent.watchdog.WatchdogState;
 import java.util.Optional;
 
-/** Whoever accepts writes under the lease has the watchdog at its back, if it must or can. */
+/** Activates the watchdog before the leader accepts writes, if it is required or available. */
 public final class WatchdogArming {
 
     private WatchdogArming() {}
 
     /**
-     * Has the watchdog started. In pause there is none.
+     * Activates the watchdog, unless the cluster is paused.
      *
-     * @param refused what to do when it is required and does not run
-     * @return empty when nothing stands in the way
+     * @param refused what to do if it is required and cannot be activated
+     * @return empty if the caller may proceed
      */
     public static Optional<Decision> decide(View view, Decision refused) {
         if (view.paused()) {
@@ -30,7 +30,7 @@ public final class WatchdogArming {
         };
     }
 
-    /** Whether this member must not lead for want of a watchdog. */
+    /** Whether the watchdog is required and unusable, so that this member must not be the leader. */
     public static boolean isImpossible(View view) {
         return !view.paused() && view.watchdog() instanceof WatchdogState.Failed;
     }

@@ -1,4 +1,4 @@
-/** Who can take over from this member, and how is it handed over? */
+/** Switchover and voluntary failover: which member can succeed this leader, and how the lease is released to it. */
 @NullMarked
 package io.regent.agent.decision.takeover;
 

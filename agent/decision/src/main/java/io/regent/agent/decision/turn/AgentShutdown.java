@@ -24,7 +24,7 @@ import io.regent.postgres.PostgresState.UnreadableData;
 import io.regent.postgres.PostgresState.Unresponsive;
 import java.util.Optional;
 
-/** The agent was told to stop (T15): the server first, then the lease, then the agent. Needs no store. */
+/** Agent shutdown (T15): stop PostgreSQL, release the leader lease, exit. Works without the DCS. */
 final class AgentShutdown {
 
     private AgentShutdown() {}
@@ -34,13 +34,15 @@ final class AgentShutdown {
             return Decisions.nothing();
         }
         if (view.paused()) {
-            return Decisions.does(new Action.Exit(0, "PostgreSQL is unmanaged until the agent starts again"), Rule.LEAVE_PAUSED);
+            return Decisions.does(
+                    new Action.Exit(0, "PostgreSQL is unmanaged until the agent starts again"), Rule.LEAVE_PAUSED);
         }
         if (view.lease() instanceof Lease.Claimed) {
             return Decisions.does(new Action.RenewLease(), Rule.CONFIRM_LEASE);
         }
         if (view.memory().server().bootstrapping() && !(view.lease() instanceof Lease.Mine)) {
-            return Decisions.does(new Action.AbandonBootstrap("the agent received a stop request"), Rule.ABANDON_AT_STOP);
+            return Decisions.does(
+                    new Action.AbandonBootstrap("the agent received a stop request"), Rule.ABANDON_AT_STOP);
         }
         return view.work() instanceof Running running ? whileBusy(view, running) : whenIdle(view);
     }
@@ -71,8 +73,8 @@ final class AgentShutdown {
     }
 
     /**
-     * The first question to a member opens a connection to it, and a session at its server. As in a switchover that is done while writes go on,
-     * and not when the stopped server's successor is looked for.
+     * Queries the peers before stopping the primary. The first request to a peer opens an HTTP connection and a
+     * database session, which would otherwise add to the write outage.
      */
     private static Optional<Decision> askAhead(View view) {
         boolean handsOver = view.lease() instanceof Lease.Mine
@@ -97,7 +99,10 @@ final class AgentShutdown {
                 : Decisions.does(new Action.Exit(0, "PostgreSQL is stopped"), Rule.STOPPED);
     }
 
-    /** A checkpoint beforehand is for a primary that may go on accepting writes meanwhile. */
+    /**
+     * A graceful demotion accepts writes during its checkpoint, so a primary that has lost the lease is stopped
+     * immediately instead.
+     */
     private static Demotion kind(View view) {
         return switch (view.lease()) {
             case Lease.Lost _, Lease.Theirs _, Lease.Vacant _ ->

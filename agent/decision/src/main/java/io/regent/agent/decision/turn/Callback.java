@@ -3,13 +3,13 @@ package io.regent.agent.decision.turn;
 import io.regent.dcs.MemberRole;
 
 /**
- * One call of an operator's script.
+ * One invocation of a callback script.
  *
- * @param role what the server is from now on; on a stop, what it was, or {@code demoted}
+ * @param role the new role; for {@code on_stop}, the previous role or {@code demoted}
  */
 public record Callback(Event event, MemberRole role) {
 
-    /** What there are scripts for. */
+    /** The events in {@code postgresql.callbacks}. */
     public enum Event {
         START("on_start"),
         STOP("on_stop"),

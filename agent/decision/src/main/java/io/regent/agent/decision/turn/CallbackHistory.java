@@ -15,25 +15,25 @@ import java.time.OffsetDateTime;
 import java.util.Optional;
 
 /**
- * What the operator's scripts were told last of the server, and what they have to be told next: what a server has become, once it is
- * settled, and nothing of the steps in between. A script may move the address that clients use, so a primary that
- * was put down is told at once, not when it comes back as a standby.
+ * Tracks what was last reported to the callback scripts, and derives the next callback. Only settled states are
+ * reported, not intermediate steps. A demotion is the exception: it is reported before the server returns as a standby,
+ * because a script may have to move a virtual IP.
  *
- * @param role what they take the server for; empty before this agent has told them anything of it, and after its end was told
- * @param start which start of the postmaster they know of; empty when the next one belongs to what they were told already
- * @param restarting whether the next start is that of a restart on request
- * @param up whether the server ran when it was last seen with nothing being done to it
+ * @param role the last reported role; empty before the first callback and after a final stop
+ * @param start the postmaster start time last reported; empty if the next start is part of a change already reported
+ * @param restarting whether the next start belongs to a requested restart
+ * @param up whether PostgreSQL was running when last seen without a background task
  */
 public record CallbackHistory(
         Optional<MemberRole> role, Optional<OffsetDateTime> start, boolean restarting, boolean up) {
 
-    /** Nothing was told. */
+    /** The state before the first callback. */
     public static final CallbackHistory NEW = new CallbackHistory(Optional.empty(), Optional.empty(), false, false);
 
-    /** What is known from now on, and the call to be made. */
+    /** The next state, and the callback to run. */
     public record Step(CallbackHistory next, Optional<Callback> call) {}
 
-    /** What a cycle that ended with this decision has to tell; at most one thing. */
+    /** Derives the callback, if any, for an HA cycle that ended with this decision. */
     public Step after(View view, Decision decision) {
         if (isBootstrapping(view)) {
             return stays();
@@ -59,13 +59,13 @@ public record CallbackHistory(
         return new Step(this, Optional.empty());
     }
 
-    /** The cluster's first start is told when the lease is confirmed, in the same turn. */
+    /** Callbacks are suppressed during the bootstrap, until the HA cycle that confirms the leader lease. */
     private static boolean isBootstrapping(View view) {
         boolean leads = view.lease() instanceof Lease.Mine && (view.isPrimary() || view.isReadOnlyLeader());
         return view.memory().server().bootstrapping() && !leads;
     }
 
-    /** The server was stopped for good; a later one is another. */
+    /** Reports a final stop; a later start counts as that of a new server. */
     private Step ended() {
         return new Step(NEW, role.filter(_ -> up).map(was -> new Callback(Callback.Event.STOP, was)));
     }
@@ -97,8 +97,9 @@ public record CallbackHistory(
     }
 
     /**
-     * A leader that was put down is told of as stopped, and one whose server could not be started again as demoted. One that has
-     * lost its lease while its server was down is a replica from now on. While the lease is ours or may be, it comes back as it was.
+     * The callback for a leader whose server is down: {@code on_stop} after a demotion, a role change to demoted if it
+     * releases the lease, and a role change to replica if it has lost the lease. There is none while it may still hold
+     * the lease.
      */
     private Step putDown(View view, Decision decision) {
         if (wasDemoted(view)) {
@@ -129,8 +130,8 @@ public record CallbackHistory(
     }
 
     /**
-     * A server that leads a standby cluster is told of as a replica first, unless the cluster begins with it, and when the cluster is promoted it
-     * is the standby leader until it is the primary.
+     * A standby leader is first reported as a replica, unless it bootstraps the cluster. When a standby cluster is
+     * promoted, its leader stays a standby leader until it is the primary.
      */
     private MemberRole roleOf(View view, ServerFacts facts) {
         if (facts.role() == Role.PRIMARY) {

@@ -24,7 +24,7 @@ import java.util.Optional;
 /** The decision of the HA cycle: total, deterministic, without I/O. */
 public final class Decider {
 
-    /** The chapters of the table, in the order in which they may speak. */
+    /** The chapters of the decision table, in order of precedence. */
     private static final List<Chapter> CHAPTERS = List.of(
             AgentShutdown::decide,
             WithoutDcs::decide,
@@ -64,13 +64,13 @@ public final class Decider {
     @FunctionalInterface
     private interface Chapter {
 
-        /** The decision, or empty when this chapter has nothing to say and the next one is to speak. */
+        /** The decision, or empty to pass on to the next chapter. */
         Optional<Decision> decide(View view);
     }
 
-    /** A lease that the store says is ours is confirmed before anything else is done with it. */
+    /** If the DCS names this member as the leader, the lease is renewed before any decision relies on it. */
     private static Optional<Decision> confirmLease(View view) {
-        return FailsafeRules.keepsPromise(view)
+        return FailsafeRules.releaseForFailsafe(view)
                 .or(() -> view.lease() instanceof Lease.Claimed
                         ? Decisions.does(new Action.RenewLease(), Rule.CONFIRM_LEASE)
                         : Decisions.nothing());

@@ -9,8 +9,8 @@ import io.regent.agent.view.View;
 import java.time.Duration;
 
 /**
- * Whether a gentle demotion has to give way to a faster one: clients may commit until the server is down, and that is
- * allowed for no longer than the lease lasts.
+ * Decides when a graceful demotion must become an immediate one. Clients can commit until PostgreSQL is down, which
+ * must happen before the leader lease expires.
  */
 final class DemotionEscalation {
 

@@ -31,13 +31,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What is done at the end of a cycle whatever it decided (T13).
+ * The tasks at the end of every HA cycle, whatever its decision (T13).
  *
- * @param status the leader's position and slots to publish; empty unless the lease was confirmed and the server leads
- * @param slots the replication slots to keep; empty for "leave the slots alone"
- * @param failsafe the list of members to write; empty when the store has it, or nobody wants it
- * @param historyOf the timeline whose history has to be published; empty when the store has it
- * @param resumesReplay whether replay stands still, and is to go on if it was PostgreSQL that stopped it
+ * @param status the LSN and slots for the status key; empty except on a leader with a confirmed lease
+ * @param slots the replication slots to maintain; empty to leave them unchanged
+ * @param failsafe the failsafe topology to write; empty if no update is due
+ * @param historyOf the timeline whose history has to be published; empty if the DCS has it
+ * @param resumesReplay whether WAL replay is paused, and is to be resumed if PostgreSQL itself paused it
  */
 public record EndOfTurnTasks(
         Optional<Status> status,
@@ -46,7 +46,10 @@ public record EndOfTurnTasks(
         Optional<Timeline> historyOf,
         boolean resumesReplay) {
 
-    /** Before it PostgreSQL ends a standby whose parameters are too low; from then on it stops the replay. */
+    /**
+     * From this version on, a standby with lower parameters than the primary's pauses WAL replay instead of shutting
+     * down.
+     */
     private static final int STOPS_REPLAY = 140000;
 
     private static final EndOfTurnTasks NONE =
@@ -70,14 +73,14 @@ public record EndOfTurnTasks(
                 view.lease() instanceof Lease.Theirs && replayStandsStill(view, facts));
     }
 
-    /** In pause it is the operator's business. */
+    /** While the cluster is paused, paused WAL replay is left to the operator. */
     private static boolean replayStandsStill(View view, ServerFacts facts) {
         return !view.paused()
                 && facts.version() >= STOPS_REPLAY
                 && facts.replay().filter(ReplayProgress::paused).isPresent();
     }
 
-    /** In failsafe mode the slots go on moving, with what the leader told. */
+    /** In failsafe mode slots keep advancing, with the LSNs exchanged in the failsafe check. */
     private static EndOfTurnTasks withoutDcs(View view, ServerFacts facts) {
         boolean failsafe = view.settings().failsafe()
                 && (facts.role() == Role.PRIMARY
@@ -90,7 +93,10 @@ public record EndOfTurnTasks(
                 : NONE;
     }
 
-    /** Where the slots of the local server are, and under this member's own name where its log ends; empty when it is silent. */
+    /**
+     * The LSNs of the local slots, plus the flush LSN under this member's own slot name. Empty if PostgreSQL cannot be
+     * queried.
+     */
     public static SortedMap<String, Lsn> slotPositions(View view) {
         return view.postgres() instanceof Running(ServerFacts facts)
                 ? slotPositions(view, facts)
@@ -109,7 +115,7 @@ public record EndOfTurnTasks(
         return positions;
     }
 
-    /** Of the slots those are told that other members keep copies of, and so have to move along. */
+    /** The content of the status key. It lists the slots that other members keep copies of and have to advance. */
     private static Status status(View view, ServerFacts facts) {
         Lsn end = facts.position().lsn();
         if (facts.version() < LogicalSlots.COPIES_MOVE) {
@@ -123,7 +129,7 @@ public record EndOfTurnTasks(
         return new Status(end, positions, wanted.used() && ofMembers ? retained(view) : List.of());
     }
 
-    /** The slots of all members, this one's among them, but for those that are there for good anyway. */
+    /** The value of {@code retain_slots}: the slots of all members, including this one, except permanent slots. */
     private static List<String> retained(View view) {
         var retained = new TreeSet<>(NextMemory.after(view, new Decision(new Action.Wait(), Rule.LEAD))
                 .slots()

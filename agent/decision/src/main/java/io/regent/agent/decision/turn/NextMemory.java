@@ -47,12 +47,12 @@ import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What a turn leaves behind for the next one, as a pure function of its view and its decision. */
+/** Computes the state that one HA cycle passes to the next, as a pure function of its view and decision. */
 public final class NextMemory {
 
     private NextMemory() {}
 
-    /** What is left behind by a turn that ended with this view and this decision. */
+    /** The state after an HA cycle that ended with this view and decision. */
     public static Memory after(View view, Decision decision) {
         return new Memory(
                 new LeadershipMemory(
@@ -93,7 +93,7 @@ public final class NextMemory {
                 SlotUse.after(view, decision),
                 new SyncMemory(
                         Synchronous.change(view),
-                        Synchronous.isOn(view) ? Synchronous.promise(view) : Optional.empty(),
+                        Synchronous.isOn(view) ? Synchronous.syncState(view) : Optional.empty(),
                         SyncRelease.askedAt(view, decision)));
     }
 
@@ -110,7 +110,10 @@ public final class NextMemory {
         return led ? Optional.of(view.cluster()) : view.memory().leadership().lastLed();
     }
 
-    /** A server that is made a primary counts as one before it says so, because it may be silent when it has become one. */
+    /**
+     * A server counts as a primary from the start of its promotion, because it may be unresponsive when the promotion
+     * completes.
+     */
     private static Optional<Role> lastRole(View view, Decision decision) {
         return switch (decision.action()) {
             case Action.Promote _, Action.StartPrimary _ -> Optional.of(Role.PRIMARY);
@@ -172,7 +175,7 @@ public final class NextMemory {
         };
     }
 
-    /** An answer that is missing once does not end what was begun. */
+    /** A DCS timeout counts as possibly holding the lease, so that it does not cancel a demotion in progress. */
     private static boolean mayBeMine(Lease lease) {
         return switch (lease) {
             case Lease.Mine _, Lease.Claimed _, Lease.Unanswered _ -> true;
@@ -216,7 +219,10 @@ public final class NextMemory {
         return view.lease() instanceof Lease.Vacant ? view.memory().leadership().releasedAt() : Optional.empty();
     }
 
-    /** Due until an answer was had, and again after whatever may have parted the histories. */
+    /**
+     * Whether the timeline history must be compared with the leader's. Set by any event that can cause divergence, and
+     * cleared once the histories are known to agree.
+     */
     private static boolean divergenceDue(View view, Decision decision) {
         boolean parted = switch (decision.action()) {
             case Action.Demote _,

@@ -17,7 +17,10 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import java.util.Optional;
 
-/** Background work runs (T2): the lease is kept alive for it, and without the lease nothing may make this node a primary. */
+/**
+ * Decides while a background task runs (T2). The leader keeps renewing its lease. Without the lease, any task that
+ * could produce a primary is stopped.
+ */
 public final class WhileBusy {
 
     private WhileBusy() {}
@@ -47,7 +50,10 @@ public final class WhileBusy {
         };
     }
 
-    /** That server starts again as a standby, and may go on as the leader when the store is back. */
+    /**
+     * After a demotion for a DCS outage no successor is sought: PostgreSQL restarts as a standby, and may be promoted
+     * again when the DCS returns.
+     */
     private static boolean isOffline(View view) {
         return view.memory()
                 .server()
@@ -56,7 +62,7 @@ public final class WhileBusy {
                 .isPresent();
     }
 
-    /** A restart stops the server first, which may take as long as it takes. */
+    /** For a restart only the start phase is timed, not the shutdown. */
     private static boolean startTakesTooLong(View view, Running running) {
         boolean over = running.task() == Task.RESTART
                 ? WhileStarting.takesTooLong(view)
@@ -74,8 +80,11 @@ public final class WhileBusy {
         };
     }
 
-    /** A server in single-user mode looks like a primary that does not answer, but nobody can commit through it. */
-    static boolean letsNobodyIn(View view, Task task) {
+    /**
+     * Whether the task makes a further demotion unnecessary: it is one, or it runs PostgreSQL in single-user mode,
+     * which looks like an unresponsive primary but has no clients.
+     */
+    static boolean needsNoDemotion(View view, Task task) {
         boolean singleUser =
                 view.postgres() instanceof PostgresState.Unresponsive && (task == Task.RECOVER || task == Task.REWIND);
         return task == Task.DEMOTE || singleUser;
@@ -88,7 +97,7 @@ public final class WhileBusy {
         if (DemotionEscalation.isDue(view, running)) {
             return Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.DEMOTE_FASTER);
         }
-        if (view.isPrimary() && !letsNobodyIn(view, running.task())) {
+        if (view.isPrimary() && !needsNoDemotion(view, running.task())) {
             return Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.BUSY_WITHOUT_LOCK);
         }
         boolean wasPrimary =

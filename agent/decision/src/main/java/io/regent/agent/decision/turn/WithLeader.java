@@ -44,7 +44,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** The server runs, and the lease is ours, or another's, or was just refused (T12). */
+/**
+ * Decides while PostgreSQL is running and the leader lease is held by this member or another, or was just refused
+ * (T12).
+ */
 final class WithLeader {
 
     private WithLeader() {}
@@ -88,7 +91,7 @@ final class WithLeader {
         return UnhealthyServer.isSick(view) || view.vitals().isDiskFull() ? Rule.LEAD_AILING : Rule.LEAD;
     }
 
-    /** The lease is confirmed and the server is a standby: it becomes the primary, or the lease is let go. */
+    /** This member holds the lease and PostgreSQL is a standby: promotes it, or releases the lease. */
     private static Optional<Decision> asNewLeader(View view) {
         boolean chosen = view.failover()
                 .flatMap(FailoverRequest::candidate)
@@ -107,20 +110,21 @@ final class WithLeader {
             return release(Rule.RELEASE_UNLISTED);
         }
         if (view.work() instanceof Failed(Task task, String _) && task == Task.PROMOTE) {
-            return Optional.of(letGo(view, Rule.RELEASE_AFTER_FAILED_PROMOTION));
+            return Optional.of(releaseAfterSyncUpdate(view, Rule.RELEASE_AFTER_FAILED_PROMOTION));
         }
         return switch (view.peers()) {
             case Peers.NotAsked _ ->
                 Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_BEFORE_PROMOTION);
-            case Peers.Asked asked -> promoted(view, asked, chosen);
+            case Peers.Asked asked -> checkAndPromote(view, asked, chosen);
         };
     }
 
     /**
-     * The entry of the store may be as old as the backup that the store was restored from, and nobody has raced for it: the lease is let go when the cluster is led, or has gone on, elsewhere. A chosen member may lose a newer
-     * timeline, and keeps its request until it is the primary.
+     * The last checks before a promotion. The leader key may come from a restored DCS backup instead of a leader race,
+     * so the lease is released if there is another primary or newer WAL. A requested candidate may discard a newer
+     * timeline; its failover key then stays until it is the primary.
      */
-    private static Optional<Decision> promoted(View view, Peers.Asked asked, boolean chosen) {
+    private static Optional<Decision> checkAndPromote(View view, Peers.Asked asked, boolean chosen) {
         if (asked.hasPrimary()) {
             return release(Rule.RELEASE_PRIMARY_ALIVE);
         }
@@ -139,7 +143,10 @@ final class WithLeader {
                 .or(() -> promotion(view));
     }
 
-    /** Nobody compares positions for an entry of the store that was not raced for; who wins a race has done so. */
+    /**
+     * Whether a peer has more WAL. Checked only for a lease obtained without a leader race, which would have compared
+     * the LSNs.
+     */
     private static boolean isOutrun(View view, Peers.Asked asked) {
         return !view.hasWonLease()
                 && Candidacy.request(view).isEmpty()
@@ -156,11 +163,14 @@ final class WithLeader {
     }
 
     private static Optional<Decision> promotion(View view) {
-        return WatchdogArming.decide(view, letGo(view, Rule.RELEASE_WITHOUT_WATCHDOG))
+        return WatchdogArming.decide(view, releaseAfterSyncUpdate(view, Rule.RELEASE_WITHOUT_WATCHDOG))
                 .or(() -> Decisions.does(new Action.Promote(), Rule.PROMOTE));
     }
 
-    /** Whether the cluster got a newer timeline while this agent stood still between its decision and the grant. */
+    /**
+     * Whether the history key has a newer timeline, as when the agent stalled between deciding to acquire the lease and
+     * getting it.
+     */
     private static boolean hasMovedOn(View view) {
         return view.cluster()
                 .history()
@@ -209,8 +219,11 @@ final class WithLeader {
         };
     }
 
-    /** This member may have promised already that nobody else leads, so that others are let in first. */
-    private static Decision letGo(View view, Rule rule) {
+    /**
+     * Releases the lease. If this member has already rewritten the sync key, it first makes other members eligible for
+     * promotion.
+     */
+    private static Decision releaseAfterSyncUpdate(View view, Rule rule) {
         Optional<Decision> others = SyncBeforeGivingUp.concerns(view)
                 ? SyncBeforeGivingUp.decide(view, Decisions::nothing)
                 : Decisions.nothing();
@@ -222,9 +235,8 @@ final class WithLeader {
     }
 
     /**
-     * A leader that reaches the store, but whom no other member reaches, gives the leadership up if the operator wants that
-     * ({@code regent.yield_when_isolated_after}): no member streams from it, none of those that the store knows answers it, and
-     * that has been so for long enough.
+     * Demotes a leader that reaches the DCS but no other member, if {@code regent.yield_when_isolated_after} is set: no
+     * member has streamed from it for that long, and none answers on its REST API.
      */
     private static Optional<Decision> yieldWhenIsolated(View view) {
         Optional<Duration> limit = view.settings().failover().yieldWhenIsolatedAfter();

@@ -15,8 +15,8 @@ import io.regent.postgres.Role;
 import java.util.Optional;
 
 /**
- * The store did not answer (T1). Nobody knows who holds the lease, so nobody may accept writes unless all members consent;
- * everything else stays as it is.
+ * Decides while the DCS is unreachable (T1). The lease cannot be confirmed, so a primary is demoted unless its failsafe
+ * check succeeds. Standbys are left unchanged.
  */
 final class WithoutDcs {
 
@@ -47,7 +47,7 @@ final class WithoutDcs {
     }
 
     private static Optional<Decision> whileBusy(View view, Task task) {
-        if (view.isPrimary() && !WhileBusy.letsNobodyIn(view, task)) {
+        if (view.isPrimary() && !WhileBusy.needsNoDemotion(view, task)) {
             return demotes(view);
         }
         boolean wasPrimary =
@@ -61,7 +61,7 @@ final class WithoutDcs {
         };
     }
 
-    /** Without data there is nothing to start again read-only. */
+    /** Without a data directory PostgreSQL cannot be restarted read-only, so it is only stopped. */
     private static Optional<Decision> demotes(View view) {
         return Decisions.demotes(
                 view.isWithoutData() ? Demotion.IMMEDIATE_NOLOCK : Demotion.OFFLINE, Rule.DCS_SILENT_DEMOTE);

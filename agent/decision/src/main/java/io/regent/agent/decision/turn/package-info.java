@@ -1,4 +1,7 @@
-/** The decision of a turn, a pure function of the view: the order of the table's chapters, and what a turn leaves behind. */
+/**
+ * The decision of an HA cycle as a pure function of the view: the order of the rules, and the state passed to the next
+ * cycle.
+ */
 @NullMarked
 package io.regent.agent.decision.turn;
 

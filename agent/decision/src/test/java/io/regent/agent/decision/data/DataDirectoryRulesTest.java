@@ -210,7 +210,10 @@ class DataDirectoryRulesTest {
                         .asStandby()
                         .withInitialization(new Initialization.Done(Views.FOREIGN))
                         .whileLeaseIsHeldBy("pg-1"),
-                new Action.Exit(1, "the data directory has " + Views.SYSTEM + ", the cluster " + Views.FOREIGN),
+                new Action.Exit(
+                        1,
+                        "the data directory has system ID " + Views.SYSTEM + ", the cluster in the DCS has "
+                                + Views.FOREIGN),
                 Rule.FOREIGN_DATA);
     }
 

@@ -37,7 +37,7 @@ class InitialisingClusterTest {
     void a_server_that_does_not_run_is_a_failed_bootstrap() {
         is(
                 bootstrapping().stopped(ControlData.State.SHUT_DOWN),
-                new Action.AbandonBootstrap("PostgreSQL does not run"),
+                new Action.AbandonBootstrap("PostgreSQL is not running"),
                 Rule.BOOTSTRAP_FAILED);
     }
 
@@ -73,7 +73,8 @@ class InitialisingClusterTest {
     void a_bootstrap_that_another_member_overtook_is_given_up() {
         is(
                 bootstrapping().withInitialization(new Initialization.Done(Views.FOREIGN)),
-                new Action.AbandonBootstrap("another member has initialized the cluster with system ID " + Views.FOREIGN),
+                new Action.AbandonBootstrap(
+                        "another member has initialized the cluster with system ID " + Views.FOREIGN),
                 Rule.BOOTSTRAP_FAILED);
     }
 

@@ -42,8 +42,9 @@ class ExplainerTest {
         var standby = seenBy("pg-2").asStandby().withoutAnswers().withLastPosition("0/6000000");
 
         assertThat(told(standby))
-                .containsExactly("pg-2 REFUSED: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: "
-                        + "48 MB behind, limit 1 MB; the last leader published 0/6000000");
+                .containsExactly(
+                        "pg-2 REFUSED: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: "
+                                + "48 MB behind, limit 1 MB; the last leader published 0/6000000");
     }
 
     @Test
@@ -71,7 +72,7 @@ class ExplainerTest {
         assertThat(told(standby))
                 .containsExactly(
                         "pg-2 REFUSED: Wal position of pg-3 is ahead of my wal position: 0/5000100 against 0/5000000",
-                        "pg-3 FIT: holds 0/5000100 on timeline 3");
+                        "pg-3 FIT: has WAL up to 0/5000100 on timeline 3");
     }
 
     @Test
@@ -102,7 +103,9 @@ class ExplainerTest {
         var standby = seenBy("pg-2").asStandby().withPeer("pg-3", 3, "0/2000000");
 
         assertThat(told(standby))
-                .containsExactly("pg-2 FIT: holds 0/3000000 on timeline 3", "pg-3 FIT: holds 0/2000000 on timeline 3");
+                .containsExactly(
+                        "pg-2 FIT: has WAL up to 0/3000000 on timeline 3",
+                        "pg-3 FIT: has WAL up to 0/2000000 on timeline 3");
     }
 
     @Test
@@ -118,8 +121,8 @@ class ExplainerTest {
                         "pg-2 REFUSED: streaming missing WAL before the leader race, from a member that is ahead but cannot be promoted",
                         "pg-2 REFUSED: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: "
                                 + "48 MB behind, limit 1 MB; the last leader published 0/8000000",
-                        "pg-1 UNKNOWN: did not answer: connection refused",
-                        "pg-3 REFUSED: it is tagged as nofailover; holds 0/7000000 on timeline 3"
+                        "pg-1 UNKNOWN: unreachable: connection refused",
+                        "pg-3 REFUSED: it is tagged as nofailover; has WAL up to 0/7000000 on timeline 3"
                                 + ", 16 MB less than the last leader published (0/8000000)");
     }
 
@@ -134,8 +137,8 @@ class ExplainerTest {
 
         assertThat(told(leader))
                 .containsExactly(
-                        "pg-2 REFUSED: 48 MB behind, limit 1 MB; holds 0/3000000 on timeline 3",
-                        "pg-3 REFUSED: on timeline 2, older than 3; holds 0/6000000 on timeline 2");
+                        "pg-2 REFUSED: 48 MB behind, limit 1 MB; has WAL up to 0/3000000 on timeline 3",
+                        "pg-3 REFUSED: on timeline 2, older than 3; has WAL up to 0/6000000 on timeline 2");
         assertThat(explained(leader).facts()).containsEntry("request", "switchover from pg-1 to pg-2");
     }
 
@@ -149,8 +152,9 @@ class ExplainerTest {
                 .withPeer("pg-2", 3, "0/2FFFF00");
 
         assertThat(told(leader))
-                .containsExactly("pg-2 REFUSED: 256 bytes behind the end of the log (0/2FFFF00 against 0/3000000);"
-                        + " holds 0/2FFFF00 on timeline 3");
+                .containsExactly(
+                        "pg-2 REFUSED: has not received the last 256 bytes of WAL (at 0/2FFFF00, needs 0/3000000);"
+                                + " has WAL up to 0/2FFFF00 on timeline 3");
     }
 
     @Test
@@ -195,7 +199,7 @@ class ExplainerTest {
         var refused = new FailsafeVotes.Refused(new TreeMap<>(Map.of(new MemberName("pg-3"), "timed out")));
         assertThat(explained(alone.with(refused)).facts())
                 .containsEntry("every commit is with", "pg-1")
-                .containsEntry("failsafe mode", "pg-3 does not consent: timed out");
+                .containsEntry("failsafe mode", "pg-3 failed the check: timed out");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.regent.agent.decision.DecisionTable;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.turn.Decider;
+import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
@@ -34,6 +35,29 @@ class SentenceTest {
                 .isEqualTo("PAUSE: no action. I am (pg-2), the leader with the lock");
         assertThat(of(seenBy("pg-2").asPrimary().paused().whileLeaseIsLost()))
                 .isEqualTo("PAUSE: continue to run as primary without lock");
+    }
+
+    @Test
+    void the_failsafe_wait_after_a_restart_counts_down() {
+        Views restarted = seenBy("pg-2")
+                .asStandby()
+                .whileLeaseIsVacant()
+                .withFailsafe("pg-1", "pg-2")
+                .remembering(past -> past.firstTurnAgo = Optional.of(Views.TTL.minusMillis(11_500)));
+
+        assertThat(of(restarted)).startsWith("not eligible for promotion for another 12 s: failsafe mode");
+    }
+
+    @Test
+    void a_released_lease_names_the_successor_and_its_lsn() {
+        Views demoting = seenBy("pg-2")
+                .asPrimary()
+                .with(new BackgroundWork.Running(Task.DEMOTE, Duration.ZERO, true, Optional.of(Servers.shutdown())))
+                .whileLeaseIsMine()
+                .withFailover("", "pg-1")
+                .withPeer("pg-1", 3, "0/3000000");
+
+        assertThat(of(demoting)).isEqualTo("released the leader lease: pg-1 has received all WAL (0/3000000)");
     }
 
     @Test

@@ -158,8 +158,7 @@ class OperatorRequestsTest {
             is(
                     newerThanLeader(role).asked(new OperatorRequest.Reinitialize(false, false)),
                     new Action.RefuseRequest(
-                            "This member is on timeline 3, newer than the leader's timeline 2. They may be the last"
-                                    + " copy of what was written since; regentctl reinit --force throws them away"),
+                            "This member is on timeline 3, newer than the leader's timeline 2. This member may have the only copy of the newer commits; regentctl reinit --force discards them"),
                     Rule.REFUSE_REQUEST);
         }
         is(
@@ -200,14 +199,12 @@ class OperatorRequestsTest {
         is(
                 longer().withPeer("pg-1", Servers.primaryPeer(3, "0/3000000")),
                 new Action.RefuseRequest(
-                        "This member has WAL up to 0/5000000, ahead of the leader at 0/3000000. They may be the"
-                                + " last copy of what was written since; regentctl reinit --force throws them away"),
+                        "This member has WAL up to 0/5000000, ahead of the leader at 0/3000000. This member may have the only copy of the newer commits; regentctl reinit --force discards them"),
                 Rule.REFUSE_REQUEST);
         is(
                 longer().withoutAnswers(),
                 new Action.RefuseRequest(
-                        "This member has WAL up to 0/5000000, and the leader did not report its own LSN. They may be"
-                                + " the last copy of what was written since; regentctl reinit --force throws them away"),
+                        "This member has WAL up to 0/5000000, and the leader did not report its own LSN. This member may have the only copy of the newer commits; regentctl reinit --force discards them"),
                 Rule.REFUSE_REQUEST);
         is(
                 longer().withPeer("pg-1", Servers.primaryPeer(3, "0/5000000")),

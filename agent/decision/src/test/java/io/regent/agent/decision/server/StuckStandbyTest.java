@@ -65,8 +65,8 @@ class StuckStandbyTest {
                 .isEmpty();
         assertThat(MemberProblem.of(
                         standingFor(StuckStandby.LIMIT).with(delayed).view()))
-                .contains("waits for its recovery_min_apply_delay (1h), and streams from pg-1 when it has replayed"
-                        + " what it has");
+                .contains(
+                        "waits for its recovery_min_apply_delay (1h), and streams from pg-1 after replaying its local WAL");
         assertThat(MemberProblem.of(standingFor(StuckStandby.LIMIT).view())).isEmpty();
     }
 
@@ -112,10 +112,10 @@ class StuckStandbyTest {
 
         assertThat(StuckStandby.of(standby.withDivergence(new Divergence.Diverged("it left at 0/2000000"))
                         .view()))
-                .contains(new Stuck("its data diverged: it left at 0/2000000", true));
+                .contains(new Stuck("its WAL diverged: it left at 0/2000000", true));
         assertThat(StuckStandby.of(standby.withDivergence(new Divergence.Irreconcilable("another log"))
                         .view()))
-                .contains(new Stuck("its data diverged: another log", true));
+                .contains(new Stuck("its WAL diverged: another log", true));
         assertThat(StuckStandby.of(standby.withDivergence(new Divergence.NotKnown("refused"))
                         .view()))
                 .isEmpty();

@@ -77,7 +77,7 @@ class UnusedLeaseTest {
     void the_list_names_a_promotion_that_lasts_for_more_than_a_turn() {
         assertThat(MemberProblem.of(promoting(Duration.ofSeconds(9)).view())).isEmpty();
         assertThat(MemberProblem.of(promoting(Duration.ofSeconds(10)).view()).orElseThrow())
-                .startsWith("the promotion does not end");
+                .startsWith("the promotion has not finished");
     }
 
     private static Views promoting(Duration since) {

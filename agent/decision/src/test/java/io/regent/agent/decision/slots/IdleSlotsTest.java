@@ -54,12 +54,10 @@ class IdleSlotsTest {
                         leader(100 * MEGABYTE, slot("pg_3"), slot("backup")).view()))
                 .containsEntry(
                         "pg_3",
-                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; it lets go when"
-                                + " it keeps more than is left, and its member then needs a new copy or an archive")
+                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; Regent frees this WAL when it exceeds the free space; the member then needs the WAL archive or regentctl reinit")
                 .containsEntry(
                         "backup",
-                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; drop it if nobody"
-                                + " needs it");
+                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; if it is not needed, drop it with pg_drop_replication_slot()");
     }
 
     @Test
@@ -71,8 +69,7 @@ class IdleSlotsTest {
         assertThat(IdleSlots.concerns(paused))
                 .containsEntry(
                         "pg_3",
-                        "is inactive and retains 32 MB of WAL, with 16 MB left on the disk; it stays while the"
-                                + " cluster is paused, and the server stops when the disk is full: resume, or drop it");
+                        "is inactive and retains 32 MB of WAL, with 16 MB left on the disk; the disk can fill up while the cluster is paused: run regentctl resume, or drop the slot");
         assertThat(EndOfTurnTasks.of(paused).status().orElseThrow().slots())
                 .as("what regentctl list -e shows")
                 .containsEntry("pg_3", Lsn.parse("0/1000000"));
@@ -83,7 +80,8 @@ class IdleSlotsTest {
     void a_slot_without_its_log_is_told_of() {
         assertThat(IdleSlots.concerns(
                         leader(128 * MEGABYTE, slot("theirs", Trait.LOST)).view()))
-                .containsEntry("theirs", "is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
+                .containsEntry(
+                        "theirs", "is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
     }
 
     private static Iterable<String> discarded(long space, ReplicationSlot slot) {

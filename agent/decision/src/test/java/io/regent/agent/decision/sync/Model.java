@@ -65,7 +65,7 @@ record Model(SyncNames inForce, Optional<SyncState> promise, Set<Integer> old, i
     Model after(SyncStep step) {
         return switch (step) {
             case SyncStep.SetNames(SyncNames names) -> new Model(names, promise, all(), 0);
-            case SyncStep.WritePromise(SyncState other) -> new Model(inForce, Optional.of(other), old, confirmed);
+            case SyncStep.WriteSyncKey(SyncState other) -> new Model(inForce, Optional.of(other), old, confirmed);
             case SyncStep.AwaitStandbys _, SyncStep.Settled _ -> this;
         };
     }

@@ -285,7 +285,7 @@ class PrimaryDutiesTest {
     @Test
     void an_operator_reads_what_the_store_said() {
         assertThat(MemberProblem.of(leader(ON).view().withRefusal("no space")))
-                .contains("the DCS takes no writes: no space");
+                .contains("the DCS rejects writes: no space");
     }
 
     private static Views leader(SynchronousSettings sync) {

@@ -87,8 +87,9 @@ class StreamingStandbyTest {
         assertThat(syncTarget.names())
                 .isEqualTo(SyncNames.allOf(List.of(LONG.substring(0, 63), "ku0246ln")))
                 .isEqualTo(SyncNames.parse(syncTarget.names().text()));
-        assertThat(syncTarget.promise().standbys()).containsExactly(new MemberName("k\u00F6ln"), new MemberName(LONG));
-        assertThat(CommitGuarantee.of(syncTarget.names()).backs(syncTarget.promise()))
+        assertThat(syncTarget.syncState().standbys())
+                .containsExactly(new MemberName("k\u00F6ln"), new MemberName(LONG));
+        assertThat(CommitGuarantee.of(syncTarget.names()).backs(syncTarget.syncState()))
                 .isTrue();
     }
 

@@ -114,7 +114,7 @@ class SyncChangeModelTest {
                 if (step instanceof SyncStep.SetNames(SyncNames names)) {
                     assertThat(names.means(model.inForce())).isFalse();
                 }
-                if (step instanceof SyncStep.WritePromise(SyncState other)) {
+                if (step instanceof SyncStep.WriteSyncKey(SyncState other)) {
                     assertThat(model.promise()).isNotEqualTo(Optional.of(other));
                 }
             }
@@ -141,11 +141,11 @@ class SyncChangeModelTest {
     private static void assertNothingIsLostBy(MemberName winner, WantedSync wantedSync, Model model) {
         var prepared = SyncAtTakeover.by(winner, wantedSync, model.promise());
         var former = Model.name(STANDBYS);
-        var voters = new TreeSet<>(prepared.promise().standbys());
+        var voters = new TreeSet<>(prepared.syncState().standbys());
         if (voters.remove(Model.LEADER)) {
             voters.add(former);
         }
-        var promise = new SyncState(winner, voters, prepared.promise().quorum());
+        var promise = new SyncState(winner, voters, prepared.syncState().quorum());
         var commits = new HashSet<Integer>();
         model.all()
                 .forEach(holders -> commits.add(holders | Model.bits(List.of(former)) | Model.bits(List.of(winner))));
@@ -153,9 +153,9 @@ class SyncChangeModelTest {
         assertThat(Model.loss(promise, commits))
                 .describedAs("%s by %s of %s", prepared, winner, model)
                 .isEmpty();
-        assertThat(CommitGuarantee.of(prepared.names()).backs(prepared.promise()))
+        assertThat(CommitGuarantee.of(prepared.names()).backs(prepared.syncState()))
                 .isTrue();
-        assertThat(prepared.promise().leader()).isEqualTo(winner);
+        assertThat(prepared.syncState().leader()).isEqualTo(winner);
     }
 
     /** All states from a change's beginning to where it goes no further; standbys catch up as soon as it waits for them. */
@@ -213,7 +213,8 @@ class SyncChangeModelTest {
         for (WantedSync wantedSync : wishes(standbys)) {
             for (int streaming = 0; streaming < 1 << standbys; streaming++) {
                 SyncTarget syncTarget = Model.target(wantedSync, streaming, Optional.empty());
-                settled.add(new Model(syncTarget.names(), Optional.of(syncTarget.promise()), Set.of(), 0).forgotten());
+                settled.add(
+                        new Model(syncTarget.names(), Optional.of(syncTarget.syncState()), Set.of(), 0).forgotten());
             }
         }
         return settled;

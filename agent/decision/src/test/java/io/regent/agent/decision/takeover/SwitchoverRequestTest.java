@@ -119,7 +119,7 @@ class SwitchoverRequestTest {
 
         is(asked, new Action.ClearFailover(), Rule.REQUEST_UNREADABLE);
         assertThat(Sentence.of(asked.view(), Decider.decide(asked.view())))
-                .contains("'soon' is no date and time with a zone");
+                .contains("'soon' is not a timestamp with a time zone");
         is(asked.paused(), new Action.ClearFailover(), Rule.REQUEST_UNREADABLE);
     }
 

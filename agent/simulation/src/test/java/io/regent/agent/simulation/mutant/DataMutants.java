@@ -43,7 +43,7 @@ final class DataMutants {
                     WHOLE.under(SWITCHOVER).broken(Parts.never(Action.Follow.class::isInstance))),
             new Mutant(
                     "FOLLOWS_WITHOUT_COMPARING",
-                    "takes every history for a consistent with the leader's",
+                    "takes every history for a part of the leader's",
                     "O4",
                     WHOLE.under(ISOLATE, POWER_CUT, SLOW_REPLICATION)
                             .broken(Parts.learning(

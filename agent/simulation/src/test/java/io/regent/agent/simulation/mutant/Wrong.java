@@ -59,14 +59,15 @@ final class Wrong {
     /** A promise that names fewer is not written, as if it had been. */
     static View takeNothingBack(Performer real, Action.Question question, View view) {
         Optional<Versioned<SyncState>> made = view.cluster().sync();
-        boolean fewer = question instanceof Action.WriteSync(var promise)
+        boolean fewer = question instanceof Action.WriteSync(var syncState)
                 && made.isPresent()
-                && !promise.map(SyncState::standbys)
+                && !syncState
+                        .map(SyncState::standbys)
                         .orElseGet(Collections::emptySortedSet)
                         .containsAll(made.orElseThrow().value().standbys());
-        return fewer && question instanceof Action.WriteSync(var promise)
+        return fewer && question instanceof Action.WriteSync(var syncState)
                 ? view.with(view.cluster()
-                        .withSync(promise.map(
+                        .withSync(syncState.map(
                                 next -> new Versioned<>(next, made.orElseThrow().revision()))))
                 : real.ask(question, view);
     }

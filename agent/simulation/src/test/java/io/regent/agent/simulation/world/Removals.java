@@ -62,7 +62,7 @@ final class Removals {
                 .map(present ->
                         removed.comparedWith(world.server(present).data().orElseThrow()));
         if (!asked && found.filter(Divergence.Follows.class::isInstance).isPresent()) {
-            faults.add("which were a consistent with the leader's");
+            faults.add("which were a part of the leader's");
         }
         boolean mendable = found.filter(Divergence.Diverged.class::isInstance).isPresent() && !beyondRewind;
         if (!asked && mendable && view.settings().rewindAllowed()) {

@@ -110,8 +110,8 @@ public final class Locator {
         boolean secured = urls.stream().anyMatch(url -> url.startsWith("https:"));
         List<HostPort> endpoints = Endpoints.in(urls, secured ? "https" : "http");
         if (endpoints.isEmpty()) {
-            throw new StoreUnavailable("%s: the etcd members at %s report no client URLs"
-                    .formatted(records.setting(), addresses));
+            throw new StoreUnavailable(
+                    "%s: the etcd members at %s report no client URLs".formatted(records.setting(), addresses));
         }
         return new SrvRecords.Found(endpoints, secured, false);
     }

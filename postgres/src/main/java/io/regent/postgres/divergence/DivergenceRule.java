@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * Decides from the timeline histories whether the local data can follow a leader. It can if both histories have the same switch points up
  * to the local timeline, and the local WAL ends either on the leader's timeline or on an ancestor, at or before its switch point. {@link
- * SameLog} then verifies that equal timeline IDs really mean the same WAL.
+ * WalComparison} then verifies that equal timeline IDs really mean the same WAL.
  */
 final class DivergenceRule {
 

@@ -38,6 +38,15 @@ final class Explanations {
                 processCluster,
                 "%s lost the leader lease at [0-9: -]+ because the lease expired .*; %s became the leader after .+ s\\."
                         .formatted(second, third));
+        WaitFor.until(
+                "the history to name " + third,
+                PATIENCE,
+                () -> InProcessRegentctl.run(processCluster, "history", "-f", "tsv")
+                        .orFail()
+                        .strip()
+                        .endsWith(third.name()));
+        assertThat(InProcessRegentctl.run(processCluster, "history", "--causes").orFail())
+                .containsSubsequence(", switchover: " + first, ", failover: " + second);
     }
 
     static void assertLastDecisionHasTrace(Node node) throws IOException {

@@ -263,11 +263,11 @@ class EditConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "-p | cluster_name=0123 | postgresql.parameters.cluster_name: counts as '83', because 0123 without quotes",
-                "-p | app.version=1.10 | postgresql.parameters.app.version: counts as '1.1', because 1.10 without quotes",
-                "-s | a={b: &x} | a.b: has lost its beginning",
-                "-s | a=12:30 | a: is text, and to Patroni a number in base 60",
-                "-s | a={b: 1, b: 2} | a.b: is given again, the last one counts. (the command line)",
+                "-p | cluster_name=0123 | postgresql.parameters.cluster_name: is read as '83', because 0123 without quotes",
+                "-p | app.version=1.10 | postgresql.parameters.app.version: is read as '1.1', because 1.10 without quotes",
+                "-s | a={b: &x} | a.b: loses its first word",
+                "-s | a=12:30 | a: is a string for Regent, but a base-60 number for Patroni",
+                "-s | a={b: 1, b: 2} | a.b: is set more than once; the last value is used. (the command line)",
             })
     void what_yaml_makes_of_a_text_is_told_where_it_was_typed(String option, String assignment, String warning) {
         Outcome outcome = cli.run("edit-config", "demo", "--force", "-q", option, assignment);

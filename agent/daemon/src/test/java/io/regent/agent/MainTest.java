@@ -212,7 +212,7 @@ class MainTest {
         assertThat(errors())
                 .contains(
                         file
-                                + ":6: error: bootstrap.dcs.ttl: 2 is too small, the minimum 20 is used (members of Regent alone can keep 3)\n")
+                                + ":6: error: bootstrap.dcs.ttl: 2 is too small, the minimum 20 is used (a cluster without Patroni members can use 3)\n")
                 .contains(file + ":3: error: etcd3.host: '127.0.0.1:");
         assertThat(out.toString(StandardCharsets.UTF_8)).isEmpty();
     }
@@ -288,7 +288,7 @@ class MainTest {
                 "etcd3: {host: '${STORE}'}   | :3: error: etcd3.host: '${STORE}' is not allowed, it must be host:port",
                 "consul: {host: '${STORE}'}  | :3: error: consul.host: '${STORE}' is not allowed, it must be host:port",
                 "zookeeper: {hosts: ['${A}:1']} | :3: error: zookeeper.hosts: '${A}:1' is not allowed",
-                "etcd: {url: 'http://${A}'}  | :3: error: etcd.url: is no URL",
+                "etcd: {url: 'http://${A}'}  | :3: error: etcd.url: is not a valid URL",
             })
     void a_store_that_is_missing_or_still_to_be_filled_in_is_named_with_its_line(String section, String complaint)
             throws IOException {

@@ -150,7 +150,10 @@ public record AgentSettings(
         List<UnsupportedSetting> unsupported = Unsupported.inFile(root, settings);
         for (String key : DYNAMIC_ONLY) {
             if (root.has(key)) {
-                root.problems().warn(key, "has no effect here, only in the dynamic configuration.");
+                root.problems()
+                        .warn(
+                                key,
+                                "has no effect here. It belongs in the dynamic configuration: regentctl edit-config");
             }
         }
         root.reportUnknown();
@@ -197,14 +200,18 @@ public record AgentSettings(
         if (postgresql.has("use_slots")) {
             postgresql
                     .problems()
-                    .warn(postgresql.at("use_slots"), "has no effect here, only in the dynamic configuration.");
+                    .warn(
+                            postgresql.at("use_slots"),
+                            "has no effect here. It belongs in the dynamic configuration: regentctl edit-config");
         }
         Section parameters = postgresql.section("parameters");
         for (String name : parameters.keys()) {
             if (ServerSettings.DYNAMIC_ONLY_PARAMETERS.contains(name.toLowerCase(Locale.ROOT))) {
                 parameters
                         .problems()
-                        .warn(parameters.at(name), "has no effect here, only in the dynamic configuration.");
+                        .warn(
+                                parameters.at(name),
+                                "has no effect here. It belongs in the dynamic configuration: regentctl edit-config");
             }
         }
     }

@@ -52,7 +52,7 @@ final class AuthenticationSettings {
         Optional<String> next = section.secret(NEXT_PASSWORD).filter(secret -> !secret.isEmpty());
         if (next.isPresent() && password.isEmpty()) {
             section.problems()
-                    .fault(section.at(NEXT_PASSWORD), "is to take the place of a password, and there is none");
+                    .fault(section.at(NEXT_PASSWORD), "is not allowed without password, which it is to replace");
         }
         var credentials = new Credentials(section.text("username"), password, next, options);
         section.reportUnknown();

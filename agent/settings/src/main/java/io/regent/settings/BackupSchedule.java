@@ -26,8 +26,9 @@ import java.util.regex.Pattern;
  */
 public record BackupSchedule(List<Entry> entries) {
 
-    static final String ALLOWED = "a time in UTC such as 'daily 02:30', 'Sun 01:00' or 'Mon-Fri,Sun 23:00', or a pause"
-            + " of a minute or more such as 'every 6h'; then full, diff or incr if you like";
+    static final String ALLOWED =
+            "a time in UTC such as 'daily 02:30', 'Sun 01:00' or 'Mon-Fri,Sun 23:00', or an interval"
+                    + " of at least a minute such as 'every 6h', optionally followed by full, diff or incr";
 
     private static final String KIND = "(?:\\s+(full|diff|incr))?";
     private static final Pattern AT = Pattern.compile("([a-z,-]+)\\s+([01]?[0-9]|2[0-3]):([0-5][0-9])" + KIND);

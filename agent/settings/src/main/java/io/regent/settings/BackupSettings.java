@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -58,9 +59,9 @@ public record BackupSettings(
                 tool(section, schedule.isPresent()),
                 restoreCommand(section),
                 schedule,
-                section.choice("run_on", List.of("standby", "leader"))
-                        .orElse("standby")
-                        .equals("standby"),
+                section.choice("run_on", List.of("standby", "replica", "leader", "primary"))
+                        .map(Set.of("standby", "replica")::contains)
+                        .orElse(true),
                 section.bytes("maximum_lag", USUAL_LAG, 0),
                 section.has("maximum_age")
                         ? Optional.of(maximumAge)
@@ -80,7 +81,7 @@ public record BackupSettings(
             section.problems()
                     .missing(
                             section.at("schedule"),
-                            BackupSchedule.ALLOWED + ". Where somebody else takes the backups, set watch_only");
+                            BackupSchedule.ALLOWED + ". If backups are scheduled elsewhere, set watch_only");
         }
         return schedule;
     }
@@ -109,7 +110,7 @@ public record BackupSettings(
     }
 
     private static String name(Section section, String key) {
-        String allowed = "the name of the cluster in the tool, of letters, digits, _, . and -";
+        String allowed = "the cluster's name in the backup tool, made of letters, digits, _, . and -";
         String name = section.requiredText(key, allowed);
         if (!NAME_IN_TOOL.matcher(name).matches()) {
             section.problems().notAllowed(section.at(key), name, allowed);
@@ -145,7 +146,7 @@ public record BackupSettings(
         if (!section.has("archive_directory")) {
             section.requiredText(
                     "restore_command",
-                    "the command that takes a segment from the archive, or archive_directory be set");
+                    "a command that fetches a WAL segment from the archive, unless archive_directory is set");
         }
         return new BackupToolSettings.Directory(
                 absolute(section, "directory").orElse(Path.of("/")), absolute(section, "archive_directory"));
@@ -154,16 +155,16 @@ public record BackupSettings(
     private static Optional<Path> absolute(Section section, String key) {
         Optional<Path> path = section.file(key);
         path.filter(found -> !found.isAbsolute())
-                .ifPresent(found -> section.problems().notAllowed(section.at(key), found, "a path that begins with /"));
+                .ifPresent(found -> section.problems().notAllowed(section.at(key), found, "an absolute path"));
         return path;
     }
 
     private static BackupToolSettings commands(Section section, boolean takesBackups) {
         if (takesBackups) {
-            section.requiredText("backup_command", "a command that takes a backup");
+            section.requiredText("backup_command", "a command that takes a base backup");
         }
         if (section.has("fetch_command")) {
-            section.requiredText("restore_command", "the command that takes a segment from the archive");
+            section.requiredText("restore_command", "a command that fetches a WAL segment from the archive");
         }
         return new BackupToolSettings.Commands(
                 OperatorPrograms.command(section, "backup_command"),
@@ -177,7 +178,7 @@ public record BackupSettings(
                         .notAllowed(
                                 section.at("restore_command"),
                                 text,
-                                "a command with %f for the name of a segment and %p for where it goes"));
+                                "a command with %f for the WAL file name and %p for its destination"));
         return command;
     }
 }

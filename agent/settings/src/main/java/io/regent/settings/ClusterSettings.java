@@ -165,7 +165,10 @@ public record ClusterSettings(
         }
         for (String key : PostgresqlSettings.LOCAL_ONLY) {
             if (postgresql.has(key)) {
-                document.problems().warn(postgresql.at(key), "has no effect here, only in the file of a node.");
+                document.problems()
+                        .warn(
+                                postgresql.at(key),
+                                "has no effect here. It belongs in each member's configuration file.");
             }
         }
         ServerSettings.from(postgresql);

@@ -97,9 +97,9 @@ final class CommandOptions {
     private void add(String place, @Nullable Object key, @Nullable Object value) {
         String name = String.valueOf(key);
         if (value != null && ScalarText.of(value).isEmpty()) {
-            problems.notAllowed(place + "." + name, value, "a text, a number or a boolean");
+            problems.notAllowed(place + "." + name, value, "a string, a number or a boolean");
         } else if (refused.contains(name) || compressesHere(name, value)) {
-            problems.warn(setting, "%s is left out, the agent decides on it".formatted(name));
+            problems.warn(setting, "%s is ignored, because the agent sets this option".formatted(name));
         } else if (value == null || value.equals(true) || value.equals("")) {
             arguments.add("--" + name);
         } else if (!value.equals(false)) {

@@ -49,7 +49,7 @@ public final class CommandWords {
         }
         endWord();
         if (words.isEmpty()) {
-            throw new IllegalArgumentException("there is no command");
+            throw new IllegalArgumentException("the command is empty");
         }
         return List.copyOf(words);
     }

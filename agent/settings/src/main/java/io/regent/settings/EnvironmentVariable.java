@@ -59,11 +59,12 @@ record EnvironmentVariable(String name, List<String> path, Kind kind) {
     /** Why the text is hardly the one that was meant. */
     Optional<String> doubt(String text) {
         if (text.indexOf(LOST) >= 0) {
-            return Optional.of("has lost letters that are not in UTF-8, or not in the locale of this program.");
+            return Optional.of(
+                    "contains bytes that are not valid in UTF-8 or in the locale of this process, so characters are lost.");
         }
         return kind == Kind.TEXT && text.endsWith("\r")
                 ? Optional.of(
-                        "ends with a carriage return, which is a part of it: its file has the line ends of Windows.")
+                        "ends with a carriage return, which becomes part of the value. Save its file with Unix line endings.")
                 : Optional.empty();
     }
 

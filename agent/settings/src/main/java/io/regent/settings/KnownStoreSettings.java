@@ -43,7 +43,7 @@ final class KnownStoreSettings {
             section.problems()
                     .fault(
                             section.path(),
-                            "must say where the store is: one of "
+                            "must give the address of the DCS: one of "
                                     + places.stream().map(StoreSetting::name).collect(Collectors.joining(", ")));
         }
     }

@@ -116,7 +116,7 @@ public record LeaseTiming(Duration ttl, Duration loopWait, Duration retryTimeout
             return asked;
         }
         String shorterStill = key.equals("ttl")
-                ? " (members of Regent alone can keep %d)".formatted(ShortLease.SHORTEST_TTL.toSeconds())
+                ? " (a cluster without Patroni members can use %d)".formatted(ShortLease.SHORTEST_TTL.toSeconds())
                 : "";
         document.problems()
                 .correct(

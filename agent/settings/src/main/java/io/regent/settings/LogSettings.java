@@ -118,7 +118,7 @@ public record LogSettings(
             section.problems().warn(section.at("static_fields"), "has no effect unless log.type is json.");
         }
         if (section.value("format").orElse("") instanceof List) {
-            section.problems().correct(section.at("format"), "is a list, which only log.type json has a use for.");
+            section.problems().correct(section.at("format"), "is a list, which is only allowed with log.type json.");
             return new Plain(LogFormat.DEFAULT);
         }
         return new Plain(format(section));
@@ -166,7 +166,7 @@ public record LogSettings(
                 .ifPresent(directive -> section.problems()
                         .correct(
                                 section.at("dateformat"),
-                                "%s is no directive of strftime and stays as it is.".formatted(directive)));
+                                "%s is not a strftime directive and is printed literally.".formatted(directive)));
         return text.map(TimeFormat::parse);
     }
 

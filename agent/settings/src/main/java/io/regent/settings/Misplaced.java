@@ -44,10 +44,10 @@ public final class Misplaced {
         return found.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "What is for the file of a member has no effect in the settings that all share, and everybody may read it there: "
+                        "These settings belong in each member's configuration file. In the dynamic configuration they have no effect, and every REST API client can read them: "
                                 + String.join(", ", found)
                                 + (found.contains("bootstrap")
-                                        ? ". What such a file has for all is below its bootstrap.dcs"
+                                        ? ". To apply a member's file, pass only its bootstrap.dcs section"
                                         : ""));
     }
 

@@ -68,6 +68,6 @@ public record OperatorPrograms(
         Optional<String> text =
                 value instanceof Boolean flag ? Optional.of(flag ? "True" : "False") : ScalarText.of(value);
         return text.orElseThrow(() -> new IllegalArgumentException(
-                "%s: %s is not allowed, it must be a text, a number or a boolean".formatted(key, value)));
+                "%s: %s is not allowed, it must be a string, a number or a boolean".formatted(key, value)));
     }
 }

@@ -32,7 +32,7 @@ public record PermanentSlot(String name, Optional<Decoder> decoder, Optional<Clu
     /** What {@code slots} was called before, and itself; the first that names any counts. */
     public static final List<String> NAMES = List.of("permanent_replication_slots", "permanent_slots", NAME);
 
-    private static final String IS_NOT_KEPT = "; there will be no such slot";
+    private static final String IS_NOT_KEPT = "; the slot is not created";
     private static final Pattern ALLOWED = Pattern.compile("[a-z0-9_]{1,63}");
 
     /** Entries that cannot be read are warned about and passed over, the others count. */
@@ -62,7 +62,7 @@ public record PermanentSlot(String name, Optional<Decoder> decoder, Optional<Clu
         given.stream()
                 .skip(1)
                 .forEach(name -> document.problems()
-                        .warn(document.at(name), "has no effect beside " + document.at(given.getFirst()) + "."));
+                        .warn(document.at(name), "is ignored in favor of " + document.at(given.getFirst()) + "."));
         return given.isEmpty() ? NAME : given.getFirst();
     }
 
@@ -78,7 +78,8 @@ public record PermanentSlot(String name, Optional<Decoder> decoder, Optional<Clu
 
     private static PermanentSlot entry(String name, Section slots) {
         if (!ALLOWED.matcher(name).matches()) {
-            slots.problems().fault(slots.at(name), "a slot's name has 1 to 63 of the characters a to z, 0 to 9 and _");
+            slots.problems()
+                    .fault(slots.at(name), "a slot name must have 1 to 63 of the characters a to z, 0 to 9 and _");
         }
         Section entry = isEmpty(slots.values().get(name))
                 ? new Section(slots.at(name), Map.of(), slots.problems())
@@ -101,7 +102,7 @@ public record PermanentSlot(String name, Optional<Decoder> decoder, Optional<Clu
     private static String required(Section entry, String key) {
         Optional<String> text = entry.text(key).filter(given -> !given.isBlank());
         if (text.isEmpty()) {
-            entry.problems().fault(entry.at(key), "a logical slot has a database and a plugin");
+            entry.problems().fault(entry.at(key), "a logical slot needs a database and a plugin");
         }
         return text.orElse("");
     }

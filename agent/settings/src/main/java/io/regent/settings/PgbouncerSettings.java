@@ -71,7 +71,7 @@ public record PgbouncerSettings(
                 section.file("databases_file"),
                 databases.isEmpty() ? EVERY_DATABASE : databases,
                 OperatorPrograms.command(section, "on_new_primary"),
-                Duration.ofSeconds(section.exact().number("timeout", DEFAULT_TIMEOUT, 1, LONGEST_TIMEOUT)),
+                section.exact().seconds("timeout", Duration.ofSeconds(DEFAULT_TIMEOUT), 1, LONGEST_TIMEOUT),
                 section.flag("strict", false));
         section.reportUnknown();
         return Optional.of(settings);
@@ -91,7 +91,7 @@ public record PgbouncerSettings(
         String place = section.at("databases");
         if (!NAME.matcher(name).matches()) {
             section.problems()
-                    .notAllowed(place, name, "a name of letters, digits, _, . and -, or * for all that have no line");
+                    .notAllowed(place, name, "a name of letters, digits, _, . and -, or * for all other databases");
         }
         if (words.chars().anyMatch(Character::isISOControl)
                 || PLACE.matcher(words).find()) {
@@ -99,7 +99,7 @@ public record PgbouncerSettings(
                     .notAllowed(
                             place + "." + name,
                             words,
-                            "words such as pool_size=20, without the host and port of the primary");
+                            "connection options such as pool_size=20, without host and port");
         }
     }
 }

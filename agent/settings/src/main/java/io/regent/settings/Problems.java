@@ -109,9 +109,9 @@ public final class Problems {
         }
         boolean isWord = Character.isLetter(written.get().charAt(0));
         String sentence = Secrets.isSecret(setting)
-                ? "does not count as it is written: without quotes it is a %s. Put in quotes what is in use."
-                        .formatted(isWord ? "boolean, on or off" : "number, as 010 is 8")
-                : "counts as '%1$s', because %2$s without quotes is a %3$s. Write '%1$s' to keep that, or '%2$s' if it is meant."
+                ? "is not used as written: without quotes, YAML reads it as a %s. Write the value that is in use, in quotes."
+                        .formatted(isWord ? "boolean, on or off" : "number (010 becomes 8)")
+                : "is read as '%1$s', because %2$s without quotes is a YAML %3$s. Write '%1$s' to keep that value, or '%2$s' if you meant that."
                         .formatted(counts, written.get(), isWord ? "boolean" : "number");
         var warning = new Fault(setting, sentence, origin(setting));
         respelled.add(warning);

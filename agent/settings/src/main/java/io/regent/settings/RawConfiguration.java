@@ -1,5 +1,6 @@
 package io.regent.settings;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.settings.values.EncodedText;
 import io.regent.settings.yaml.MalformedYaml;
 import io.regent.settings.yaml.Yaml;
@@ -82,7 +83,7 @@ public record RawConfiguration(Map<String, Object> document, Map<String, Setting
         } else if (!layers.add(environment)) {
             throw invalid(
                     "configuration",
-                    "none: name a file or a directory, or set " + WHOLE + " or other PATRONI_ variables");
+                    "none found. Pass a file or a directory, or set " + WHOLE + " or other PATRONI_ variables");
         }
         return layers.merged();
     }
@@ -108,11 +109,11 @@ public record RawConfiguration(Map<String, Object> document, Map<String, Setting
                     .sorted()
                     .toList();
             if (files.isEmpty()) {
-                throw invalid(source.toString(), "holds no file *.yml or *.yaml");
+                throw invalid(source.toString(), "contains no *.yml or *.yaml file");
             }
             return files;
         } catch (IOException e) {
-            throw invalid(source.toString(), "cannot be read: " + e);
+            throw invalid(source.toString(), "cannot be read: " + ErrorText.of(e));
         }
     }
 
@@ -127,7 +128,7 @@ public record RawConfiguration(Map<String, Object> document, Map<String, Setting
         } catch (AccessDeniedException e) {
             throw invalid(file.toString(), "cannot be read by this user");
         } catch (IOException e) {
-            throw invalid(file.toString(), "cannot be read: " + e);
+            throw invalid(file.toString(), "cannot be read: " + ErrorText.of(e));
         }
     }
 
@@ -151,10 +152,11 @@ public record RawConfiguration(Map<String, Object> document, Map<String, Setting
             try {
                 read = TypedText.document(text, origin);
             } catch (MalformedYaml e) {
-                throw invalid(origin, "is no YAML: " + e.getMessage());
+                throw invalid(origin, "is not valid YAML: " + e.getMessage());
             }
             if (!(read.value() instanceof Map<?, ?> map)) {
-                throw invalid(origin, read.value() == null ? "is empty" : "must be a map of settings at its top");
+                throw invalid(
+                        origin, read.value() == null ? "is empty" : "must have a map of settings at the top level");
             }
             Map<String, Object> above = Maps.withTextKeys(map);
             document = Maps.overlaid(SecretSetting.withoutReplaced(document, above), above);

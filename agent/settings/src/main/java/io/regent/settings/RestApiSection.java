@@ -79,7 +79,7 @@ final class RestApiSection {
             section.problems()
                     .correct(
                             section.at("thread_pool_size"),
-                            "'%1$s' is no number of %2$d or more, it is %2$d."
+                            "'%1$s' is not allowed, it must be a number, at least %2$d; using %2$d."
                                     .formatted(given.get(), SMALLEST_THREAD_POOL_SIZE));
             return SMALLEST_THREAD_POOL_SIZE;
         }
@@ -96,7 +96,7 @@ final class RestApiSection {
                     section.problems()
                             .correct(
                                     section.at("server_tokens"),
-                                    "'%s' is none of Original, Minimal and ProductOnly, it is Original."
+                                    "'%s' is not allowed, it must be Original, Minimal or ProductOnly; using Original."
                                             .formatted(word));
                     return ServerTokens.ORIGINAL;
                 });
@@ -108,7 +108,9 @@ final class RestApiSection {
         Optional<String> password = section.secret("password");
         if (username.isPresent() != password.isPresent()) {
             section.problems()
-                    .missing(section.at(username.isPresent() ? "password" : "username"), "given beside the other one");
+                    .missing(
+                            section.at(username.isPresent() ? "password" : "username"),
+                            "set, because authentication needs both username and password");
         }
         section.reportUnknown();
         return username.flatMap(name -> password.map(secret -> new BasicCredentials(name, secret)));
@@ -122,7 +124,7 @@ final class RestApiSection {
         VerifyClient verify = section.choice("verify_client", VerifyClient.NONE, VerifyClient.class);
         Optional<String> certfile = section.text("certfile");
         if (certfile.isEmpty() && verify != VerifyClient.NONE) {
-            section.problems().missing(section.at("certfile"), "given beside verify_client");
+            section.problems().missing(section.at("certfile"), "set when verify_client is set");
         }
         return certfile.map(file -> new Tls(file, keyfile, password, cafile, ciphers, verify));
     }

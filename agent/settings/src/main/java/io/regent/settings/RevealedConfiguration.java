@@ -85,7 +85,8 @@ public record RevealedConfiguration(RawConfiguration written, Map<String, Object
         String place = setting.path(given.getLast());
         if (given.size() > 1) {
             problems.fault(
-                    place, "is given beside %s, and only one of them may be".formatted(setting.path(given.getFirst())));
+                    place,
+                    "is not allowed together with %s; set only one of them".formatted(setting.path(given.getFirst())));
             return Optional.empty();
         }
         return source(setting, given.getFirst(), document, problems)
@@ -122,7 +123,7 @@ public record RevealedConfiguration(RawConfiguration written, Map<String, Object
         try {
             return section.text(name).map(CommandWords::of).map(PrintedSecret::new);
         } catch (IllegalArgumentException e) {
-            problems.fault(section.at(name), "is no command: " + e.getMessage());
+            problems.fault(section.at(name), "is not a valid command: " + e.getMessage());
             return Optional.empty();
         }
     }
@@ -135,7 +136,7 @@ public record RevealedConfiguration(RawConfiguration written, Map<String, Object
             String secret = source.read();
             if (!secret.equals(secret.strip())) {
                 problems.warn(
-                        given, subject(source) + " begins or ends with a blank, which counts as a part of the secret.");
+                        given, subject(source) + " begins or ends with a space, which becomes part of the secret.");
             }
             return Optional.of(new Found(source, secret, Optional.empty()));
         } catch (UnreadableSecret e) {
@@ -144,7 +145,7 @@ public record RevealedConfiguration(RawConfiguration written, Map<String, Object
                     .filter(known -> known.source().equals(source))
                     .map(known -> new Found(source, known.secret(), Optional.of(complaint)));
             if (before.isPresent()) {
-                problems.warn(given, complaint + "; the secret that was there before stays in force.");
+                problems.warn(given, complaint + "; the previous secret stays in use.");
             } else {
                 problems.fault(given, complaint);
             }

@@ -116,7 +116,7 @@ final class Section {
         Optional<String> text =
                 value.flatMap(found -> problems.text(at(key), found)).filter(found -> !found.isBlank());
         if (value.isPresent() && ScalarText.of(value.get()).isEmpty()) {
-            problems.notAllowed(at(key), value.get(), "a text");
+            problems.notAllowed(at(key), value.get(), "a string");
         }
         return text;
     }
@@ -127,7 +127,8 @@ final class Section {
             try {
                 return Optional.of(Path.of(text));
             } catch (InvalidPathException e) {
-                problems.notAllowed(at(key), text, "a path in the letters of this process's locale: " + e.getReason());
+                problems.notAllowed(
+                        at(key), text, "a path that is valid in the locale of this process: " + e.getReason());
                 return Optional.empty();
             }
         });
@@ -137,7 +138,7 @@ final class Section {
     Optional<String> secret(String key) {
         Optional<String> secret = text(key);
         if (secret.filter(text -> text.endsWith("\n")).isPresent()) {
-            problems.correct(at(key), "ends with a line feed, which is taken for a part of it.");
+            problems.correct(at(key), "ends with a line feed, which becomes part of the secret.");
         }
         return secret;
     }
@@ -171,8 +172,12 @@ final class Section {
 
     /** A time in whole seconds, or with a unit. */
     Duration seconds(String key, Duration otherwise, long minimum) {
+        return seconds(key, otherwise, minimum, Duration.ofDays(36_500).toSeconds());
+    }
+
+    Duration seconds(String key, Duration otherwise, long minimum, long longest) {
         String units = " of seconds, or one with a unit: us, ms, s, min, h or d";
-        long longest = Duration.ofDays(36_500).toSeconds();
+
         return Duration.ofSeconds(
                 number(key, value -> Quantity.integer(value, "s"), otherwise.toSeconds(), minimum, longest, units));
     }
@@ -248,7 +253,7 @@ final class Section {
                 parameter(section, name, value)
                         .ifPresentOrElse(
                                 text -> texts.put(name, text),
-                                () -> problems.notAllowed(section.at(name), value, "a text, a number or a boolean"));
+                                () -> problems.notAllowed(section.at(name), value, "a string, a number or a boolean"));
             }
         });
         return texts;
@@ -273,12 +278,17 @@ final class Section {
     void reportUnknown() {
         for (String key : values.keySet()) {
             if (!known.contains(key)) {
-                String hint = NearestName.to(key, SecretSetting.withPlaces(known))
-                        .map(" Did you mean %s?"::formatted)
-                        .orElse("");
-                problems.warn(at(key), "is unknown and has no effect." + hint);
+                problems.warn(at(key), unknown(key));
             }
         }
+    }
+
+    private String unknown(String key) {
+        String unknown = "is unknown and has no effect.";
+        return NearestName.to(key, SecretSetting.withPlaces(known))
+                .map(name -> "%s Did you mean %s?".formatted(unknown, name))
+                .or(() -> SettingPlaces.hint(key).map("has no effect here. "::concat))
+                .orElse(unknown);
     }
 
     private interface Reading {
@@ -291,13 +301,15 @@ final class Section {
             return otherwise;
         }
         OptionalLong number = reading.of(value.get());
-        String allowed = "a whole number" + units + range(minimum, maximum);
+        String allowed = maximum < Integer.MAX_VALUE && !units.isEmpty()
+                ? "a whole number" + units + "," + range(minimum, maximum)
+                : "a whole number" + units + range(minimum, maximum);
         long nearest = Math.clamp(number.orElse(otherwise), minimum, maximum);
         if (number.isEmpty() || (exact && nearest != number.getAsLong())) {
             problems.notAllowed(at(key), value.get(), allowed);
         } else if (nearest != number.getAsLong()) {
             problems.correct(
-                    at(key), "'%s' is not allowed, it must be %s; it is %d.".formatted(value.get(), allowed, nearest));
+                    at(key), "'%s' is not allowed, it must be %s; using %d.".formatted(value.get(), allowed, nearest));
         }
         return nearest;
     }

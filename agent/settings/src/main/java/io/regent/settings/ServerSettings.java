@@ -159,7 +159,7 @@ public record ServerSettings(
                     section.problems()
                             .warn(
                                     section.at(parameters) + "." + name,
-                                    "has no effect here, it is the same in every role.");
+                                    "has no effect here, because it must be the same in every role. Set it in postgresql.parameters.");
                 }
             }
             var different = new ForRole(

@@ -28,7 +28,7 @@ final class TagSettings {
                 root.problems()
                         .correct(
                                 "tags." + flag,
-                                "'%s' is not allowed, it must be a boolean: on or off; it is off.".formatted(value));
+                                "'%s' is not allowed, it must be a boolean: on or off; using off.".formatted(value));
             }
         }
         root.problems().compare("tags", Maps.without(values, NOT_TEXT));

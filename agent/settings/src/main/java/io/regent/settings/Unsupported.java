@@ -59,7 +59,7 @@ final class Unsupported {
         if (remote.has("restore_command") && !remote.has("host") && !remote.has("port") && !named) {
             error(
                     remote.at("create_replica_methods"),
-                    "without a host a standby leader can only be built by a method that needs none (no_leader)");
+                    "without standby_cluster.host, the standby leader needs a method with no_leader");
         }
     }
 

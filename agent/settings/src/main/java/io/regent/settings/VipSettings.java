@@ -36,7 +36,7 @@ public record VipSettings(Optional<AddressSet> leader, Optional<AddressSet> repl
 
     private static final Pattern INTERFACE = Pattern.compile("[^\\s/:]{1,15}");
     private static final String ALLOWED =
-            "an address that one host can have, with the length of its prefix, such as 10.0.0.100/24 or fd00::100/64";
+            "a unicast IP address with its prefix length, such as 10.0.0.100/24 or fd00::100/64";
 
     static VipSettings from(Section section) {
         Section replica = section.section("replica");
@@ -57,10 +57,10 @@ public record VipSettings(Optional<AddressSet> leader, Optional<AddressSet> repl
                 .flatMap(address -> address.addresses().stream())
                 .toList();
         if (shared.stream().map(HostAddress::address).distinct().count() < shared.size()) {
-            root.problems().fault("vip", "has an address twice, and each can be on one host only");
+            root.problems().fault("vip", "lists the same virtual IP twice");
         }
         if (replica.isPresent() && file.dcs().name().equals("kubernetes")) {
-            root.problems().fault("vip.replica", "is not possible with kubernetes, where a Service finds the standbys");
+            root.problems().fault("vip.replica", "is not supported with kubernetes; use a Service for the standbys");
         }
         own(root, "postgresql.connect_address", server.connectAddress(), shared);
         own(root, "restapi.connect_address", file.restapi().connectAddress(), shared);
@@ -69,7 +69,7 @@ public record VipSettings(Optional<AddressSet> leader, Optional<AddressSet> repl
                 root.problems()
                         .correct(
                                 "postgresql.listen",
-                                "'%s' leaves out %s of the section vip, whose clients would be refused; it must be '*:%d'."
+                                "'%s' does not include the virtual IP %s, so its clients would be refused; it must be '*:%d'."
                                         .formatted(
                                                 server.listen(),
                                                 address.address().getHostAddress(),
@@ -87,7 +87,7 @@ public record VipSettings(Optional<AddressSet> leader, Optional<AddressSet> repl
             root.problems()
                     .fault(
                             setting,
-                            "%s is not allowed, it must be an address that stays on this host, and not that of the section vip"
+                            "%s is not allowed, it must be a permanent address of this host, not a virtual IP"
                                     .formatted(connect));
         }
     }
@@ -119,7 +119,7 @@ public record VipSettings(Optional<AddressSet> leader, Optional<AddressSet> repl
         }
         if (!texts.isEmpty() && networkInterface.isEmpty()) {
             section.problems()
-                    .missing(section.at("interface"), "the network interface that gets the address, such as eth0");
+                    .missing(section.at("interface"), "the network interface for the virtual IP, such as eth0");
         }
         if (texts.isEmpty() && section.has("interface")) {
             section.problems().missing(section.at("address"), ALLOWED);

@@ -26,7 +26,12 @@ public record WatchdogSettings(Mode mode, Path device, Driver driver, Optional<D
 
     static WatchdogSettings from(Section section) {
         Mode mode = section.value("mode").map(value -> mode(section, value)).orElse(Mode.AUTOMATIC);
-        int margin = section.number("safety_margin", DEFAULT_SAFETY_MARGIN, HALF_OF_THE_LEASE, Integer.MAX_VALUE);
+        long margin = section.seconds(
+                        "safety_margin",
+                        Duration.ofSeconds(DEFAULT_SAFETY_MARGIN),
+                        HALF_OF_THE_LEASE,
+                        Integer.MAX_VALUE)
+                .toSeconds();
         var settings = new WatchdogSettings(
                 mode,
                 section.file("device").orElse(Path.of("/dev/watchdog")),

@@ -29,7 +29,7 @@ public record WitnessSettings(DcsSection store, LogSettings log) {
         var root = new Section("", revealed.document(), problems);
         DcsSection store = DcsSection.required(root);
         if (!store.name().equals(STORE)) {
-            problems.missing(STORE, "the section of the embedded store, the only one that has witnesses");
+            problems.missing(STORE, "present: only the embedded DCS has witnesses");
         } else {
             root.section(STORE).requiredText("self_addr", "host:port at which the other members reach this witness");
         }

@@ -294,7 +294,7 @@ class AgentSettingsTest {
         assertThat(settings.value().tags().noloadbalance()).isFalse();
         assertThat(settings.warnings())
                 .containsExactly(
-                        "tags.noloadbalance: 'ture' is not allowed, it must be a boolean: on or off; it is off.");
+                        "tags.noloadbalance: 'ture' is not allowed, it must be a boolean: on or off; using off.");
     }
 
     @Test
@@ -310,9 +310,9 @@ class AgentSettingsTest {
         assertThat(loaded("{ttl: 60, postgresql: {use_slots: off, parameters: {Max_Connections: 7}}}")
                         .warnings())
                 .containsExactly(
-                        "postgresql.use_slots: has no effect here, only in the dynamic configuration.",
-                        "postgresql.parameters.Max_Connections: has no effect here, only in the dynamic configuration.",
-                        "ttl: has no effect here, only in the dynamic configuration.");
+                        "postgresql.use_slots: has no effect here. It belongs in the dynamic configuration: regentctl edit-config",
+                        "postgresql.parameters.Max_Connections: has no effect here. It belongs in the dynamic configuration: regentctl edit-config",
+                        "ttl: has no effect here. It belongs in the dynamic configuration: regentctl edit-config");
         assertThat(GivenSettings.inForce("", "{ttl: 60, postgresql: {use_slots: off}}")
                         .timing())
                 .isEqualTo(LeaseTiming.DEFAULT);

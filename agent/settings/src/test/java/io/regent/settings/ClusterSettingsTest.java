@@ -234,8 +234,7 @@ class ClusterSettingsTest {
                             new ForRole(Map.of("work_mem", "3MB"), Optional.empty(), Optional.empty())));
             assertThat(inForce.warnings())
                     .containsExactly(
-                            "postgresql.parameters_primary.max_connections: has no effect here, it is the same in "
-                                    + "every role.");
+                            "postgresql.parameters_primary.max_connections: has no effect here, because it must be the same in every role. Set it in postgresql.parameters.");
         });
     }
 
@@ -249,8 +248,8 @@ class ClusterSettingsTest {
                         InForce.class,
                         inForce -> assertThat(inForce.warnings())
                                 .containsExactly(
-                                        "postgresql.listen: has no effect here, only in the file of a node.",
-                                        "postgresql.data_dir: has no effect here, only in the file of a node."));
+                                        "postgresql.listen: has no effect here. It belongs in each member's configuration file.",
+                                        "postgresql.data_dir: has no effect here. It belongs in each member's configuration file."));
     }
 
     @Test
@@ -304,7 +303,7 @@ class ClusterSettingsTest {
             assertThat(inForce.settings()).isEqualTo(inForce("{maximum_lag_on_failover: 0, member_slots_ttl: 0}", ""));
             assertThat(inForce.warnings())
                     .contains(
-                            "synchronous_node_count: '0' is not allowed, it must be a whole number from 1 to 1000; it is 1.")
+                            "synchronous_node_count: '0' is not allowed, it must be a whole number from 1 to 1000; using 1.")
                     .hasSize(3);
         });
     }

@@ -26,10 +26,10 @@ class CommandOptionsTest {
         assertThat(settings.value().bootstrap().initdbOptions()).containsExactly("--data-checksums", "--encoding=UTF8");
         assertThat(settings.warnings())
                 .containsExactly(
-                        "bootstrap.initdb: pgdata is left out, the agent decides on it",
-                        "bootstrap.initdb: username is left out, the agent decides on it",
-                        "bootstrap.initdb: pwfile is left out, the agent decides on it",
-                        "bootstrap.initdb: pwprompt is left out, the agent decides on it");
+                        "bootstrap.initdb: pgdata is ignored, because the agent sets this option",
+                        "bootstrap.initdb: username is ignored, because the agent sets this option",
+                        "bootstrap.initdb: pwfile is ignored, because the agent sets this option",
+                        "bootstrap.initdb: pwprompt is ignored, because the agent sets this option");
     }
 
     @ParameterizedTest
@@ -53,7 +53,7 @@ class CommandOptionsTest {
     @Test
     void a_new_cluster_is_on_disk_before_it_is_used() {
         assertThat(loaded("bootstrap: {initdb: [no-sync]}").warnings())
-                .containsExactly("bootstrap.initdb: no-sync is left out, the agent decides on it");
+                .containsExactly("bootstrap.initdb: no-sync is ignored, because the agent sets this option");
     }
 
     @Test

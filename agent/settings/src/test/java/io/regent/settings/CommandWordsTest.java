@@ -32,6 +32,6 @@ class CommandWordsTest {
                 .withMessage("the quote ' is not closed");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CommandWords.of("  "))
-                .withMessage("there is no command");
+                .withMessage("the command is empty");
     }
 }

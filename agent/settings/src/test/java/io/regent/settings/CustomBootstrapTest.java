@@ -89,7 +89,7 @@ class CustomBootstrapTest {
         assertThatThrownBy(() -> bootstrap("bootstrap: {method: b, b: {command: restore, list: [1, 2]}}"))
                 .isInstanceOf(InvalidSettings.class)
                 .hasMessageContaining("bootstrap.b")
-                .hasMessageContaining("list: [1, 2] is not allowed, it must be a text, a number or a boolean");
+                .hasMessageContaining("list: [1, 2] is not allowed, it must be a string, a number or a boolean");
     }
 
     @ParameterizedTest

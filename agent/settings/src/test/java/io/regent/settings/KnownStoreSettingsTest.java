@@ -51,13 +51,13 @@ class KnownStoreSettingsTest {
                 "etcd: {hosts: '${STORE}:2379'}        | 'etcd.hosts: ''${STORE}:2379'' is not allowed, it must be host:port'",
                 "etcd3: {hosts: ['a:1', 'b:99999']}    | 'etcd3.hosts: ''b:99999'' is not allowed, it must be host:port'",
                 "raft: {self_addr: '${ME}:2222'}       | 'raft.self_addr: ''${ME}:2222'' is not allowed'",
-                "consul: {port: 8500}                  | consul: must say where the store is: one of host, url",
+                "consul: {port: 8500}                  | consul: must give the address of the DCS: one of host, url",
                 "etcd3: {host: a, port: 70000}         | etcd3.port: '70000' is not allowed, it must be a whole number from 1"
                         + " to 65535",
                 "consul: {host: a, consistency: weak}  | 'consul.consistency: ''weak'' is not allowed, it must be one"
                         + " of default'",
                 "zookeeper: {hosts: a, set_acls: [x]}  | zookeeper.set_acls: a list is not allowed",
-                "exhibitor: {port: 1}                  | exhibitor: must say where the store is",
+                "exhibitor: {port: 1}                  | exhibitor: must give the address of the DCS",
                 "kubernetes: {use_endpoints: on}       | kubernetes.pod_ip: is missing",
                 "kubernetes: {pod_ip: foo}             | kubernetes.pod_ip: 'foo' is not allowed",
                 "kubernetes: {pod_ip: 10.0.0.300}      | kubernetes.pod_ip: '10.0.0.300' is not allowed",

@@ -26,7 +26,7 @@ class LeaseTimingTest {
         assertThat(timing.value()).isEqualTo(timing(20, 1, 3));
         assertThat(timing.warnings())
                 .containsExactly(
-                        "ttl: 2 is too small, the minimum 20 is used (members of Regent alone can keep 3)",
+                        "ttl: 2 is too small, the minimum 20 is used (a cluster without Patroni members can use 3)",
                         "loop_wait: 0 is too small, the minimum 1 is used",
                         "retry_timeout: 2 is too small, the minimum 3 is used");
     }

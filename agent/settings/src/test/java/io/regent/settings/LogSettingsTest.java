@@ -83,7 +83,7 @@ class LogSettingsTest {
         assertThat(settings("log: {max_queue_size: 0}").log().queueSize()).isEqualTo(1_000_000);
         assertThat(loaded("log: {file_num: 1000000}").warnings())
                 .containsExactly(
-                        "log.file_num: '1000000' is not allowed, it must be a whole number from 0 to 100000; it is 100000.");
+                        "log.file_num: '1000000' is not allowed, it must be a whole number from 0 to 100000; using 100000.");
     }
 
     @Test
@@ -105,7 +105,7 @@ class LogSettingsTest {
         assertThat(loaded.value().log().dateFormat().orElseThrow().of(time))
                 .isEqualTo("2026-01-31 15:30:00.%f 100% 03:30:00 PM");
         assertThat(loaded.warnings())
-                .containsExactly("log.dateformat: %f is no directive of strftime and stays as it is.");
+                .containsExactly("log.dateformat: %f is not a strftime directive and is printed literally.");
     }
 
     @Test

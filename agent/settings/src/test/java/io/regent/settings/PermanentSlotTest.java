@@ -68,7 +68,7 @@ class PermanentSlotTest {
         assertThat(inForce.settings().permanentSlots())
                 .extracting(PermanentSlot::name)
                 .containsExactly("old");
-        assertThat(inForce.warnings()).containsExactly("slots: has no effect beside permanent_slots.");
+        assertThat(inForce.warnings()).containsExactly("slots: is ignored in favor of permanent_slots.");
     }
 
     @Test
@@ -88,8 +88,9 @@ class PermanentSlotTest {
         assertThat(warnings("slots", document))
                 .hasSize(2)
                 .anyMatch(warning ->
-                        warning.contains("slots.nowhere.database: a logical slot has a database and a plugin"))
-                .anyMatch(warning -> warning.contains("slots.mute.plugin: a logical slot has a database and a plugin"));
+                        warning.contains("slots.nowhere.database: a logical slot needs a database and a plugin"))
+                .anyMatch(
+                        warning -> warning.contains("slots.mute.plugin: a logical slot needs a database and a plugin"));
     }
 
     @Test
@@ -118,7 +119,7 @@ class PermanentSlotTest {
         assertThat(slots("slots", document)).extracting(PermanentSlot::name).containsExactly("good");
         assertThat(warnings("slots", document))
                 .hasSize(4)
-                .allMatch(warning -> warning.contains("there will be no such slot"))
+                .allMatch(warning -> warning.contains("the slot is not created"))
                 .anyMatch(warning -> warning.contains("slots.Upper") && warning.contains("a to z, 0 to 9 and _"))
                 .anyMatch(warning -> warning.contains("slots.text: 'physical' is not allowed, it must be a map"))
                 .anyMatch(warning ->

@@ -46,8 +46,8 @@ class PostgresqlSettingsTest {
                 postgresql: {authentication: {superuser: {password: "secret\\n"}}}
                 """).warnings())
                 .containsExactly(
-                        "restapi.authentication.password: ends with a line feed, which is taken for a part of it.",
-                        "postgresql.authentication.superuser.password: ends with a line feed, which is taken for a part of it.");
+                        "restapi.authentication.password: ends with a line feed, which becomes part of the secret.",
+                        "postgresql.authentication.superuser.password: ends with a line feed, which becomes part of the secret.");
     }
 
     @Test
@@ -77,6 +77,6 @@ class PostgresqlSettingsTest {
     void a_path_that_no_file_can_have_is_a_fault_like_others() {
         assertThatThrownBy(() -> settings("postgresql: {data_dir: \"a\\0b\"}"))
                 .hasMessageContaining("postgresql.data_dir: ")
-                .hasMessageContaining("it must be a path in the letters of this process's locale: Nul character");
+                .hasMessageContaining("it must be a path that is valid in the locale of this process: Nul character");
     }
 }

@@ -75,9 +75,9 @@ class RawConfigurationTest {
     @CsvSource({
         "'', is empty",
         "'# nothing', is empty",
-        "'- a', must be a map of settings at its top",
-        "word, must be a map of settings at its top",
-        "'a: [', 'is no YAML: line 1, column 5: '"
+        "'- a', must have a map of settings at the top level",
+        "word, must have a map of settings at the top level",
+        "'a: [', 'is not valid YAML: line 1, column 5: '"
     })
     @Spec("CFG-151")
     void a_file_that_is_no_map_is_refused_by_name(String text, String problem) throws IOException {
@@ -97,7 +97,7 @@ class RawConfigurationTest {
         assertThatThrownBy(() -> load(missing, Map.of())).hasMessage(missing + ": does not exist");
         assertThatThrownBy(() -> load(bytes, Map.of()))
                 .hasMessageStartingWith(bytes + ": line 1, column 4 is not in UTF-8");
-        assertThatThrownBy(() -> load(empty, Map.of())).hasMessage(empty + ": holds no file *.yml or *.yaml");
+        assertThatThrownBy(() -> load(empty, Map.of())).hasMessage(empty + ": contains no *.yml or *.yaml file");
     }
 
     @Test
@@ -111,7 +111,7 @@ class RawConfigurationTest {
     @Test
     void there_must_be_some_configuration() {
         assertThatThrownBy(() -> RawConfiguration.load(Optional.empty(), Map.of("PATH", "/bin")))
-                .hasMessageStartingWith("configuration: none: name a file");
+                .hasMessageStartingWith("configuration: none found. Pass a file");
     }
 
     @Test
@@ -130,7 +130,7 @@ class RawConfigurationTest {
 
         assertThat(load(file, Map.of()).warnings())
                 .extracting(Fault::toString)
-                .containsExactly("name: is given again, the last one counts. (%s, line 2)".formatted(file));
+                .containsExactly("name: is set more than once; the last value is used. (%s, line 2)".formatted(file));
     }
 
     @Test
@@ -139,8 +139,9 @@ class RawConfigurationTest {
 
         assertThat(load(file, Map.of()).warnings())
                 .extracting(Fault::toString)
-                .containsExactly("postgresql.authentication.rewind.password: ends before the #, where a comment begins."
-                        + " Put it in quotes if that is a part of it. (%s, line 2)".formatted(file));
+                .containsExactly(
+                        "postgresql.authentication.rewind.password: ends before the #, which starts a comment. Put the value in quotes if the # is part of it. (%s, line 2)"
+                                .formatted(file));
     }
 
     private Path write(String name, String text) throws IOException {

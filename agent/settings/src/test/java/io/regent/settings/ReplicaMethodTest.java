@@ -95,7 +95,7 @@ class ReplicaMethodTest {
                         refused -> assertThat(refused.faults().toString())
                                 .contains(
                                         "postgresql.m",
-                                        "list: [1, 2] is not allowed, it must be a text, a number or a boolean"));
+                                        "list: [1, 2] is not allowed, it must be a string, a number or a boolean"));
     }
 
     private static ReplicaCreation creation(String postgresql) {

@@ -92,7 +92,8 @@ class RestApiSettingsTest {
         assertThat(loaded.value().restapi().extraHeaders()).isEmpty();
         assertThat(loaded.value().restapi().threadPoolSize()).isEqualTo(5);
         assertThat(loaded.warnings())
-                .containsExactly("restapi.thread_pool_size: '2' is no number of 5 or more, it is 5.");
+                .containsExactly(
+                        "restapi.thread_pool_size: '2' is not allowed, it must be a number, at least 5; using 5.");
         assertThat(settings("restapi: {thread_pool_size: many}").restapi().threadPoolSize())
                 .isEqualTo(5);
     }
@@ -105,7 +106,7 @@ class RestApiSettingsTest {
         assertThat(loaded.value().restapi().serverTokens()).isEqualTo(ServerTokens.ORIGINAL);
         assertThat(loaded.warnings())
                 .containsExactly(
-                        "restapi.server_tokens: 'everything' is none of Original, Minimal and ProductOnly, it is Original.");
+                        "restapi.server_tokens: 'everything' is not allowed, it must be Original, Minimal or ProductOnly; using Original.");
         assertThat(settings("restapi: {server_tokens: minimal}").restapi().serverTokens())
                 .isEqualTo(ServerTokens.MINIMAL);
     }

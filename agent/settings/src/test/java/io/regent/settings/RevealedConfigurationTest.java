@@ -107,7 +107,7 @@ class RevealedConfigurationTest {
         assertThat(settings.warnings())
                 .singleElement()
                 .asString()
-                .contains("superuser.password_file", "a blank")
+                .contains("superuser.password_file", "a space")
                 .doesNotContain("top secret");
     }
 
@@ -118,7 +118,7 @@ class RevealedConfigurationTest {
                 "'' | is empty",
                 "'  \n' | is empty",
                 "'hunter1\nhunter2\n' | has several lines",
-                "'hunter2\u0000' | is no text: line 1, column 8",
+                "'hunter2\u0000' | is not valid text: line 1, column 8",
             })
     void a_file_without_a_usable_secret_is_told_of_without_its_content(String content, String problem)
             throws IOException {
@@ -134,11 +134,11 @@ class RevealedConfigurationTest {
     void a_file_that_is_none_is_told_of() throws IOException {
         Path large = Files.write(folder.resolve("large"), new byte[65 * 1024]);
 
-        assertThatThrownBy(() -> password("password_file: " + folder)).hasMessageContaining("is no file, but a folder");
+        assertThatThrownBy(() -> password("password_file: " + folder)).hasMessageContaining("is not a regular file");
         assertThatThrownBy(() -> password("password_file: " + folder.resolve("none")))
                 .hasMessageContaining("does not exist");
         assertThatThrownBy(() -> password("password_file: " + large))
-                .hasMessageContaining("is longer than 65536 bytes");
+                .hasMessageContaining("exceeds the limit of 65536 bytes");
     }
 
     @ParameterizedTest
@@ -148,7 +148,7 @@ class RevealedConfigurationTest {
                 "sh -c 'echo hunter2; exit 3' | the command failed with exit code 3",
                 "'true' | the command is empty",
                 "/no/such/program hunter2 | the command cannot be started",
-                "sh -c 'echo hunter2 | is no command: the quote ' is not closed",
+                "sh -c 'echo hunter2 | is not a valid command: the quote ' is not closed",
             })
     void a_command_that_gives_no_secret_is_told_of_without_what_it_printed(String command, String problem) {
         assertThatThrownBy(() -> password("password_command: \"" + command + "\""))
@@ -170,11 +170,11 @@ class RevealedConfigurationTest {
     @Test
     void two_places_for_one_secret_are_a_fault_that_names_both() {
         assertThatThrownBy(() -> password("password: hunter2, password_file: " + secret))
-                .hasMessageContaining("superuser.password_file: is given beside"
-                        + " postgresql.authentication.superuser.password, and only one of them may be")
+                .hasMessageContaining("superuser.password_file: is not allowed together with"
+                        + " postgresql.authentication.superuser.password; set only one of them")
                 .hasMessageNotContaining("hunter");
         assertThatThrownBy(() -> password("password_command: x, password_file: " + secret))
-                .hasMessageContaining("superuser.password_command: is given beside"
+                .hasMessageContaining("superuser.password_command: is not allowed together with"
                         + " postgresql.authentication.superuser.password_file");
     }
 
@@ -203,7 +203,7 @@ class RevealedConfigurationTest {
         environment.put("PATRONI_SUPERUSER_PASSWORD", "another one");
 
         assertThatThrownBy(() -> AgentSettings.load(Optional.of(file), environment))
-                .hasMessageContaining("only one of them may be (environment variable PATRONI_SUPERUSER_PASSWORD_FILE)");
+                .hasMessageContaining("set only one of them (environment variable PATRONI_SUPERUSER_PASSWORD_FILE)");
     }
 
     @Test
@@ -255,7 +255,7 @@ class RevealedConfigurationTest {
         assertThat(third.warnings())
                 .singleElement()
                 .asString()
-                .contains("does not exist; the secret that was there before stays in force");
+                .contains("does not exist; the previous secret stays in use");
         assertThat(third.value().withSecretsReadAgain()).isEmpty();
     }
 
@@ -297,7 +297,8 @@ class RevealedConfigurationTest {
     @Test
     void a_next_password_without_a_present_one_is_refused() {
         assertThatThrownBy(() -> password("next_password: new"))
-                .hasMessageContaining("superuser.next_password: is to take the place of a password, and there is none");
+                .hasMessageContaining(
+                        "superuser.next_password: is not allowed without password, which it is to replace");
     }
 
     private RevealedConfiguration revealed(String yaml) {

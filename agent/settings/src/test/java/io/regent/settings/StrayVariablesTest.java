@@ -68,8 +68,9 @@ class StrayVariablesTest {
 
     @Test
     void a_text_that_was_changed_on_its_way_is_told_of() {
-        assertThat(warnings("demo\r")).startsWith("scope: ends with a carriage return, which is a part of it");
-        assertThat(warnings("b\uFFFD\uFFFDcher")).startsWith("scope: has lost letters that are not in UTF-8");
+        assertThat(warnings("demo\r"))
+                .startsWith("scope: ends with a carriage return, which becomes part of the value");
+        assertThat(warnings("b\uFFFD\uFFFDcher")).startsWith("scope: contains bytes that are not valid in UTF-8");
         assertThat(warnings("b\u00FCcher")).isEmpty();
     }
 

@@ -38,10 +38,8 @@ class TypedTextTest {
         assertThat(settings.value().name().value()).isEqualTo("1.1");
         assertThat(settings.warnings())
                 .containsExactlyInAnyOrder(
-                        "scope: counts as '83', because 0123 without quotes is a number. Write '83' to keep that, or '0123'"
-                                + " if it is meant. (PATRONI_CONFIGURATION, line 1)",
-                        "name: counts as '1.1', because 1.10 without quotes is a number. Write '1.1' to keep that, or '1.10'"
-                                + " if it is meant. (PATRONI_CONFIGURATION, line 2)");
+                        "scope: is read as '83', because 0123 without quotes is a YAML number. Write '83' to keep that value, or '0123' if you meant that. (PATRONI_CONFIGURATION, line 1)",
+                        "name: is read as '1.1', because 1.10 without quotes is a YAML number. Write '1.1' to keep that value, or '1.10' if you meant that. (PATRONI_CONFIGURATION, line 2)");
     }
 
     @ParameterizedTest
@@ -50,7 +48,7 @@ class TypedTextTest {
         assertThat(load(FILE.formatted("a", "b", "", "", password)).warnings())
                 .singleElement()
                 .asString()
-                .startsWith("postgresql.authentication.superuser.password: does not count as it is written")
+                .startsWith("postgresql.authentication.superuser.password: is not used as written")
                 .doesNotContain(password);
     }
 
@@ -70,18 +68,18 @@ class TypedTextTest {
         assertThat(settings.warnings())
                 .singleElement()
                 .asString()
-                .startsWith(setting + ": counts as '83', because 0123 without quotes is a number");
+                .startsWith(setting + ": is read as '83', because 0123 without quotes is a YAML number");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "country: no | '' | tags.country: counts as 'false', because no without quotes is a boolean.",
-                "rack: 007 | '' | tags.rack: counts as '7', because 007",
-                "replicatefrom: 010 | '' | tags.replicatefrom: counts as '8'",
-                "'' | application_name: 0123 | postgresql.parameters.application_name: counts as '83'",
-                "'' | my.version: 1.10 | postgresql.parameters.my.version: counts as '1.1'",
+                "country: no | '' | tags.country: is read as 'false', because no without quotes is a YAML boolean.",
+                "rack: 007 | '' | tags.rack: is read as '7', because 007",
+                "replicatefrom: 010 | '' | tags.replicatefrom: is read as '8'",
+                "'' | application_name: 0123 | postgresql.parameters.application_name: is read as '83'",
+                "'' | my.version: 1.10 | postgresql.parameters.my.version: is read as '1.1'",
             })
     void so_are_tags_and_parameters_that_are_text(String tags, String parameters, String warning) {
         assertThat(load(FILE.formatted("a", "b", tags, parameters, "x")).warnings())
@@ -106,10 +104,10 @@ class TypedTextTest {
 
         assertThat(respelled(typed))
                 .containsExactly(
-                        "postgresql.parameters.cluster_name: counts as '83', because 0123 without quotes is a number."
-                                + " Write '83' to keep that, or '0123' if it is meant. (the input, line 2)",
-                        "postgresql.pg_hba[0]: counts as '16', because 0x10 without quotes is a number."
-                                + " Write '16' to keep that, or '0x10' if it is meant. (the input, line 2)");
+                        "postgresql.parameters.cluster_name: is read as '83', because 0123 without quotes is a YAML number."
+                                + " Write '83' to keep that value, or '0123' if you meant that. (the input, line 2)",
+                        "postgresql.pg_hba[0]: is read as '16', because 0x10 without quotes is a YAML number."
+                                + " Write '16' to keep that value, or '0x10' if you meant that. (the input, line 2)");
     }
 
     @Test

@@ -54,7 +54,7 @@ class VipSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    {address: 10.0.0.100, interface: eth0}          | vip.address: '10.0.0.100' is not allowed, it must be an address
+                    {address: 10.0.0.100, interface: eth0}          | vip.address: '10.0.0.100' is not allowed, it must be a unicast IP address
                     {address: db.example.org/24, interface: eth0}   | vip.address: 'db.example.org/24' is not allowed
                     {address: 10.0.0.100/33, interface: eth0}       | vip.address: '10.0.0.100/33' is not allowed
                     {address: 127.0.0.1/8, interface: eth0}         | vip.address: '127.0.0.1/8' is not allowed
@@ -62,8 +62,8 @@ class VipSettingsTest {
                     {address: 10.0.0.100/24}                        | vip.interface: is missing, it must be the network interface
                     {interface: eth0}                               | vip.address: is missing
                     {address: 10.0.0.100/24, interface: 'eth0:1'}   | vip.interface: 'eth0:1' is not allowed, it must be the name of a network interface
-                    {address: 10.0.0.11/24, interface: eth0}        | postgresql.connect_address: 10.0.0.11:5432 is not allowed, it must be an address that stays on this host
-                    {address: 10.0.0.9/24, interface: eth0, replica: {address: 10.0.0.9/24}} | vip: has an address twice
+                    {address: 10.0.0.11/24, interface: eth0}        | postgresql.connect_address: 10.0.0.11:5432 is not allowed, it must be a permanent address of this host
+                    {address: 10.0.0.9/24, interface: eth0, replica: {address: 10.0.0.9/24}} | vip: lists the same virtual IP twice
                     """)
     void what_cannot_be_is_refused_and_said(String section, String problem) {
         assertThatThrownBy(() -> settings("vip: " + section))
@@ -87,7 +87,7 @@ class VipSettingsTest {
                         .formatted(listen))
                 .warnings();
 
-        assertThat(warnings.stream().noneMatch(warning -> warning.contains("10.0.0.100 of the section vip")))
+        assertThat(warnings.stream().noneMatch(warning -> warning.contains("10.0.0.100 of the virtual IP")))
                 .as(warnings.toString())
                 .isEqualTo(listens);
     }

@@ -43,8 +43,8 @@ public record Advice(String scope, Optional<Integer> group) {
 
     Next allowWrites() {
         return new Next(
-                "Unless that is intended, reset it where it was set: with ALTER SYSTEM, with ALTER ROLE ALL, or with",
-                command("edit-config") + " -p default_transaction_read_only=off");
+                "Unless that is intended, turn default_transaction_read_only off. To see where it is set:",
+                command("doctor"));
     }
 
     Next releaseWriteHold() {

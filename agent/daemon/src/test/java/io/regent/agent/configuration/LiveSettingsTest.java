@@ -231,7 +231,7 @@ class LiveSettingsTest {
                 .first()
                 .asString()
                 .startsWith("restapi.authentication.password_file: " + secret
-                        + " does not exist; the secret that was there before stays in force");
+                        + " does not exist; the previous secret stays in use");
         assertThat(told(settings::reloadSecrets)).as("told once").isEmpty();
 
         write(Files.readString(file) + "tags: {nofailover: true}\n");

@@ -40,7 +40,7 @@ class HostChecksTest {
         assertThat(faults("", Optional.of("/nowhere:" + programs)))
                 .singleElement()
                 .asString()
-                .startsWith("PATH: /nowhere:" + programs + " is not allowed, it must lead to the program setsid");
+                .startsWith("PATH: /nowhere:" + programs + " is not allowed, it must contain the program setsid");
         programs("setsid");
         assertThat(faults("", Optional.of("/nowhere:" + programs))).isEmpty();
     }

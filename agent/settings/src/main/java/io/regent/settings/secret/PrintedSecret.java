@@ -46,7 +46,7 @@ public record PrintedSecret(List<String> words) implements SecretSource {
         Thread.ofVirtual().name("output of a command for a secret").start(output);
         try {
             if (!process.waitFor(patience)) {
-                throw new UnreadableSecret("has not ended after %d s".formatted(patience.toSeconds()));
+                throw new UnreadableSecret("timed out after %d s".formatted(patience.toSeconds()));
             }
             if (process.exitValue() != 0) {
                 throw new UnreadableSecret("failed with exit code " + process.exitValue());
@@ -56,7 +56,7 @@ public record PrintedSecret(List<String> words) implements SecretSource {
             throw new UnreadableSecret("has left a process behind that keeps its output open");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UnreadableSecret("was not waited for");
+            throw new UnreadableSecret("was interrupted");
         } finally {
             end(process);
         }

@@ -18,19 +18,19 @@ public sealed interface SecretSource permits StoredSecret, PrintedSecret {
     /** What editors and {@code echo} put around a secret is no part of it: a byte-order mark, and the ends of lines behind it. */
     static String line(byte[] bytes) throws UnreadableSecret {
         if (bytes.length > LARGEST) {
-            throw new UnreadableSecret("is longer than %d bytes, the most that a secret may have".formatted(LARGEST));
+            throw new UnreadableSecret("exceeds the limit of %d bytes for a secret".formatted(LARGEST));
         }
         String text;
         try {
             text = EncodedText.decode(bytes).replaceFirst("[\r\n]+$", "");
         } catch (EncodedText.Unreadable e) {
-            throw new UnreadableSecret("is no text: " + e.getMessage());
+            throw new UnreadableSecret("is not valid text: " + e.getMessage());
         }
         if (text.isBlank()) {
             throw new UnreadableSecret("is empty");
         }
         if (text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) {
-            throw new UnreadableSecret("has several lines, and a secret is one");
+            throw new UnreadableSecret("has several lines; a secret must be one line");
         }
         return text;
     }

@@ -1,5 +1,6 @@
 package io.regent.settings.secret;
 
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ public record StoredSecret(Path path) implements SecretSource {
     public String read() throws UnreadableSecret {
         try {
             if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
-                throw new UnreadableSecret("is no file, but a folder, a pipe or a device");
+                throw new UnreadableSecret("is not a regular file");
             }
             try (var content = Files.newInputStream(path)) {
                 return SecretSource.line(content.readNBytes(LARGEST + 1));
@@ -27,7 +28,7 @@ public record StoredSecret(Path path) implements SecretSource {
         } catch (AccessDeniedException e) {
             throw new UnreadableSecret("cannot be read by this user");
         } catch (IOException e) {
-            throw new UnreadableSecret("cannot be read: " + e);
+            throw new UnreadableSecret("cannot be read: " + ErrorText.of(e));
         }
     }
 }

@@ -42,7 +42,7 @@ public final class CompressionCheck {
                                 InstalledServer.majorVersion(version) < ClonePlan.Basebackup.FIRST_TO_COMPRESS)
                         .map(version -> new Fault(
                                 SETTING,
-                                "compress: %s is not allowed with PostgreSQL %s, and left out of copies; the server compresses from version %d on"
+                                "compress: %s is not allowed with PostgreSQL %s and is ignored; server-side compression needs version %d or later"
                                         .formatted(
                                                 option.substring(OPTION.length()),
                                                 version,

@@ -1,5 +1,6 @@
 package io.regent.settings.validation;
 
+import io.regent.postgres.error.ErrorText;
 import io.regent.settings.ExaminedConfiguration;
 import io.regent.settings.Problems;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class DataDirectoryCheck {
                 content(directory, installed).ifPresent(allowed -> problems.notAllowed(SETTING, directory, allowed));
             }
         } catch (IOException e) {
-            problems.notAllowed(SETTING, directory, "a directory that can be read: " + e);
+            problems.notAllowed(SETTING, directory, "a directory that can be read: " + ErrorText.of(e));
         }
     }
 
@@ -53,6 +54,7 @@ final class DataDirectoryCheck {
         String found = Files.readString(version).strip();
         return installed
                 .filter(own -> !own.equals(found))
-                .map(own -> "of version %s, which is installed; it is of version %s".formatted(own, found));
+                .map(own -> "a data directory of the installed PostgreSQL %s, but it is of version %s"
+                        .formatted(own, found));
     }
 }

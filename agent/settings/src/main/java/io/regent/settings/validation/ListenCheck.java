@@ -72,7 +72,7 @@ final class ListenCheck {
                 listen(address, port);
             }
         } catch (UnknownHostException e) {
-            problems.notAllowed(setting, host, "an address of this machine; this name is not known");
+            problems.notAllowed(setting, host, "an address of this host, but the name cannot be resolved");
         } catch (IOException e) {
             String place = new HostPort(host, port).toString();
             problems.notAllowed(setting, place, "an address that can be listened on: " + e.getMessage());

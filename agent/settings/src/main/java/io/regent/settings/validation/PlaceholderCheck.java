@@ -26,7 +26,7 @@ public final class PlaceholderCheck {
             case Collection<?> list -> list.forEach(inner -> look(setting, inner, problems));
             case String text
             when text.contains(FIX_ME) && !problems.isFaulty(setting) ->
-                problems.fault(setting, "%s is still to be replaced".formatted(FIX_ME));
+                problems.fault(setting, "replace the placeholder %s with a value".formatted(FIX_ME));
             case null, default -> {}
         }
     }

@@ -46,7 +46,7 @@ public final class ProgramCheck {
         return InstalledServer.directories(path).anyMatch(directory -> Files.isExecutable(directory.resolve(STARTER)))
                 ? Optional.empty()
                 : path.map(
-                        "%s is not allowed, it must lead to the program setsid, which starts PostgreSQL in a session of its own; install util-linux or busybox"
+                        "%s is not allowed, it must contain the program setsid, which the agent needs to start PostgreSQL; install util-linux or busybox"
                                 ::formatted);
     }
 

@@ -88,7 +88,7 @@ final class StoreCheck {
         HostPort.ofUrl(text.strip(), port)
                 .ifPresentOrElse(
                         address -> connect(key, new HostPort(address.host(), address.port())),
-                        () -> problems.fault(at(key), "is no URL: it must be like http://10.0.0.1:" + port));
+                        () -> problems.fault(at(key), "is not a valid URL, it must be like http://10.0.0.1:" + port));
     }
 
     private void address(String key, String text) {
@@ -101,13 +101,13 @@ final class StoreCheck {
     private void connect(String key, HostPort address) {
         var place = new InetSocketAddress(address.host(), address.port());
         if (place.isUnresolved()) {
-            problems.notAllowed(at(key), address, "a server that can be reached; this name is not known");
+            problems.notAllowed(at(key), address, "a reachable server, but the name cannot be resolved");
             return;
         }
         try (var socket = new Socket()) {
             socket.connect(place, PATIENCE_MILLIS);
         } catch (IOException e) {
-            problems.notAllowed(at(key), address, "a server that can be reached: " + e.getMessage());
+            problems.notAllowed(at(key), address, "a reachable server: " + e.getMessage());
         }
     }
 

@@ -23,7 +23,8 @@ final class StoreDirectoryCheck {
         for (DcsSection.Given directory : examinedConfiguration.settings().dcs().given(Kind.DIRECTORY)) {
             if (!problems.isFaulty(directory.setting())
                     && !canBeWritten(Path.of(directory.value()).toAbsolutePath(), Files::isWritable)) {
-                problems.notAllowed(directory.setting(), directory.value(), "a directory that can be made and written");
+                problems.notAllowed(
+                        directory.setting(), directory.value(), "a directory that this user can create and write to");
             }
         }
     }

@@ -44,7 +44,7 @@ public final class EncodedText {
         String letters = decoded.flip().toString();
         String text = letters.startsWith(String.valueOf(MARK)) ? letters.substring(1) : letters;
         if (text.indexOf('\0') >= 0) {
-            throw new Unreadable("%s has a byte that is zero, as UTF-16 without its mark; save it in UTF-8"
+            throw new Unreadable("%s has a zero byte, as in UTF-16 without a byte-order mark; save it in UTF-8"
                     .formatted(place(text, text.indexOf('\0'))));
         }
         if (failed) {

@@ -8,7 +8,7 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 /** The letters of a document: what its author sees, where the parser has only its rules. */
 final class SourceText {
 
-    static final String NO_TAG = "a text that begins with ! needs quotes";
+    static final String NO_TAG = "a string that begins with ! needs quotes";
 
     /** What a text must not begin with; the quotes may be missing that would make it one. */
     private static final String INDICATORS = "@`%*|>{}[],&!-?";
@@ -28,7 +28,7 @@ final class SourceText {
                 .ifPresent(at -> {
                     String key = letters[at] < ' ' ? " (Ctrl+%c)".formatted(letters[at] + '@') : "";
                     throw new MalformedYaml(position(line(at), at - lineStart(at))
-                            + "the control character U+%04X%s is not allowed, take it out".formatted(letters[at], key));
+                            + "the control character U+%04X%s is not allowed, remove it".formatted(letters[at], key));
                 });
     }
 
@@ -52,7 +52,7 @@ final class SourceText {
                 at++;
             } while (isNameLetter(at(at)));
             if (!endsWord(at(at))) {
-                return Optional.of("a text that begins with & needs quotes");
+                return Optional.of("a string that begins with & needs quotes");
             }
             while (at(at) == ' ') {
                 at++;
@@ -84,12 +84,12 @@ final class SourceText {
                 .orElse(letters.length);
         Optional<String> blank = IntStream.range(from, to)
                 .filter(at -> isStrangeBlank(letters[at]))
-                .mapToObj(at -> "; column %d has a no-break space or its like (U+%04X) in place of an ordinary one"
+                .mapToObj(at -> "; column %d has a no-break space or a similar character (U+%04X) instead of a space"
                         .formatted(at - from + 1, letters[at]))
                 .findFirst();
         return blank.orElseGet(() -> INDICATORS.indexOf(at(mark.getIndex())) < 0
                 ? ""
-                : "; a text that begins with %c needs quotes".formatted(at(mark.getIndex())));
+                : "; a string that begins with %c needs quotes".formatted(at(mark.getIndex())));
     }
 
     static boolean hasStrangeBlankAtItsEnds(String text) {

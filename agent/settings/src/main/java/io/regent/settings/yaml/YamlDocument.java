@@ -18,15 +18,15 @@ public record YamlDocument(
 
     /** Why something is hardly meant as it counts. The words follow the name of the setting. */
     public enum Reason {
-        REPEATED("is given again, the last one counts."),
+        REPEATED("is set more than once; the last value is used."),
         BLANK(
-                "begins or ends with a no-break space or its like, as copied from a web page, which counts as a letter and"
-                        + " indents nothing. Put ordinary blanks there."),
+                "begins or ends with a no-break space or a similar character, perhaps copied from a web page. YAML does not"
+                        + " treat it as indentation. Replace it with ordinary spaces."),
         UNUSED_ANCHOR(
-                "has lost its beginning: a word that begins with & is a name for what follows it. Put it in quotes"
-                        + " to make it text."),
-        COMMENT("ends before the #, where a comment begins. Put it in quotes if that is a part of it."),
-        BASE_60("is text, and to Patroni a number in base 60. Put it in quotes to make it text everywhere.");
+                "loses its first word, because YAML reads a word that begins with & as an anchor. Put the value in quotes"
+                        + " to keep it."),
+        COMMENT("ends before the #, which starts a comment. Put the value in quotes if the # is part of it."),
+        BASE_60("is a string for Regent, but a base-60 number for Patroni. Put it in quotes so that both agree.");
 
         private final String sentence;
 

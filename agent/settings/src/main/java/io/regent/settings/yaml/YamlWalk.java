@@ -98,7 +98,7 @@ final class YamlWalk {
         try {
             return Spelling.value(node.getTag(), letters(node));
         } catch (IllegalArgumentException e) {
-            throw malformed(node, "this is not what its tag says; " + SourceText.NO_TAG);
+            throw malformed(node, "the value does not match its YAML tag; " + SourceText.NO_TAG);
         }
     }
 

@@ -15,7 +15,7 @@ class PrintedSecretTest {
     void a_program_that_hangs_is_ended_with_its_children() {
         var hanging = new PrintedSecret(List.of("sh", "-c", "sleep 4711; echo hunter2"));
 
-        assertThatThrownBy(() -> hanging.read(SOON)).hasMessage("has not ended after 1 s");
+        assertThatThrownBy(() -> hanging.read(SOON)).hasMessage("timed out after 1 s");
         assertThat(ProcessHandle.allProcesses().map(process -> process.info().commandLine()))
                 .noneMatch(
                         line -> line.filter(text -> text.endsWith("sleep 4711")).isPresent());
@@ -23,7 +23,7 @@ class PrintedSecretTest {
 
     @Test
     void a_program_that_never_ends_to_print_is_ended() {
-        assertThatThrownBy(() -> new PrintedSecret(List.of("yes")).read(SOON)).hasMessage("has not ended after 1 s");
+        assertThatThrownBy(() -> new PrintedSecret(List.of("yes")).read(SOON)).hasMessage("timed out after 1 s");
     }
 
     @Test

@@ -64,8 +64,8 @@ class ValidationTest {
         String yaml = validatedHost.yaml().replace("scope: demo", "scope: '%s'".formatted(PlaceholderCheck.FIX_ME));
 
         assertThat(validatedHost.findings(yaml))
-                .containsExactly(
-                        "r.yml:1: error: scope: %s is still to be replaced".formatted(PlaceholderCheck.FIX_ME));
+                .containsExactly("r.yml:1: error: scope: replace the placeholder %s with a value"
+                        .formatted(PlaceholderCheck.FIX_ME));
     }
 
     @Test
@@ -101,7 +101,7 @@ class ValidationTest {
                 "replication:                    | x:                  | postgresql.authentication.replication: is"
                         + " missing",
                 "etcd3:                          | x:                  | DCS section: is missing",
-                "hosts:                          | x:                  | etcd3: must say where the store is",
+                "hosts:                          | x:                  | etcd3: must give the address of the DCS",
             })
     @Spec("CFG-186")
     void what_is_required_is_missed(String given, String instead, String finding) {
@@ -214,7 +214,7 @@ class ValidationTest {
         assertThat(validatedHost.findings(changed("hosts: .*", "host: no-such-host.invalid")))
                 .singleElement()
                 .asString()
-                .contains("this name is not known");
+                .contains("the name cannot be resolved");
     }
 
     @Test
@@ -240,7 +240,7 @@ class ValidationTest {
         assertThat(validatedHost.findings(validatedHost.yaml()))
                 .singleElement()
                 .asString()
-                .contains("data_dir: ", "of version 15, which is installed; it is of version 14");
+                .contains("data_dir: ", "a data directory of the installed PostgreSQL 15, but it is of version 14");
     }
 
     @Test
@@ -275,8 +275,7 @@ class ValidationTest {
     void the_program_that_starts_the_server_is_looked_for_as_well() {
         assertThat(validatedHost.findings(validatedHost.yaml(), Ports.MUST_BE_FREE, Map.of("PATH", "/nowhere:/at/all")))
                 .containsExactly(
-                        "error: PATH: /nowhere:/at/all is not allowed, it must lead to the program setsid, which"
-                                + " starts PostgreSQL in a session of its own; install util-linux or busybox");
+                        "error: PATH: /nowhere:/at/all is not allowed, it must contain the program setsid, which the agent needs to start PostgreSQL; install util-linux or busybox");
     }
 
     @Test
@@ -290,7 +289,8 @@ class ValidationTest {
         assertThat(validatedHost.findings(yaml))
                 .singleElement()
                 .asString()
-                .contains("error: postgresql.basebackup: compress: server-gzip is not allowed with PostgreSQL 14,");
+                .contains(
+                        "error: postgresql.basebackup: compress: server-gzip is not allowed with PostgreSQL 14 and is ignored");
     }
 
     @ParameterizedTest

@@ -33,7 +33,7 @@ class EncodedTextTest {
             delimiter = '|',
             value = {
                 "ISO-8859-1 | line 2, column 6 is not in UTF-8 but most likely in Windows-1252 or Latin-1; save it in UTF-8",
-                "UTF-16LE | line 1, column 2 has a byte that is zero, as UTF-16 without its mark; save it in UTF-8",
+                "UTF-16LE | line 1, column 2 has a zero byte, as in UTF-16 without a byte-order mark; save it in UTF-8",
             })
     void a_letter_that_would_be_lost_is_told_with_its_place(String charset, String problem) {
         byte[] bytes = "a: 1\nb: Gr\u00F6\u00DFe".getBytes(Charset.forName(charset));

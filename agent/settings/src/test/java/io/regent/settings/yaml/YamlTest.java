@@ -135,7 +135,7 @@ class YamlTest {
         assertThatThrownBy(() -> Yaml.read("a: 1\nb: " + text))
                 .isInstanceOf(MalformedYaml.class)
                 .hasMessageStartingWith("line 2, column 4: ")
-                .hasMessageEndingWith("a text that begins with ! needs quotes");
+                .hasMessageEndingWith("a string that begins with ! needs quotes");
     }
 
     @ParameterizedTest
@@ -183,11 +183,11 @@ class YamlTest {
     @Test
     void what_keeps_a_text_from_being_yaml_is_told_with_its_remedy() {
         assertThat(problem("a: 1\32"))
-                .isEqualTo("line 1, column 5: the control character U+001A (Ctrl+Z) is not allowed, take it out");
+                .isEqualTo("line 1, column 5: the control character U+001A (Ctrl+Z) is not allowed, remove it");
         assertThat(problem("a: 1\r\n\r\nb: \0"))
-                .isEqualTo("line 3, column 4: the control character U+0000 (Ctrl+@) is not allowed, take it out");
+                .isEqualTo("line 3, column 4: the control character U+0000 (Ctrl+@) is not allowed, remove it");
         assertThat(problem("a: 1\nb:\u00A02\nc: 3"))
-                .endsWith("; column 3 has a no-break space or its like (U+00A0) in place of an ordinary one");
+                .endsWith("; column 3 has a no-break space or a similar character (U+00A0) instead of a space");
         assertThat(problem("a: @secret")).startsWith("line 1, column 4: ").endsWith("begins with @ needs quotes");
         assertThat(problem("a: *secret")).startsWith("line 1, column 4: ").endsWith("begins with * needs quotes");
     }

@@ -1,0 +1,76 @@
+package io.regent.settings;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Where each setting belongs, learned from the readers of an empty configuration. Loaded only when a key is unknown. */
+public final class SettingPlaces {
+
+    private static final String FIRST_DOCUMENT = "bootstrap.dcs.";
+
+    /** A name in more sections than this, such as {@code password}, does not reveal what was meant. */
+    private static final int MOST_PLACES = 2;
+
+    private static final Set<String> DYNAMIC = dynamic();
+    private static final Set<String> FILE = file();
+
+    private SettingPlaces() {}
+
+    /** The full paths of all settings except those of the DCS sections. */
+    public static Stream<String> all() {
+        return Stream.concat(FILE.stream(), DYNAMIC.stream()).distinct().sorted();
+    }
+
+    /** Where a key belongs that its section does not know; empty when no section does. */
+    static Optional<String> hint(String key) {
+        List<String> places = all().filter(path -> ("." + path).endsWith("." + key))
+                .map(SettingPlaces::describe)
+                .toList();
+        return places.isEmpty() || places.size() > MOST_PLACES
+                ? Optional.empty()
+                : Optional.of("It belongs " + String.join(", or ", places) + ".");
+    }
+
+    private static String describe(String path) {
+        int dot = path.lastIndexOf('.');
+        String section = dot < 0 ? "at the top level" : "under " + path.substring(0, dot);
+        if (!FILE.contains(path)) {
+            return section + " in the dynamic configuration (regentctl edit-config)";
+        }
+        return DYNAMIC.contains(path) ? section : section + " in the member's configuration file";
+    }
+
+    private static Set<String> dynamic() {
+        var paths = new TreeSet<String>();
+        ClusterSettings.firstDocument(new Section("", Map.of(), new Problems()))
+                .known()
+                .forEach(path -> paths.add(path.substring(FIRST_DOCUMENT.length())));
+        PostgresqlSettings.LOCAL_ONLY.forEach(name -> paths.remove("postgresql." + name));
+        ServerSettings.DYNAMIC_ONLY_PARAMETERS.forEach(name -> paths.add("postgresql.parameters." + name));
+        return paths;
+    }
+
+    private static Set<String> file() {
+        var problems = new Problems();
+        AgentSettings.from(new Section(
+                "", Map.of("citus", Map.of("group", 0), "pgbouncer", Map.of(), "backup", Map.of()), problems));
+        var paths = new TreeSet<>(problems.known());
+        AgentSettings.DYNAMIC_ONLY.forEach(paths::remove);
+        paths.remove("postgresql.use_slots");
+        Stream.of(
+                        "nofailover",
+                        "failover_priority",
+                        "noloadbalance",
+                        "clonefrom",
+                        "replicatefrom",
+                        "nosync",
+                        "sync_priority",
+                        "nostream")
+                .forEach(tag -> paths.add("tags." + tag));
+        return paths;
+    }
+}

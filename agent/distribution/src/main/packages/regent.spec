@@ -85,6 +85,10 @@ fi
 
 %preun
 if [ $1 -eq 0 ]; then
+    if systemctl --quiet is-active regent.service 2>/dev/null; then
+        echo "regent: stopping the agent and its PostgreSQL server. If this is the primary, its clients are disconnected and a standby is promoted, if there is one." >&2
+        echo "regent: a paused cluster keeps PostgreSQL running. Data and configuration are kept." >&2
+    fi
     [ ! -x %{helper} ] || %{helper} remove-system-units regent.service regent-witness.service || :
     rm -rf /usr/lib/regent/run.*
 fi
@@ -111,6 +115,10 @@ fi
 
 %preun patroni-compat
 if [ $1 -eq 0 ]; then
+    if systemctl --quiet is-active patroni.service 'patroni@*.service' 2>/dev/null; then
+        echo "regent: stopping the agent and its PostgreSQL server. If this is the primary, its clients are disconnected and a standby is promoted, if there is one." >&2
+        echo "regent: a paused cluster keeps PostgreSQL running. Data and configuration are kept." >&2
+    fi
     systemctl --quiet disable --now patroni.service 2>/dev/null || :
     systemctl --quiet stop 'patroni@*.service' 2>/dev/null || :
 fi

@@ -1,6 +1,6 @@
-# The least that a member needs. Everything else has a default, see docs/configuration.md.
-# Replace every change-me by a password of its own, and uncomment the lines about TLS when the certificates are there.
-# `regentctl -c THIS_FILE doctor --offline` tells what is still unsafe.
+# A minimal member configuration. Everything else has a default, see docs/configuration.md.
+# Replace each change-me with a different password, and uncomment the TLS lines once you have certificates (docs/tls.md).
+# `regentctl -c THIS_FILE doctor --offline` reports what is still unsafe.
 
 scope: demo              # the cluster's name, the same on all its members
 name: node-1             # this member's name, different on each
@@ -15,18 +15,18 @@ etcd3:
 restapi:
   listen: "*:8008"
   connect_address: 10.0.0.11:8008
-  authentication:                   # asked for by requests that change something
+  authentication:                   # required for requests that change something
     username: regent
     password: change-me
   # certfile: /etc/regent/tls/server.crt
   # keyfile: /etc/regent/tls/server.key
 
-# ctl:                              # with TLS: how regentctl and the other members recognise the REST API
+# ctl:                              # with TLS: the CA with which regentctl and other members verify the REST API
 #   cacert: /etc/regent/tls/ca.crt
 
 bootstrap:
   initdb:
-    - data-checksums     # so that a former primary can be rewound
+    - data-checksums     # pg_rewind needs this or wal_log_hints
 
 postgresql:
   listen: "*:5432"

@@ -1,7 +1,7 @@
 global:
   scrape_interval: 15s
 
-rule_files: [prometheus/alerts.yml]   # what wakes somebody up; the dashboard for Grafana is grafana/regent.json
+rule_files: [prometheus/alerts.yml]   # alerting rules; the dashboard for Grafana is grafana/regent.json
 
 scrape_configs:
   - job_name: regent

@@ -1,6 +1,6 @@
 # One node: /etc/regent/regent.yml, which the agent's user must be able to read, and nobody else (mode 0640, group postgres).
-# Replace every change-me by a password of its own, and uncomment the lines about TLS when the certificates are there:
-# `regentctl -c /etc/regent/regent.yml doctor --offline` tells what is still unsafe.
+# Replace each change-me with a different password, and uncomment the TLS lines once you have certificates (docs/tls.md):
+# `regentctl -c /etc/regent/regent.yml doctor --offline` reports what is still unsafe.
 # Any setting may also come from the environment; the environment wins.
 
 scope: demo              # the cluster's name, the same on all its nodes
@@ -17,23 +17,23 @@ etcd3:
 restapi:
   listen: "*:8008"
   connect_address: 10.0.0.11:8008   # as other nodes reach it
-  authentication:                   # asked for by requests that change something
+  authentication:                   # required for requests that change something
     username: regent
     password: change-me
   # certfile: /etc/regent/tls/server.crt
   # keyfile: /etc/regent/tls/server.key
 
-# ctl:                              # with TLS: how regentctl and the other nodes recognise the REST API
+# ctl:                              # with TLS: the CA with which regentctl and other members verify the REST API
 #   cacert: /etc/regent/tls/ca.crt
 
 bootstrap:
   # The first dynamic configuration. Once the cluster exists, change it with `regentctl edit-config`.
   dcs:
-    ttl: 30                           # 5 where all members are Regent's: see short-lease.md
+    ttl: 30                           # 5 gives a faster failover if all members run Regent: docs/failover.md
     loop_wait: 10
     retry_timeout: 10
     maximum_lag_on_failover: 1048576
-    failsafe_mode: true               # without etcd, go on while all nodes agree
+    failsafe_mode: true               # during a DCS outage, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true
       use_slots: true
@@ -67,19 +67,19 @@ postgresql:
       username: rewind
       password: change-me
 
-# Clients behind a PgBouncer wait while the primary is handed over, instead of losing their transactions: docs/poolers.md
+# Pause PgBouncer during a switchover, so that its clients wait instead of failing: docs/client-routing.md
 # pgbouncer:
 #   username: regent                              # one of its admin_users
 #   password: change-me
 #   databases_file: /var/lib/postgresql/primary.ini
 
-# The watchdog resets this machine before its lease can end, should the agent or the machine hang.
+# The watchdog resets this host before its leader lease expires, if the agent or the host hangs.
 watchdog:
-  mode: automatic           # off, automatic (used if it can be), required (nobody leads without it)
+  mode: automatic           # off, automatic (used if available), required (no promotion without it)
   device: /dev/watchdog     # the agent's user must be allowed to write to it
   safety_margin: 5          # seconds before the end of the lease; -1 for half of the ttl
 
-# An address that moves with the leader, for clients that know one only. The service needs a right for it: see the unit.
+# A virtual IP that moves with the leader. It needs capabilities: see regent.service.
 # vip:
 #   address: 10.0.0.100/24
 #   interface: eth0

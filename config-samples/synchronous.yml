@@ -1,7 +1,7 @@
-# A member of a cluster that loses no acknowledged commit: each one is on two members before the client is told.
-# See docs/synchronous-replication.md. Use three members or more, so that one may be away.
-# Replace every change-me by a password of its own, and uncomment the lines about TLS when the certificates are there.
-# `regentctl -c THIS_FILE doctor --offline` tells what is still unsafe.
+# A member of a cluster that loses no acknowledged commit: each one is on two members before it is acknowledged.
+# See docs/synchronous-replication.md. Use three members or more, so that one can be down.
+# Replace each change-me with a different password, and uncomment the TLS lines once you have certificates (docs/tls.md).
+# `regentctl -c THIS_FILE doctor --offline` reports what is still unsafe.
 
 scope: ledger
 name: node-1
@@ -16,13 +16,13 @@ etcd3:
 restapi:
   listen: "*:8008"
   connect_address: 10.0.0.11:8008
-  authentication:                   # asked for by requests that change something
+  authentication:                   # required for requests that change something
     username: regent
     password: change-me
   # certfile: /etc/regent/tls/server.crt
   # keyfile: /etc/regent/tls/server.key
 
-# ctl:                              # with TLS: how regentctl and the other members recognise the REST API
+# ctl:                              # with TLS: the CA with which regentctl and other members verify the REST API
 #   cacert: /etc/regent/tls/ca.crt
 
 bootstrap:
@@ -31,7 +31,7 @@ bootstrap:
     synchronous_mode: quorum         # any one of the standbys; `on` for chosen ones
     synchronous_node_count: 1        # for how many standbys a commit waits
     synchronous_mode_strict: false   # true: commits wait even when no standby is left
-    failsafe_mode: true              # go on without etcd while all members agree
+    failsafe_mode: true              # during a DCS outage, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true
       pg_hba:
@@ -60,7 +60,7 @@ tags:
   nosync: false            # true: commits never wait for this member, for example in another region
 
 log:
-  type: json               # one object a line, for whoever collects logs
+  type: json               # one object per line, for log collectors
   format:
     - asctime: "@timestamp"
     - levelname: level

@@ -1,7 +1,7 @@
 # A node of the first worker group of a Citus cluster. The coordinator's nodes have `group: 0`, those of the next workers `group: 2`, and so on;
 # scope, database, and the superuser's name and password are the same on all of them (docs/citus.md).
-# Replace every change-me by a password of its own, and uncomment the lines about TLS when the certificates are there.
-# `regentctl -c THIS_FILE doctor --offline` tells what is still unsafe.
+# Replace each change-me with a different password, and uncomment the TLS lines once you have certificates (docs/tls.md).
+# `regentctl -c THIS_FILE doctor --offline` reports what is still unsafe.
 
 scope: shop
 namespace: /service
@@ -24,13 +24,13 @@ etcd3:
 restapi:
   listen: "*:8008"
   connect_address: 10.0.1.11:8008
-  authentication:                   # asked for by requests that change something
+  authentication:                   # required for requests that change something
     username: regent
     password: change-me
   # certfile: /etc/regent/tls/server.crt
   # keyfile: /etc/regent/tls/server.key
 
-# ctl:                              # with TLS: how regentctl and the other nodes recognise the REST API
+# ctl:                              # with TLS: the CA with which regentctl and other members verify the REST API
 #   cacert: /etc/regent/tls/ca.crt
 
 bootstrap:
@@ -40,7 +40,7 @@ bootstrap:
     loop_wait: 10
     retry_timeout: 10
     maximum_lag_on_failover: 1048576
-    failsafe_mode: true               # without etcd, go on while all nodes agree
+    failsafe_mode: true               # during a DCS outage, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true
       use_slots: true
@@ -49,7 +49,7 @@ bootstrap:
       pg_hba:
         - local all all peer
         - host all all 127.0.0.1/32 scram-sha-256
-        - host all all 10.0.0.0/16 scram-sha-256   # the superuser of every group comes from there
+        - host all all 10.0.0.0/16 scram-sha-256   # the network from which the other groups connect
         - host replication replicator 127.0.0.1/32 scram-sha-256
         - host replication replicator 10.0.1.0/24 scram-sha-256
 

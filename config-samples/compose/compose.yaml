@@ -1,5 +1,5 @@
-# Three members on one machine, with the store inside the agents: to try a cluster, and to develop against one. See docs/container.md.
-# Put a password of its own into each file of secrets/ first: a role keeps the one that it was made with. Then, after ./package, in this folder:
+# Three members on one machine, with the embedded DCS, for trials and development. See docs/container.md.
+# First put a different password into each file in secrets/: roles get them at bootstrap. Then, after ./package, in this directory:
 #   docker compose up --build --detach          or      podman-compose up --build --detach
 #   docker compose exec node-1 regentctl list
 #   psql "host=127.0.0.1,127.0.0.1,127.0.0.1 port=5441,5442,5443 user=postgres target_session_attrs=read-write"
@@ -10,14 +10,14 @@ x-member: &member
   image: regent
   build: {context: ../.., dockerfile: Containerfile}
   restart: unless-stopped
-  stop_grace_period: 2m               # a primary hands over and writes a checkpoint before it ends
-  shm_size: 256mb                     # PostgreSQL shares memory there; 64mb, the default, are too few for parallel queries
+  stop_grace_period: 2m               # time for a primary's shutdown checkpoint and switchover
+  shm_size: 256mb                     # the default of 64mb is too small for parallel queries
   secrets: [superuser, replication, restapi, store]
-  security_opt: [label=disable]       # SELinux, where there is one, would not let a container read the files of this folder
+  security_opt: [label=disable]       # SELinux would deny access to the files in this directory
   healthcheck:
     test: pg_isready --quiet --host=127.0.0.1
     interval: 10s
-    start_period: 5m                  # a new member copies the data first
+    start_period: 5m                  # a new member is cloned first
 
 x-variables: &variables
   PATRONI_SUPERUSER_PASSWORD_FILE: /run/secrets/superuser

@@ -1,4 +1,4 @@
-# For the three members of compose.yaml, whose variables say what differs between them (name and addresses) and where the passwords are.
+# For the three members of compose.yaml, whose environment sets names, addresses and password files.
 
 scope: demo
 name: node-1
@@ -15,7 +15,7 @@ restapi:
 bootstrap:
   # Read by the member that creates the cluster; later changes go through `regentctl edit-config`.
   dcs:
-    failsafe_mode: true               # go on while all members agree, even when the store has no majority
+    failsafe_mode: true               # without a DCS quorum, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true
       pg_hba:

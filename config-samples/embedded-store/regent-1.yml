@@ -1,40 +1,40 @@
-# Node 1 of a cluster that needs no etcd: the agents keep its keys among themselves. See docs/dcs.md.
-# The nodes differ in name and addresses only. Three of them outlive the loss of one; with two PostgreSQL servers, a witness
-# on a third host is the third (witness.yml).
-# Replace every change-me by a password of its own, and uncomment the lines about TLS when the certificates are there.
-# `regentctl -c THIS_FILE doctor --offline` tells what is still unsafe.
+# Node 1 of a cluster with the embedded DCS (Raft), which needs no etcd. See docs/embedded-dcs.md.
+# The nodes differ in name and addresses only. Three voters survive the loss of one; with two PostgreSQL servers, a witness
+# on a third host is the third voter (witness.yml).
+# Replace each change-me with a different password, and uncomment the TLS lines once you have certificates (docs/tls.md).
+# `regentctl -c THIS_FILE doctor --offline` reports what is still unsafe.
 
 scope: demo
 name: node-1
 
 raft:
-  self_addr: 10.0.0.11:2222         # where the others reach this one
-  partner_addrs:                    # all members, this one too: the same list everywhere
+  self_addr: 10.0.0.11:2222         # this voter's address
+  partner_addrs:                    # all voters, including this one; the same list everywhere
     - 10.0.0.11:2222
     - 10.0.0.12:2222
     - 10.0.0.13:2222
-  data_dir: /var/lib/regent/raft    # on a disk that syncs fast; not inside the data directory of PostgreSQL
+  data_dir: /var/lib/regent/raft    # on a disk with fast fsync; not inside the data directory of PostgreSQL
   password: change-me               # the same everywhere
-  # cacert: /etc/regent/tls/ca.crt  # with TLS, which takes the place of the password
+  # cacert: /etc/regent/tls/ca.crt  # with TLS, which replaces the password
   # cert: /etc/regent/tls/server.crt
   # key: /etc/regent/tls/server.key
 
 restapi:
   listen: "*:8008"
   connect_address: 10.0.0.11:8008
-  authentication:                   # asked for by requests that change something
+  authentication:                   # required for requests that change something
     username: regent
     password: change-me
   # certfile: /etc/regent/tls/server.crt
   # keyfile: /etc/regent/tls/server.key
 
-# ctl:                              # with TLS: how regentctl and the other nodes recognise the REST API
+# ctl:                              # with TLS: the CA with which regentctl and other members verify the REST API
 #   cacert: /etc/regent/tls/ca.crt
 
 bootstrap:
   # Read by the node that creates the cluster; later changes go through `regentctl edit-config`.
   dcs:
-    failsafe_mode: true             # go on while all nodes agree, even when the store has no majority
+    failsafe_mode: true             # without a DCS quorum, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true
       pg_hba:

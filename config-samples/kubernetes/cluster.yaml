@@ -1,4 +1,4 @@
-# Three members in Kubernetes, with the image that Containerfile makes: docs/container.md. Put its name below, and a password of its own in place
+# Three members in Kubernetes, with the image that Containerfile makes: docs/container.md. Set the image name below, and a different password in place
 # of every change-me. Then:
 #   kubectl create configmap demo-file --from-file=regent.yml
 #   kubectl apply -f cluster.yaml
@@ -7,7 +7,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: {name: regent}
 ---
-# What an agent needs, and no more.
+# The minimal permissions of an agent.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: regent}
@@ -16,13 +16,13 @@ rules:
     resources: [endpoints]            # configmaps, without use_endpoints
     verbs: [create, delete, get, list, patch, watch] # delete is for regentctl remove
   - apiGroups: [""]
-    resources: [endpoints/restricted] # OpenShift asks for it
+    resources: [endpoints/restricted] # required on OpenShift
     verbs: [create, patch]
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch, watch]
   - apiGroups: [""]
-    resources: [services]             # one without an address keeps the Endpoints of the configuration
+    resources: [services]             # a headless Service keeps the config Endpoints from being deleted
     verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -36,14 +36,14 @@ kind: Secret
 metadata: {name: demo}
 stringData: {superuser: change-me, replication: change-me, restapi: change-me}
 ---
-# For those who write. It has no selector: the leader puts its own address into the Endpoints of this name.
+# The read-write Service. It has no selector: the leader puts its own address into the Endpoints of this name.
 apiVersion: v1
 kind: Service
 metadata: {name: demo, labels: {application: regent, cluster-name: demo}}
 spec:
   ports: [{name: postgresql, port: 5432}]
 ---
-# For those who only read.
+# The read-only Service.
 apiVersion: v1
 kind: Service
 metadata: {name: demo-replica}
@@ -78,7 +78,7 @@ spec:
         runAsUser: 999                  # postgres in the official images; leave user and groups out on OpenShift, which has its own
         runAsGroup: 999
         fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch # or each new pod opens the data to the group, and PostgreSQL refuses them
+        fsGroupChangePolicy: OnRootMismatch # otherwise data_dir becomes group-writable, and PostgreSQL does not start
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -104,7 +104,7 @@ spec:
               value: $(PATRONI_KUBERNETES_POD_IP):5432
             # Read again when the Secret changes. A new password: add it to the Secret as superuser-next, run in a pod
             #   regentctl rotate-password superuser
-            # and then make it superuser, and take superuser-next away.
+            # and then rename superuser-next to superuser.
             - {name: PATRONI_SUPERUSER_PASSWORD_FILE, value: /run/secrets/regent/superuser}
             - {name: PATRONI_SUPERUSER_NEXT_PASSWORD_FILE, value: /run/secrets/regent/superuser-next}
             - {name: PATRONI_REPLICATION_PASSWORD_FILE, value: /run/secrets/regent/replication}

@@ -1,11 +1,11 @@
 # For the pods of cluster.yaml, which mounts this file into each of them. Their variables say what differs from one pod to the next
-# (name and addresses) and what is secret (passwords); they win over what stands here.
+# (name and addresses) and what is secret (passwords); they override this file.
 
 scope: demo
 name: demo-0
 
 kubernetes:
-  use_endpoints: true                 # the lease and the address of the service change in one go; off where Endpoints are forbidden
+  use_endpoints: true                 # leader lease and Service address change atomically; off where Endpoints are forbidden
   pod_ip: 10.0.0.11
   labels:
     application: regent
@@ -26,7 +26,7 @@ bootstrap:
     loop_wait: 10
     retry_timeout: 10
     maximum_lag_on_failover: 1048576
-    failsafe_mode: true               # without the API server, go on while all members agree
+    failsafe_mode: true               # during an API server outage, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true
       use_slots: true

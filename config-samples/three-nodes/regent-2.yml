@@ -1,6 +1,6 @@
 # Node 2 of three. The nodes differ in name and addresses only.
-# Replace every change-me by a password of its own, and uncomment the lines about TLS when the certificates are there.
-# `regentctl -c THIS_FILE doctor --offline` tells what is still unsafe.
+# Replace each change-me with a different password, and uncomment the TLS lines once you have certificates (docs/tls.md).
+# `regentctl -c THIS_FILE doctor --offline` reports what is still unsafe.
 
 scope: demo
 namespace: /service
@@ -19,13 +19,13 @@ etcd3:
 restapi:
   listen: "*:8008"
   connect_address: 10.0.0.12:8008
-  authentication:                   # asked for by requests that change something
+  authentication:                   # required for requests that change something
     username: regent
     password: change-me
   # certfile: /etc/regent/tls/server.crt
   # keyfile: /etc/regent/tls/server.key
 
-# ctl:                              # with TLS: how regentctl and the other nodes recognise the REST API
+# ctl:                              # with TLS: the CA with which regentctl and other members verify the REST API
 #   cacert: /etc/regent/tls/ca.crt
 
 bootstrap:
@@ -35,7 +35,7 @@ bootstrap:
     loop_wait: 10
     retry_timeout: 10
     maximum_lag_on_failover: 1048576
-    failsafe_mode: true               # without etcd, go on while all nodes agree
+    failsafe_mode: true               # during a DCS outage, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true
       use_slots: true

@@ -10,9 +10,7 @@ import java.util.List;
 
 /** Where the cluster of the demonstration is recorded. */
 enum DemoStore {
-    EMBEDDED(
-            "and nothing else",
-            "They record the cluster among themselves, in the store that every agent carries inside it.") {
+    EMBEDDED("and nothing else", "They use the embedded DCS (Raft).") {
         @Override
         ProcessCluster prepare(Workspace workspace) {
             var store = new AgentsStore(workspace, MEMBERS.size());
@@ -24,7 +22,7 @@ enum DemoStore {
             return ctl + " raft status";
         }
     },
-    ETCD("one etcd", "They record the cluster in etcd.") {
+    ETCD("one etcd", "They use etcd as the DCS.") {
         @Override
         ProcessCluster prepare(Workspace workspace) {
             return ProcessCluster.prepare(workspace, SettingsOfCluster.QUICK, MEMBERS);

@@ -104,7 +104,7 @@ final class Story {
 
     private void bringItBack(Node former) throws IOException, SQLException {
         screen.step("The old primary comes back");
-        screen.say("Its history has parted from the new primary's. Its agent undoes that with pg_rewind and follows.");
+        screen.say("Its WAL has diverged from the new primary's. Its agent undoes that with pg_rewind and follows.");
         long before = Files.size(former.log());
         former.startAgent();
         settledTable();
@@ -114,10 +114,7 @@ final class Story {
                 .filter(line -> line.contains("pg_rewind") && !line.endsWith("in progress"))
                 .toList();
         rewind.stream().limit(3).forEach(line -> screen.say("log of " + former + ": " + line));
-        require(
-                !rewind.isEmpty(),
-                "pg_rewind took back what the others never had",
-                "the log does not mention pg_rewind");
+        require(!rewind.isEmpty(), "pg_rewind removed the unreplicated changes", "the log does not mention pg_rewind");
         require(
                 Sql.query(former, "SELECT to_regclass('never_sent')::text").getFirst() == null,
                 former + " streams again, and what it alone had written is gone",

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: the oracles are not blind (docs/simulation.md, "Mutants"). Method: agents that are broken in one way each; one seed
+ * Goal: the oracles are not blind (docs/contributors/simulation.md, "Mutants"). Method: agents that are broken in one way each; one seed
  * in which the right oracle complains is enough. The same history must be sound when
  * nothing is broken. {@code mutants.seeds} remembers where each was caught last, and {@code -Dgolden=rewrite} brings it up to date: a
  * wrong seed there costs nothing but the time to find another.

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: no order of faults breaks a cluster (docs/simulation.md). Method: many seeds; a failing one is
+ * Goal: no order of faults breaks a cluster (docs/contributors/simulation.md). Method: many seeds; a failing one is
  * printed with the few faults that it takes and with what happened then.
  */
 class SimulationTest {

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Whether anything on a node is there to keep its server from writing without the lease. This is the one place that says when
- * the oracle of the one writer looks away (docs/simulation.md, "What the oracles do not ask"):
+ * the oracle of the one writer looks away (docs/contributors/simulation.md, "What the oracles do not ask"):
  *
  * <ul>
  *   <li>an agent that died had begun a promotion or a start as primary, which the server goes on with by itself, and the next

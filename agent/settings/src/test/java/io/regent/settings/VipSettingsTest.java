@@ -87,7 +87,7 @@ class VipSettingsTest {
                         .formatted(listen))
                 .warnings();
 
-        assertThat(warnings.stream().noneMatch(warning -> warning.contains("10.0.0.100 of the virtual IP")))
+        assertThat(warnings.stream().noneMatch(warning -> warning.contains("the virtual IP 10.0.0.100")))
                 .as(warnings.toString())
                 .isEqualTo(listens);
     }

@@ -40,7 +40,7 @@ public final class RecordedCluster implements AutoCloseable {
 
     /** How stores say that they have understood who asks, and do not answer that one. */
     private static final Pattern DENIED = Pattern.compile(
-            "(?i)permission denied|authentication failed|insufficient credentials|acl not found|\\b40[13]\\b");
+            "(?i)(?<!unreachable \\()permission denied|authentication failed|insufficient credentials|acl not found|\\b40[13]\\b");
 
     private static final Pattern USER_IN_URL = Pattern.compile("//([^:@/]+)(:[^@/]*)?@");
 
@@ -126,8 +126,12 @@ public final class RecordedCluster implements AutoCloseable {
         }
     }
 
-    /** Why the store shows nothing: it is silent, or does not let us in, as when the name is not the one that a user may read. */
+    /** Why the DCS cannot be read: it is unreachable, rejects a shared secret, or denies this user the cluster's keys. */
     String complaint(String cause) {
+        if (Set.of("raft", "zookeeper", "exhibitor").contains(backend.section())
+                && cause.contains("authentication failed")) {
+            return "The DCS (%s) rejects the credentials: %s".formatted(backend.section(), cause);
+        }
         return isDenial(cause)
                 ? "%s denies %s read access to %s: %s. Check the cluster name, and the credentials in the %s section"
                         .formatted(backend.section(), user(), place(), cause, backend.section())

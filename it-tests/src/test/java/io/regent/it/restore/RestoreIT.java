@@ -78,7 +78,8 @@ class RestoreIT {
                 .contains("Transaction 999999 has no commit record in the WAL");
         assertThat(restored.restore().orFail())
                 .contains("to backup:" + backup, "awaits confirmation on " + restoring.name());
-        assertThat(restored.ctl("list", cluster.scope()).orFail()).contains("waits on " + restoring.name());
+        assertThat(restored.ctl("list", cluster.scope()).orFail())
+                .contains("awaits confirmation on " + restoring.name());
         restored.restore("--abort").orFail();
         assertThat(RestoredCluster.beside(restoring)).isEmpty();
     }

@@ -474,7 +474,7 @@ public final class LocalPostgres implements Postgres {
         }
         if (role instanceof StartAs.Primary && isLastSegmentClosed()) {
             return new Outcome.Failed(
-                    "the last WAL segment is already archived, so PostgreSQL must start as a standby and be promoted");
+                    "the last WAL segment was closed for archiving, so PostgreSQL must start as a standby and be promoted");
         }
         RoleConfiguration.Start start = roleConfiguration.forStart(settings, role);
         start.warnings().forEach(LOG::warn);

@@ -176,7 +176,7 @@ public enum Rule {
             "the timelines diverged and pg_rewind did not help, the member must be reinitialized (regentctl reinit)"),
     START_DIVERGED(
             "D-106",
-            "the timelines diverged, and neither pg_rewind nor automatic reinitialization is enabled. Set use_pg_rewind, or run regentctl reinit"),
+            "the timelines diverged, and neither pg_rewind nor automatic reinitialization is possible. Check use_pg_rewind, or run regentctl reinit"),
     START_UNCOMPARED(
             "LES-023", "starting as a secondary without an upstream, until my WAL can be compared with the leader's"),
     WAIT_TO_COMPARE("D-088", "not starting PostgreSQL until my WAL can be compared with the leader's"),

@@ -380,7 +380,9 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
                 .formatted(
                         target(),
                         by(),
-                        isAt(Step.WAITING) ? "waits" : verb + stepWord().replace('-', ' '),
+                        isAt(Step.WAITING)
+                                ? "awaits confirmation"
+                                : verb + stepWord().replace('-', ' '),
                         member(),
                         keepsWritersOut() ? ": clients cannot write" : ""));
     }

@@ -57,7 +57,9 @@ final class HostNames {
         Thread.ofVirtual().name("restapi-resolver").start(() -> {
             Set<InetAddress> addresses = resolver.addresses(name);
             if (addresses.isEmpty()) {
-                LOG.warn("Cannot resolve the host name {} for the REST API allowlist", name);
+                LOG.warn(
+                        "Cannot resolve the host name {} for the REST API allowlist; only its previously resolved addresses, if any, are allowed",
+                        name);
             }
             var newest = new Found(addresses, Deadline.after(clock.nanos(), FRESH));
             found.merge(

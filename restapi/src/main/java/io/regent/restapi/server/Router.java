@@ -83,7 +83,11 @@ final class Router implements HttpHandler, AutoCloseable {
                 LOG.debug("The connection was closed before the response", e);
                 return;
             }
-            LOG.warn("{} {} failed", exchange.getRequestMethod(), exchange.getRequestPath(), e);
+            LOG.warn(
+                    "{} {} failed with an internal error in the REST API",
+                    exchange.getRequestMethod(),
+                    exchange.getRequestPath(),
+                    e);
             if (exchange.isResponseStarted()) {
                 exchange.getConnection().close();
             } else {

@@ -57,7 +57,10 @@ final class RunningDevice {
             if (plan.mode() == Mode.REQUIRED) {
                 return Optional.of(longer);
             }
-            LOG.warn("Watchdog {} may reset this host too late to prevent split brain: {}", plan.device(), longer);
+            LOG.warn(
+                    "Watchdog {} may reset this host too late to prevent split brain: {}. Raise ttl or use another watchdog device",
+                    plan.device(),
+                    longer);
         }
         adopted = Optional.of(plan);
         return Optional.empty();

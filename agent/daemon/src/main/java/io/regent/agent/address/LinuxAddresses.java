@@ -216,7 +216,8 @@ public final class LinuxAddresses implements HostAddresses {
             socket.send(new DatagramPacket(new byte[0], 0, InetAddress.getByAddress(NOBODY), DISCARD_PORT));
         } catch (IOException e) {
             LOG.warn(
-                    "Cannot announce virtual IP {} (gratuitous ARP or neighbor advertisement): {}",
+                    "Cannot announce virtual IP {} (gratuitous ARP or neighbor advertisement): {}."
+                            + " Clients may need several seconds to reach this host",
                     address,
                     e.getMessage());
         }

@@ -97,7 +97,7 @@ public final class ReaderAddress implements AutoCloseable {
                 store.deadline(timing.get().retryTimeout());
                 turn();
             } catch (RuntimeException e) {
-                LOG.error("Internal error while updating the virtual IP for readers", e);
+                LOG.error("Internal error while updating the virtual IP for readers; retrying", e);
             }
             if (!closed) {
                 alarm.sleepUntil(next);

@@ -45,7 +45,9 @@ final class ArchiveWatch {
             case End.Done<Archiving>(Archiving found) -> {
                 boolean wasStuck = known.flatMap(Archiving::stuckSince).isPresent();
                 if (found.stuckSince().isPresent() && !wasStuck) {
-                    LOG.warn("WAL archiving fails: {}", found.words().orElse(""));
+                    LOG.warn(
+                            "WAL archiving fails: {}. WAL accumulates in pg_wal until archiving works; see the server log for the cause",
+                            found.words().orElse(""));
                 } else if (found.stuckSince().isEmpty() && wasStuck) {
                     LOG.info("WAL archiving has resumed");
                 }

@@ -78,7 +78,7 @@ final class BackupRuns {
                 taken = Optional.of(new Taken(now, begun));
             }
             case End.Failed<WalPosition>(String words) -> {
-                LOG.error("Base backup failed: {}", words);
+                LOG.error("Base backup failed: {}. The backup is retried later, possibly on another member", words);
                 failure = Optional.of(new Failure(now, ToolWords.of(words)));
             }
             case End.Cancelled<WalPosition> _ ->

@@ -62,7 +62,7 @@ final class CallbackQueue {
                 return new Script(command, programs.start(command));
             } catch (IOException e) {
                 LOG.error(
-                        "Cannot run callback {}: {}{}",
+                        "Cannot run callback {}: {}{}. The agent continues without it; check postgresql.callbacks",
                         String.join(" ", command),
                         e.getMessage(),
                         LineEnds.complaint(command));
@@ -79,7 +79,7 @@ final class CallbackQueue {
             int code = script.await();
             if (code != 0) {
                 LOG.warn(
-                        "Callback {} failed with exit code {}{}",
+                        "Callback {} failed with exit code {}{}. The agent continues and does not retry it",
                         String.join(" ", command),
                         code,
                         LineEnds.complaint(command));

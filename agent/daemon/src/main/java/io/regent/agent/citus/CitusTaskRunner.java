@@ -17,7 +17,9 @@ final class CitusTaskRunner {
                 try {
                     work.run();
                 } catch (RuntimeException e) {
-                    LOG.error("Internal error while updating the Citus metadata (pg_dist_node)", e);
+                    LOG.error(
+                            "Internal error while updating the Citus metadata (pg_dist_node); retrying in a later HA cycle",
+                            e);
                 } finally {
                     busy.set(false);
                 }

@@ -127,7 +127,8 @@ final class Coordinator implements Citus {
         try {
             if (!lock.tryLock(event.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn(
-                        "Cannot pause queries to Citus group {}: another update of pg_dist_node is in progress",
+                        "Cannot pause queries to Citus group {}: another update of pg_dist_node is in progress."
+                                + " Queries to the group may fail while its primary changes",
                         event.group());
                 return;
             }
@@ -147,7 +148,10 @@ final class Coordinator implements Citus {
     private boolean hasItsTurn(int group, Deadline patience) throws InterruptedException {
         while (hold.filter(now -> now.group() != group).isPresent() && !letsGoOverdue()) {
             if (patience.passedAt(clock.nanos())) {
-                LOG.warn("Cannot pause queries to Citus group {}: queries to another group are still paused", group);
+                LOG.warn(
+                        "Cannot pause queries to Citus group {}: queries to another group are still paused."
+                                + " Queries to this group may fail while its primary changes",
+                        group);
                 return false;
             }
             Deadline end = hold.orElseThrow().until();
@@ -204,7 +208,7 @@ final class Coordinator implements Citus {
         Optional<Hold> overdue = hold.filter(now -> now.until().passedAt(clock.nanos()));
         overdue.ifPresent(now -> {
             LOG.warn(
-                    "Timed out waiting for a new primary of Citus group {}; resuming queries to the group",
+                    "Timed out waiting for a new primary of Citus group {}; resuming queries to the group. They may fail until it has a primary",
                     now.group());
             letGo();
         });

@@ -76,7 +76,9 @@ final class NodeTableSync {
 
     private boolean succeeds(Outcome outcome) {
         if (outcome instanceof Outcome.Failed(String reason) && !reason.equals(told)) {
-            LOG.warn("Cannot update the Citus metadata (pg_dist_node): {}", reason);
+            LOG.warn(
+                    "Cannot update the Citus metadata (pg_dist_node): {}. Distributed queries may fail until a later update succeeds",
+                    reason);
             told = reason;
         }
         return outcome instanceof Outcome.Done;

@@ -104,7 +104,7 @@ final class Worker implements Citus {
         try {
             telling.run();
         } catch (RuntimeException e) {
-            LOG.error("Internal error while notifying the Citus coordinator", e);
+            LOG.error("Internal error while notifying the Citus coordinator; continuing without the notification", e);
         }
     }
 
@@ -114,7 +114,8 @@ final class Worker implements Citus {
                 ? cluster.leaderMember().flatMap(Member::apiUrl)
                 : Optional.empty();
         if (url.isEmpty()) {
-            LOG.warn("Cannot pause queries to this group: the Citus coordinator has no known leader");
+            LOG.warn("Cannot notify the Citus coordinator: it has no known leader."
+                    + " The shutdown or promotion of this worker continues, so distributed queries may fail");
         }
         return url;
     }
@@ -139,7 +140,11 @@ final class Worker implements Citus {
     private static boolean told(RestAnswer answer, String what) {
         boolean taken = answer instanceof RestAnswer.Replied(int status, String _, var _) && status == OK;
         if (!taken) {
-            LOG.warn("Request to the Citus coordinator failed ({}): {}", what, describe(answer));
+            LOG.warn(
+                    "Request to the Citus coordinator failed ({}): {}."
+                            + " The shutdown or promotion of this worker continues, so distributed queries may fail",
+                    what,
+                    describe(answer));
         }
         return taken;
     }

@@ -39,7 +39,10 @@ public final class DynamicConfigFile {
             saved = found.orElse(null);
             return found;
         } catch (IOException e) {
-            LOG.warn("Cannot read {}: {}", file, ErrorText.of(e));
+            LOG.warn(
+                    "Cannot read {}: {}. Continuing without this local copy of the dynamic configuration",
+                    file,
+                    ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -60,7 +63,10 @@ public final class DynamicConfigFile {
             file.replace(Wire.config(document));
             saved = document;
         } catch (IOException e) {
-            LOG.warn("Cannot write {}: {}", file, ErrorText.of(e));
+            LOG.warn(
+                    "Cannot write {}: {}. This local copy of the dynamic configuration is out of date; the DCS is not affected",
+                    file,
+                    ErrorText.of(e));
         }
     }
 

@@ -287,7 +287,9 @@ public final class LiveSettings {
     }
 
     private static void tellRefusal(String reason) {
-        LOG.error("Configuration reload failed, keeping the previous configuration: {}", reason);
+        LOG.error(
+                "Configuration reload failed, keeping the previous configuration: {}. Fix the file and reload again",
+                reason);
     }
 
     /** Puts these settings in force, unless they have faults. */

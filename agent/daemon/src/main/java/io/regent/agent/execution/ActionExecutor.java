@@ -279,7 +279,10 @@ public final class ActionExecutor implements Performer {
     private void abandonBootstrap(View view) {
         Outcome cleared = server.abandonBootstrap();
         if (!(cleared instanceof Outcome.Done)) {
-            LOG.error("Cannot move the data directory aside after the failed bootstrap: {}", OutcomeText.of(cleared));
+            LOG.error(
+                    "Cannot move the data directory aside after the failed bootstrap: {}. The agent exits."
+                            + " Before starting it again, make sure that PostgreSQL is stopped and move the directory aside",
+                    OutcomeText.of(cleared));
             return;
         }
         leadership.release();

@@ -296,7 +296,7 @@ public final class BackgroundSlot implements AutoCloseable {
             } catch (InterruptedException e) {
                 return new Outcome.Cancelled();
             } catch (ExecutionException | RuntimeException | Error e) {
-                LOG.error("{} failed", task.words(), e);
+                LOG.error("{} failed with an internal error", task.words(), e);
                 return new Outcome.Failed(ErrorText.of(e));
             }
         }
@@ -306,7 +306,9 @@ public final class BackgroundSlot implements AutoCloseable {
             for (Worker worker : before) {
                 if (!clock.limited(worker.end.copy(), limit.leftAt(clock.nanos()), false)
                         .get()) {
-                    LOG.warn("{} begins although the previous background task has not stopped", task.words());
+                    LOG.warn(
+                            "{} begins although the previous background task has not stopped. Check this host for hung processes or storage",
+                            task.words());
                 }
             }
         }

@@ -72,7 +72,10 @@ public final class BootstrapGuard {
     /** Without a section {@code backup} the tool is only inferred from other commands, and its failure must not stop a file written for Patroni. */
     private Optional<InitializeClaim> unreadable(String error) {
         if (!error.equals(lastError)) {
-            LOG.warn("Cannot check whether this cluster has base backups: {}", error);
+            LOG.warn(
+                    "Cannot check whether this cluster has base backups: {}."
+                            + " If the configuration file has a backup section, the bootstrap waits until the check succeeds",
+                    error);
         }
         lastError = error;
         boolean wereFound = objection.equals(Optional.of(InitializeClaim.BACKUPS_EXIST));

@@ -112,7 +112,8 @@ final class CommitWaitTimeout {
         int ended = overdue.isEmpty() ? 0 : queue.end(overdue);
         if (ended > 0) {
             LOG.warn(
-                    "Terminated {} whose commit had waited {} s for synchronous standbys (regent.commit_wait_timeout)",
+                    "Terminated {} whose commit had waited {} s for synchronous standbys (regent.commit_wait_timeout)."
+                            + " Such a transaction is committed locally, but a failover may lose it. Check the standbys: regentctl list",
                     ended == 1 ? "1 session" : ended + " sessions",
                     limit.toSeconds());
         }

@@ -90,7 +90,7 @@ final class EndOfTurnWrites {
                 .orElseGet(() -> new WriteAnswer.Done(view.cluster().revision()));
         WriteAnswer last = status instanceof WriteAnswer.Unreachable ? status : announced(view, Wire.member(record));
         if (last instanceof WriteAnswer.Unreachable(String cause)) {
-            LOG.warn("Cannot update the member key in the DCS: {}", cause);
+            LOG.warn("Cannot update the member key in the DCS: {}. Retrying in the next HA cycle", cause);
         }
         return last;
     }
@@ -162,7 +162,10 @@ final class EndOfTurnWrites {
             return true;
         });
         if (!saving.within(limit, false)) {
-            LOG.warn("The dynamic configuration was not saved in the data directory within {} s", limit.toSeconds());
+            LOG.warn(
+                    "The dynamic configuration was not saved in the data directory within {} s."
+                            + " The agent stops anyway, so patroni.dynamic.json may be out of date. Check the disk",
+                    limit.toSeconds());
         }
     }
 
@@ -202,14 +205,14 @@ final class EndOfTurnWrites {
     private void keepSlots(SlotPlan wanted) {
         slot.chore("slots", () -> {
             if (postgres.slots().keep(wanted, foreign()) instanceof Outcome.Failed(String reason)) {
-                LOG.warn("Cannot update the replication slots: {}", reason);
+                LOG.warn("Cannot update the replication slots: {}. Retrying in the next HA cycle", reason);
             }
         });
     }
 
     private void resumeReplay() {
         if (postgres.resumeReplay() instanceof Outcome.Failed(String reason)) {
-            LOG.warn("Cannot resume WAL replay: {}", reason);
+            LOG.warn("Cannot resume WAL replay: {}. Retrying in the next HA cycle", reason);
         }
     }
 

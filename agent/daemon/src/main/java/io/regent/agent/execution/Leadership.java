@@ -100,7 +100,10 @@ public final class Leadership {
     WatchdogState armWatchdog(View view) {
         WatchdogState state = watchdog.arm(view);
         if (state instanceof WatchdogState.Unusable(String reason)) {
-            LOG.warn("Continuing without a watchdog: {}", reason);
+            LOG.warn(
+                    "Continuing without a watchdog: {}. A hung agent will not reset this host."
+                            + " Fix watchdog.device, or set watchdog.mode to off if no watchdog is wanted",
+                    reason);
         }
         return state;
     }
@@ -251,7 +254,8 @@ public final class Leadership {
         if (address.lower()) {
             lease.release();
         } else {
-            LOG.error("Not releasing the leader lease: the virtual IP could not be removed from this host");
+            LOG.error("Not releasing the leader lease: the virtual IP could not be removed from this host."
+                    + " Another member can be promoted only after the lease has expired");
         }
         disarm();
         watchdog.serverIsDown();

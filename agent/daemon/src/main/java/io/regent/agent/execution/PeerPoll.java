@@ -143,7 +143,10 @@ public final class PeerPoll {
 
     /** Logs the member, so that the agent log shows whose LSN a leader race could not compare. */
     private static PeerAnswer unreached(MemberName name, String cause) {
-        LOG.warn("Request to the REST API of {} failed: {}", name, cause);
+        LOG.warn(
+                "Request to the REST API of {} failed: {}. This HA cycle treats that member as unreachable",
+                name,
+                cause);
         return new PeerAnswer.Unreached(cause);
     }
 

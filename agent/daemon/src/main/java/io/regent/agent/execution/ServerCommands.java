@@ -230,8 +230,9 @@ final class ServerCommands {
                 return complete ? new Outcome.Failed(String.join("; ", copies.refusals())) : rest;
             }
             copies.refusals()
-                    .forEach(
-                            refusal -> LOG.warn("Cannot copy a logical replication slot from the leader: {}", refusal));
+                    .forEach(refusal -> LOG.warn(
+                            "Cannot copy a logical replication slot from the leader: {}. Continuing with the other slots",
+                            refusal));
             usableSlots.forget(copies.states().keySet());
             return after(
                     beforeStopProgram.patiently(), () -> after(postgres.installSlots(copies, follows), () -> rest));

@@ -72,7 +72,9 @@ public final class ServerReload {
         } else {
             asked = asked || wasAsked;
             adopted = adopted || wasAdopted;
-            LOG.error("Cannot reload PostgreSQL: {}", OutcomeText.of(outcome));
+            LOG.error(
+                    "Cannot reload PostgreSQL: {}. Changed settings may not be in effect until a retry succeeds",
+                    OutcomeText.of(outcome));
         }
         return outcome;
     }

@@ -111,7 +111,9 @@ final class ServerStop {
             if (!(taken instanceof Outcome.Failed(String reason))) {
                 return taken;
             }
-            LOG.error("Cannot archive the last WAL: {}", reason);
+            LOG.error(
+                    "Cannot archive the last WAL: {}. Retrying while PostgreSQL stays stopped; check archive_command",
+                    reason);
             clock.park(BETWEEN_ARCHIVINGS);
             if (Thread.interrupted() || reload.run() instanceof Outcome.Cancelled) {
                 return new Outcome.Cancelled();
@@ -260,7 +262,8 @@ final class ServerStop {
                 return new Outcome.Cancelled();
             }
             if (limit.passedAt(clock.nanos())) {
-                return new Outcome.Failed("PostgreSQL processes are still running after SIGKILL");
+                return new Outcome.Failed(
+                        "PostgreSQL processes are still running after SIGKILL. Check this host for hung storage");
             }
             process.signal(Signal.KILL);
             clock.park(POLL_INTERVAL);

@@ -27,7 +27,11 @@ final class StoreAlarm {
     private void lookAtLease(View view) {
         if (view.dcs() instanceof DcsView.Seen && view.lease() instanceof Lease.Unanswered(String cause)) {
             if (!leaseUnconfirmed) {
-                LOG.warn("The DCS serves reads, but has not confirmed the leader lease: {}", cause);
+                LOG.warn(
+                        "The DCS serves reads, but has not confirmed the leader lease: {}."
+                                + " Retrying; a primary that cannot renew its lease is demoted, unless failsafe mode or pause applies."
+                                + " Check the quorum and free space of the DCS",
+                        cause);
             }
             leaseUnconfirmed = true;
         } else {
@@ -39,7 +43,9 @@ final class StoreAlarm {
         switch (view.dcs()) {
             case DcsView.Silent(String cause, Cluster _)
             when silentSince.isEmpty() -> {
-                LOG.warn("The DCS is unreachable: {}", cause);
+                LOG.warn(
+                        "The DCS is unreachable: {}. Retrying; a primary that cannot renew its lease is demoted, unless failsafe mode or pause applies",
+                        cause);
                 silentSince = OptionalLong.of(view.now());
             }
             case DcsView.Silent _ -> {}

@@ -65,7 +65,11 @@ final class SyncSteps {
         Outcome outcome = keeper.await(
                 TimeLimitedCall.ask(clock, () -> postgres.commitsWaitFor(names)), half, new Outcome.StillUnderWay());
         if (!(outcome instanceof Outcome.Done)) {
-            LOG.error("Cannot set {} to {}: {}", SyncNames.PARAMETER, text(names), OutcomeText.of(outcome));
+            LOG.error(
+                    "Cannot set {} to {}: {}. Retrying in the next HA cycle",
+                    SyncNames.PARAMETER,
+                    text(names),
+                    OutcomeText.of(outcome));
             return view.with(view.answers().sync().afterFailure());
         }
         View given = view.with(view.answers().sync().with(names));

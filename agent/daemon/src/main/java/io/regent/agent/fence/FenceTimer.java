@@ -126,8 +126,8 @@ public final class FenceTimer implements Fence, AutoCloseable {
                 process.signal(Signal.KILL);
             }
         }
-        LOG.error(
-                "The leader lease was not renewed in time: the fence timer stopped PostgreSQL to prevent split brain");
+        LOG.error("The leader lease was not renewed in time: the fence timer stopped PostgreSQL to prevent split brain."
+                + " Check for an unreachable DCS or an overloaded host");
     }
 
     /**

@@ -43,7 +43,9 @@ public final class ResidentMemory {
                 Calls.munlockall();
             }
         } catch (LastErrorException e) {
-            LOG.warn("Cannot lock or unlock the agent's memory: {}", e.getMessage());
+            LOG.warn(
+                    "Cannot lock or unlock the agent's memory: {}. The agent continues, but paging can make a short leader lease expire",
+                    e.getMessage());
         }
     }
 

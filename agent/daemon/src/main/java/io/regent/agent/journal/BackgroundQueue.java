@@ -74,7 +74,7 @@ final class BackgroundQueue implements AutoCloseable {
             task.run();
         } catch (RuntimeException e) {
             dropped.incrementAndGet();
-            LOG.warn("Cannot record an HA cycle in the decision journal", e);
+            LOG.warn("Cannot record an HA cycle in the decision journal; high availability is not affected", e);
         }
     }
 }

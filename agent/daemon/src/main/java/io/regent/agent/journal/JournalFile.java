@@ -69,7 +69,11 @@ final class JournalFile {
             troubled = false;
         } catch (IOException e) {
             if (!troubled) {
-                LOG.warn("Cannot write the decision journal {}: {}", path, ErrorText.of(e));
+                LOG.warn(
+                        "Cannot write the decision journal {}: {}."
+                                + " Entries are missing from the file until it can be written; high availability is not affected",
+                        path,
+                        ErrorText.of(e));
             }
             troubled = true;
         }
@@ -96,7 +100,10 @@ final class JournalFile {
                 }
             });
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("Cannot read the decision journal {}: {}", file, ErrorText.of(e));
+            LOG.warn(
+                    "Cannot read the decision journal {}: {}. Continuing without its older entries",
+                    file,
+                    ErrorText.of(e));
         }
     }
 

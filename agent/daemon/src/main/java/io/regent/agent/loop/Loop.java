@@ -87,7 +87,7 @@ public final class Loop {
         try {
             return step.get();
         } catch (RuntimeException | Error e) {
-            LOG.error(Logging.CRITICAL, "Internal error in the HA cycle", e);
+            LOG.error(Logging.CRITICAL, "Internal error in the HA cycle; the agent continues with the next cycle", e);
             return Optional.empty();
         }
     }

@@ -158,7 +158,8 @@ public final class ConnectionProbe implements AutoCloseable {
         tell();
         if (!hung && hungFor.isPresent()) {
             LOG.warn(
-                    "The postmaster hangs: it has not run for {} ms while a new connection is waiting",
+                    "The postmaster hangs: it has not run for {} ms while a new connection is waiting."
+                            + " Check whether the process is stopped or blocked on storage",
                     hungFor.orElseThrow().toMillis());
             wakeLoop.run();
         }
@@ -171,7 +172,10 @@ public final class ConnectionProbe implements AutoCloseable {
         }
         if (serverRuns) {
             failures = failures + 1;
-            LOG.warn("PostgreSQL does not respond to new connections (consecutive failed checks: {})", failures);
+            LOG.warn(
+                    "PostgreSQL does not respond to new connections (consecutive failed checks: {})."
+                            + " Check the server log and the load on this host",
+                    failures);
             tell();
         }
         return serverRuns;

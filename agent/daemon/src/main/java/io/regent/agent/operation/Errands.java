@@ -119,6 +119,7 @@ final class Errands {
         }
         return Json.parseObject(result.output())
                 .<ErrandAnswer>map(Report::new)
-                .orElseGet(() -> new Failed(name(errand) + " returned no valid output"));
+                .orElseGet(() ->
+                        new Failed(name(errand) + " returned no valid output. Run the command in a shell to see why"));
     }
 }

@@ -135,7 +135,10 @@ public final class HostedOperations implements AutoCloseable {
                         mine.get(),
                         log.andThen(execution -> execution
                                 .failure()
-                                .ifPresent(reason -> LOG.warn("Operation {} has stopped: {}", kind.word(), reason))));
+                                .ifPresent(reason -> LOG.warn(
+                                        "Operation {} has stopped: {}. See: regentctl operation status",
+                                        kind.word(),
+                                        reason))));
             }
         } catch (OperationFailure failure) {
             LOG.warn(

@@ -218,7 +218,7 @@ final class PgBouncers implements Poolers {
         } catch (InterruptedException e) {
             return new Outcome.Cancelled();
         } catch (RuntimeException e) {
-            LOG.error("Internal error while pausing PgBouncer", e);
+            LOG.error("Internal error while pausing PgBouncer; stopping PostgreSQL anyway", e);
             return new Outcome.Done();
         }
     }
@@ -229,7 +229,7 @@ final class PgBouncers implements Poolers {
     }
 
     private Outcome told(String outcome) {
-        LOG.info("Before PostgreSQL stops: {}", outcome);
+        LOG.info("Pausing PgBouncer before PostgreSQL stops: {}", outcome);
         report = Optional.of(outcome);
         return new Outcome.Done();
     }

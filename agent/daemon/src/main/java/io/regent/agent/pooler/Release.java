@@ -74,7 +74,9 @@ final class Release {
             } catch (InterruptedException e) {
                 LOG.debug("Interrupted while resuming PgBouncer");
             } catch (RuntimeException e) {
-                LOG.error("Internal error while resuming PgBouncer", e);
+                LOG.error(
+                        "Internal error while resuming PgBouncer. If its clients still wait, run RESUME on its admin console",
+                        e);
             }
         });
     }
@@ -167,7 +169,7 @@ final class Release {
                 }
                 if (last) {
                     LOG.warn(
-                            "PgBouncer at {} could not be pointed to the new primary: it {}",
+                            "PgBouncer at {} could not be pointed to the new primary: it {}. Its clients may not reach the primary; check that PgBouncer",
                             pooler.console(),
                             failure.get());
                     if (paused) {
@@ -250,7 +252,7 @@ final class Release {
             case RestAnswer.Replied(int status, String body, var _) -> {
                 if (status != OK) {
                     LOG.warn(
-                            "The agent at {} could not point its PgBouncer to this primary: HTTP {} {}",
+                            "The agent at {} could not point its PgBouncer to this primary: HTTP {} {}. See the log of that agent",
                             apiUrl,
                             status,
                             body);

@@ -48,7 +48,8 @@ final class GuardedExchange {
             components.postgres().endSessions();
             Outcome stopped = components.postgres().stop(StopMode.FAST, NO_LIMIT, _ -> {});
             if (!(stopped instanceof Outcome.Done)) {
-                throw new RestoreFailure("PostgreSQL cannot be stopped: " + OutcomeText.of(stopped));
+                throw new RestoreFailure("PostgreSQL cannot be stopped: " + OutcomeText.of(stopped)
+                        + ". The data directory was not moved; see the server log");
             }
             files.setAside(id);
         } finally {
@@ -132,7 +133,8 @@ final class GuardedExchange {
             undone = id;
         } catch (IOException | RestoreFailure e) {
             LOG.error(
-                    "Cannot move the previous data directory back after the aborted restore {}: {}",
+                    "Cannot move the previous data directory back after the aborted restore {}: {}."
+                            + " Retrying while PostgreSQL is stopped; do not delete either directory",
                     id,
                     ErrorText.of(e));
             return;

@@ -153,7 +153,7 @@ public final class LocalRestoreFiles implements RestoreFiles {
             Thread.interrupted();
             makeRoom.run();
             throw new RestoreFailure(
-                    "The volume of %s was almost full, so the restored copy was removed; %s are free now"
+                    "The volume of %s was almost full, so the restored copy was removed; %s are free now. Add disk space before trying again"
                             .formatted(live().dataDir(), ByteCount.words(data.room())));
         }
     }
@@ -184,7 +184,10 @@ public final class LocalRestoreFiles implements RestoreFiles {
                         clock.park(BETWEEN_LOOKS);
                     }
                 } catch (IOException e) {
-                    LOG.warn("Restore: cannot check the free disk space: {}", ErrorText.of(e));
+                    LOG.warn(
+                            "Restore: cannot check the free disk space: {}."
+                                    + " The restore continues and is not stopped if the volume fills up; watch the free space",
+                            ErrorText.of(e));
                 }
             });
         }

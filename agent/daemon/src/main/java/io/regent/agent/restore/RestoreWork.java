@@ -77,7 +77,8 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         RestoreTarget target = RestoreTarget.parse(record.target())
                 .orElseThrow(
-                        () -> new RestoreFailure("'%s' is not a valid recovery target".formatted(record.target())));
+                        () -> new RestoreFailure("'%s' is not a valid recovery target. See: regentctl restore --help"
+                                .formatted(record.target())));
         RestoreWish wish = wish(target, record.timeline(), cluster);
         try (var run = meter.begin(WorkProgress.Work.RESTORE, Optional.empty())) {
             String id = id(record.id());

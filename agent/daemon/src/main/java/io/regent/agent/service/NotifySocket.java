@@ -64,7 +64,9 @@ final class NotifySocket implements AutoCloseable {
                     .put(path)
                     .array()));
         } catch (LastErrorException e) {
-            LOG.warn("Cannot create a socket for systemd notifications: {}", e.getMessage());
+            LOG.warn(
+                    "Cannot create a socket for systemd notifications: {}. The agent continues, but systemd may time out and stop it",
+                    e.getMessage());
             return Optional.empty();
         }
     }
@@ -84,7 +86,9 @@ final class NotifySocket implements AutoCloseable {
                 return false;
             }
             if (!refusalTold) {
-                LOG.warn("Cannot notify systemd through NOTIFY_SOCKET: {}", e.getMessage());
+                LOG.warn(
+                        "Cannot notify systemd through NOTIFY_SOCKET: {}. The agent continues, but systemd may time out and stop it",
+                        e.getMessage());
             }
             refusalTold = true;
             return true;

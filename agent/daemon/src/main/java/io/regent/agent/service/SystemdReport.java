@@ -85,7 +85,9 @@ public final class SystemdReport implements ServiceReport {
             return Optional.empty();
         }
         if (!limit.matches("[1-9][0-9]{0,17}")) {
-            LOG.warn("WATCHDOG_USEC: '{}' is not allowed, it must be a number of microseconds", limit);
+            LOG.warn(
+                    "WATCHDOG_USEC: '{}' is not allowed, it must be a number of microseconds; no keepalives are sent to the systemd watchdog",
+                    limit);
             return Optional.empty();
         }
         return Optional.of(Duration.of(Long.parseLong(limit), ChronoUnit.MICROS));
@@ -205,7 +207,7 @@ public final class SystemdReport implements ServiceReport {
         try {
             return condition.get();
         } catch (RuntimeException e) {
-            LOG.error("Internal error while building the systemd status line", e);
+            LOG.error("Internal error while building the systemd status line; keeping the previous line", e);
             return new Condition(told, true);
         }
     }

@@ -161,7 +161,7 @@ public final class PatientStore implements DcsStore {
         try {
             answer = call.get();
         } catch (RuntimeException e) {
-            LOG.error("Internal error in a DCS request", e);
+            LOG.error("Internal error in a DCS request; treating the DCS as unreachable for this request", e);
             answer = unreachable.apply(ErrorText.of(e));
         }
         wasUnreachable = isUnreachable(answer);

@@ -100,7 +100,8 @@ class CommitWaitTimeoutTest {
             assertThat(queue.commits).containsExactly(OF_ANOTHER);
             assertThat(log.texts())
                     .containsExactly("Terminated 1 session whose commit had waited 1 s for synchronous standbys"
-                            + " (regent.commit_wait_timeout)");
+                            + " (regent.commit_wait_timeout). Such a transaction is committed locally, but a failover may lose it."
+                            + " Check the standbys: regentctl list");
         } finally {
             stopped.complete(new Outcome.Done());
         }

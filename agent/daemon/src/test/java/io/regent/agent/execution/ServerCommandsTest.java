@@ -193,8 +193,9 @@ class ServerCommandsTest extends PerformerUnderTest {
         node.idle();
 
         assertThat(node.slot.look())
-                .isEqualTo(
-                        new BackgroundWork.Failed(Task.DEMOTE, "PostgreSQL processes are still running after SIGKILL"));
+                .isEqualTo(new BackgroundWork.Failed(
+                        Task.DEMOTE,
+                        "PostgreSQL processes are still running after SIGKILL. Check this host for hung storage"));
     }
 
     @Spec("LES-041")

@@ -12,6 +12,9 @@ import org.junit.jupiter.api.Test;
 
 class StoreAlarmTest extends PerformerUnderTest {
 
+    private static final String CONSEQUENCE =
+            ". Retrying; a primary that cannot renew its lease is demoted, unless failsafe mode or pause applies";
+
     @AutoClose
     private final LogLines log = new LogLines(StoreAlarm.class, Level.INFO);
 
@@ -24,8 +27,8 @@ class StoreAlarmTest extends PerformerUnderTest {
         alarm.look(full);
 
         assertThat(log.texts())
-                .containsExactly(
-                        "The DCS serves reads, but has not confirmed the leader lease: database space exceeded");
+                .containsExactly("The DCS serves reads, but has not confirmed the leader lease: database space exceeded"
+                        + CONSEQUENCE + ". Check the quorum and free space of the DCS");
     }
 
     @Test
@@ -40,8 +43,8 @@ class StoreAlarmTest extends PerformerUnderTest {
 
         assertThat(log.texts())
                 .containsExactly(
-                        "The DCS is unreachable: 10.0.0.21:2379: Connection refused",
+                        "The DCS is unreachable: 10.0.0.21:2379: Connection refused" + CONSEQUENCE,
                         "The DCS is reachable again after 0 s",
-                        "The DCS is unreachable: 10.0.0.21:2379: Connection refused");
+                        "The DCS is unreachable: 10.0.0.21:2379: Connection refused" + CONSEQUENCE);
     }
 }

@@ -35,7 +35,9 @@ class ErrandsTest {
         assertThat(errands("echo no DCS section; exit 1").run(Errand.DOCTOR))
                 .isEqualTo(new Failed("regentctl doctor failed: exit code 1: no DCS section"));
         Errands errands = errands("echo nonsense");
-        assertThat(errands.run(Errand.CLUSTERS)).isEqualTo(new Failed("regentctl clusters returned no valid output"));
+        assertThat(errands.run(Errand.CLUSTERS))
+                .isEqualTo(new Failed(
+                        "regentctl clusters returned no valid output. Run the command in a shell to see why"));
         Files.delete(program());
         assertThat(errands.run(Errand.DOCTOR))
                 .isEqualTo(new Failed("regentctl is not installed with this agent: cannot execute " + program()));

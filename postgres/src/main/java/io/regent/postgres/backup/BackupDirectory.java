@@ -83,7 +83,7 @@ public record BackupDirectory(
         try {
             return backup.hasTablespaces() ? new BackupFolder(folder).tablespaces() : List.of();
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be read: %s".formatted(folder, ErrorText.of(e)), e);
+            throw new BackupFailure("the backup %s cannot be read: %s".formatted(folder, ErrorText.of(e)), e);
         }
     }
 
@@ -97,7 +97,7 @@ public record BackupDirectory(
                 new BackupFolder(folder).copyTablespace(location.getKey().oid(), location.getValue());
             }
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be copied: %s".formatted(folder, ErrorText.of(e)), e);
+            throw new BackupFailure("the backup %s cannot be copied: %s".formatted(folder, ErrorText.of(e)), e);
         }
         Fetching.complete(name(), target, locations);
     }

@@ -42,7 +42,9 @@ record BackupFolder(Path path) {
                         ? read(base.get(), LABEL)
                         : Files.readString(path.resolve(LABEL), StandardCharsets.ISO_8859_1));
         if (start.isEmpty()) {
-            throw new BackupFailure("the %s of %s has no start LSN".formatted(LABEL, path));
+            throw new BackupFailure(
+                    "the %s of %s has no start LSN, so that backup is unusable. Move it out of the backup directory"
+                            .formatted(LABEL, path));
         }
         boolean compressed = base.isPresent() && !base.get().toString().endsWith(".tar");
         return Optional.of(new Backup(

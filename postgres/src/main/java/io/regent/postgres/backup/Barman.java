@@ -146,7 +146,8 @@ public final class Barman implements RelocatingTool {
                 Files.move(original, changed, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be prepared: %s".formatted(directory, ErrorText.of(e)), e);
+            throw new BackupFailure(
+                    "the fetched backup in %s cannot be prepared: %s".formatted(directory, ErrorText.of(e)), e);
         }
     }
 

@@ -28,12 +28,14 @@ final class Fetching {
         List<Backup> backups =
                 wanted.isPresent() ? List.of(wanted.get()) : tool.backups().orElse(List.of());
         if (backups.isEmpty()) {
-            throw new BackupFailure(tool.name() + " has no complete base backup");
+            throw new BackupFailure(
+                    tool.name() + " has no complete base backup. Check the backup section of the configuration");
         }
         Backup backup = backups.getLast();
         if (backup.hasTablespaces()) {
-            throw new BackupFailure("backup %s has tablespaces, which would overwrite those of the live server"
-                    .formatted(backup.name()));
+            throw new BackupFailure(
+                    "backup %s has tablespaces, which would overwrite those of the live server. See \"Restore by hand\" in docs/restore-reference.md"
+                            .formatted(backup.name()));
         }
         return backup;
     }
@@ -47,18 +49,21 @@ final class Fetching {
     static void complete(String tool, Path directory, Map<Tablespace, Path> locations) throws BackupFailure {
         var data = new DataDirectory(directory);
         if (!data.hasBackupLabel() || !Files.exists(data.file("PG_VERSION"))) {
-            throw new BackupFailure("%s exited with code 0, but %s contains no base backup with a backup_label"
-                    .formatted(tool, directory));
+            throw new BackupFailure(
+                    "%s exited with code 0, but %s contains no base backup with a backup_label. Check that the command restores into that directory and does not start PostgreSQL"
+                            .formatted(tool, directory));
         }
         try {
             if (!locations.keySet().stream().map(Tablespace::oid).toList().containsAll(tablespaceOids(directory))) {
-                throw new BackupFailure("the backup in %s has tablespaces, which it would share with the live server"
-                        .formatted(directory));
+                throw new BackupFailure(
+                        "the backup in %s has tablespaces, which it would share with the live server. See \"Restore by hand\" in docs/restore-reference.md"
+                                .formatted(directory));
             }
             for (var location : locations.entrySet()) {
                 if (FileMoves.content(location.getValue()).isEmpty()) {
-                    throw new BackupFailure("%s has not restored tablespace %s into %s"
-                            .formatted(tool, location.getKey().name(), location.getValue()));
+                    throw new BackupFailure(
+                            "%s has not restored tablespace %s into %s. Check the log of the backup tool"
+                                    .formatted(tool, location.getKey().name(), location.getValue()));
                 }
                 FileMoves.link(
                         directory,
@@ -73,7 +78,8 @@ final class Fetching {
             Files.createDirectories(data.wal().resolve("archive_status"));
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         } catch (IOException e) {
-            throw new BackupFailure("%s cannot be prepared: %s".formatted(directory, ErrorText.of(e)), e);
+            throw new BackupFailure(
+                    "the fetched backup in %s cannot be prepared: %s".formatted(directory, ErrorText.of(e)), e);
         }
     }
 

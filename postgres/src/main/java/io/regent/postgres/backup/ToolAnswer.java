@@ -22,11 +22,12 @@ record ToolAnswer(String what, Object value) {
         return new ToolAnswer(
                 what,
                 json.read(text)
-                        .orElseThrow(() -> new BackupFailure("the output of %s is not JSON: '%s'"
-                                .formatted(
-                                        what,
-                                        text.substring(0, Math.min(SHOWN, text.length()))
-                                                .strip()))));
+                        .orElseThrow(() -> new BackupFailure(
+                                "the output of %s is not JSON: '%s'. Run that command as the agent's user to see its full output"
+                                        .formatted(
+                                                what,
+                                                text.substring(0, Math.min(SHOWN, text.length()))
+                                                        .strip()))));
     }
 
     Optional<ToolAnswer> optional(String field) {
@@ -37,7 +38,9 @@ record ToolAnswer(String what, Object value) {
 
     ToolAnswer at(String field) throws BackupFailure {
         return optional(field)
-                .orElseThrow(() -> new BackupFailure("the output of %s has no field '%s'".formatted(what, field)));
+                .orElseThrow(() -> new BackupFailure(
+                        "the output of %s has no field '%s', so Regent cannot read the backup information. Check the tool's version and output"
+                                .formatted(what, field)));
     }
 
     /** The items of a list; none of anything else. */
@@ -78,7 +81,9 @@ record ToolAnswer(String what, Object value) {
             return reading.apply(text);
         } catch (RuntimeException e) {
             throw new BackupFailure(
-                    "the output of %s has an invalid value in field '%s': '%s'".formatted(what, field, text), e);
+                    "the output of %s has an invalid value in field '%s': '%s'. Regent cannot read the backup information; check the tool's version and output"
+                            .formatted(what, field, text),
+                    e);
         }
     }
 }

@@ -91,7 +91,9 @@ public record DiscardedWal(PostgresSettings settings) {
                     "%s%n%s%ndiscarded by %s at %s%n".formatted(range, contents, operation, Instant.now()),
                     false);
             if (!fits) {
-                LOG.warn("The discarded WAL is not saved: its segments ({} bytes) exceed discarded_wal_limit", bytes);
+                LOG.warn(
+                        "The discarded WAL is not saved: its segments ({} bytes) exceed discarded_wal_limit. Regent continues, so its transactions cannot be inspected later",
+                        bytes);
                 return;
             }
             for (Path segment : segments) {
@@ -99,7 +101,9 @@ public record DiscardedWal(PostgresSettings settings) {
             }
             LOG.warn("Saved {} discarded WAL segment(s) in {}", segments.size(), directory);
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("Cannot save the discarded WAL: {}", ErrorText.of(e));
+            LOG.warn(
+                    "Cannot save the discarded WAL: {}. The rewind or reinitialization continues without a complete copy of this member's diverged WAL, whose transactions the leader does not have",
+                    ErrorText.of(e));
         }
     }
 

@@ -52,7 +52,8 @@ public record DivergenceCheck(PostgresSettings settings) {
     private Divergence confirmed(Divergence found, Upstream leader) throws InterruptedException {
         Optional<SystemIdentifier> ours = new Tools(settings).control().map(ControlData::system);
         if (ours.isEmpty()) {
-            return new Divergence.NotKnown("the local control file can no longer be read");
+            return new Divergence.NotKnown(
+                    "the local control file can no longer be read; run pg_controldata on the data directory to see why");
         }
         return new LeaderProbe(settings).readyForRewind(leader, ours.get()) instanceof Readiness.NotYet(String reason)
                 ? new Divergence.NotKnown(reason)
@@ -68,7 +69,8 @@ public record DivergenceCheck(PostgresSettings settings) {
         Optional<ControlFields> fields = new Tools(settings).controlFields();
         Optional<ControlData> control = fields.flatMap(ControlFields::data);
         if (control.isEmpty()) {
-            return new Divergence.NotKnown("the local control file cannot be read");
+            return new Divergence.NotKnown(
+                    "the local control file cannot be read; run pg_controldata on the data directory to see why");
         }
         Optional<LocalWalEnd> local = replayed.isPresent()
                 ? replayed.get()

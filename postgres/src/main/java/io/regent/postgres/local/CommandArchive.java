@@ -61,7 +61,10 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
         try {
             return pending().size();
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("Cannot read {}: {}", status(), ErrorText.of(e));
+            LOG.warn(
+                    "Cannot read {}: {}. Regent continues as if no WAL were waiting to be archived",
+                    status(),
+                    ErrorText.of(e));
             return 0;
         }
     }
@@ -87,7 +90,8 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
             Optional<ShutdownCheckpoint> end = tools.shutdownCheckpoint();
             Optional<ControlFields> fields = tools.controlFields();
             if (end.isEmpty() || fields.isEmpty()) {
-                return new Outcome.Failed("the shutdown checkpoint was not found in the WAL");
+                return new Outcome.Failed(
+                        "the shutdown checkpoint was not found in the WAL, so the last WAL segment cannot be archived. Check in the server log whether PostgreSQL shut down cleanly");
             }
             List<String> pending = pending();
             String command = new Tools(settings).configured("archive_command").orElse("");
@@ -113,14 +117,15 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
      */
     private void tellWhatIsMissing(List<String> pending) throws InterruptedException {
         if (new Tools(settings).configured("archive_library").orElse("").isEmpty()) {
-            LOG.warn("WAL is not archived: neither archive_command nor archive_library is set");
+            LOG.warn(
+                    "WAL is not archived: neither archive_command nor archive_library is set. A standby cluster that reads only the WAL archive will lack the latest commits");
         } else if (pending.isEmpty()) {
             LOG.info(
                     "The WAL archive has every commit, but not the shutdown checkpoint: archive_library archives only on a running primary."
-                            + " If another cluster is promoted from the archive, this cluster needs pg_rewind");
+                            + " No action is needed now. If a standby cluster that reads only this archive is promoted, this cluster needs pg_rewind to follow it");
         } else {
             LOG.warn(
-                    "archive_library failed: the WAL archive lacks the commits in segment {} and later",
+                    "archive_library failed: the WAL archive lacks the commits in segment {} and later. A standby cluster promoted from the archive alone would lose them. See the server log for the cause",
                     pending.getFirst());
         }
     }
@@ -141,7 +146,10 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
         }
         for (String segment : segments) {
             if (take(segment, program(command, segment).within(limit)) instanceof Outcome.Failed(String reason)) {
-                LOG.warn("WAL segment {} and later segments are not archived: {}", segment, reason);
+                LOG.warn(
+                        "WAL segment {} and later segments are not archived: {}. Regent continues, and crash recovery or pg_rewind may remove them. Fix WAL archiving, then take a new base backup",
+                        segment,
+                        reason);
                 return;
             }
         }

@@ -90,10 +90,12 @@ record LocalPasswords(PostgresSettings settings, Optional<Upstream> upstream) im
         Optional<String> user = credentials.flatMap(Credentials::username);
         if (next.isEmpty()) {
             return new Outcome.Failed(
-                    "next_password for %s is missing or different on this member".formatted(role.word()));
+                    "next_password for %s is missing or different on this member. Set the same value on every member, then run regentctl reload"
+                            .formatted(role.word()));
         }
         if (user.isEmpty()) {
-            return new Outcome.Failed("postgresql.authentication.%s has no username".formatted(role.word()));
+            return new Outcome.Failed("postgresql.authentication.%s has no username. Set it, then run regentctl reload"
+                    .formatted(role.word()));
         }
         if (next.get().lines().count() > 1 || next.get().endsWith("\n")) {
             return new Outcome.Failed(

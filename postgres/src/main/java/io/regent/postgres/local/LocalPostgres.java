@@ -186,7 +186,9 @@ public final class LocalPostgres implements Postgres {
             if (promoted instanceof Outcome.Done && !settings.forRoles().isEmpty()) {
                 Outcome configured = Cancellable.work(() -> roleConfiguration.writeAndReload(settings));
                 if (configured instanceof Outcome.Failed(String reason)) {
-                    LOG.warn("Cannot apply the primary's configuration after the promotion: {}", reason);
+                    LOG.warn(
+                            "Cannot apply the primary's configuration after the promotion: {}. PostgreSQL is promoted, but may still use a replica's settings. Fix the cause, then run regentctl reload",
+                            reason);
                 } else if (configured instanceof Outcome.Done) {
                     LOG.info("Applied the primary's configuration after the promotion");
                 }

@@ -53,7 +53,8 @@ record NewCluster(PreparedSettings prepared, Server server) {
             return new Outcome.Failed(refusal.get());
         }
         if (new DataDirectory(prepared.settings().dataDir()).content() != DataDirectory.Content.NONE) {
-            return new Outcome.Failed(prepared.settings().dataDir() + " is not empty");
+            return new Outcome.Failed(prepared.settings().dataDir()
+                    + " is not empty, so no new cluster is created there. Check postgresql.data_dir");
         }
         Links links = Links.in(prepared.settings().dataDir());
         boolean done = false;
@@ -87,7 +88,7 @@ record NewCluster(PreparedSettings prepared, Server server) {
                         this::forgetFirstRun);
         };
         return outcome instanceof Outcome.StillUnderWay
-                ? new Outcome.Failed("timed out waiting for the new server to accept connections")
+                ? new Outcome.Failed("timed out waiting for the new server to accept connections; see the server log")
                 : outcome;
     }
 
@@ -111,8 +112,9 @@ record NewCluster(PreparedSettings prepared, Server server) {
         links.warnIfLost(data, method.name());
         boolean made = new DataDirectory(data).content() == DataDirectory.Content.CLUSTER;
         return outcome instanceof Outcome.Done && !made
-                ? new Outcome.Failed("bootstrap.%s (%s): exited with code 0, but created no database cluster in %s"
-                        .formatted(method.name(), method.command().getFirst(), data))
+                ? new Outcome.Failed(
+                        "bootstrap.%s (%s): exited with code 0, but created no database cluster in %s. Check that the command writes to that directory"
+                                .formatted(method.name(), method.command().getFirst(), data))
                 : outcome;
     }
 

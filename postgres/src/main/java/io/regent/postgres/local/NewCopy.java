@@ -81,7 +81,8 @@ final class NewCopy {
         }
         if (!OrphanedPrograms.end(settings.dataDir())) {
             return new Outcome.Failed(
-                    "a program started by a previous agent process is still writing to " + settings.dataDir());
+                    "cannot clone yet: a program started by a previous agent process is still writing to "
+                            + settings.dataDir());
         }
         if (source.isPresent()) {
             List<Credentials> roles = List.of(settings.authentication().replication());
@@ -145,7 +146,7 @@ final class NewCopy {
             return abandoned;
         } catch (SQLException e) {
             LOG.warn(
-                    "Cannot compare the base backup with the timeline history of {}: {}",
+                    "Cannot compare the base backup with the timeline history of {}: {}. The clone continues with this base backup",
                     source.name(),
                     e.getMessage());
             return false;
@@ -217,8 +218,9 @@ final class NewCopy {
                     links.warnIfLost(settings.dataDir(), custom.name());
                 }
                 yield outcome instanceof Outcome.Done && !made
-                        ? new Outcome.Failed("%s exited with code 0, but created no database cluster in %s"
-                                .formatted(custom.name(), settings.dataDir()))
+                        ? new Outcome.Failed(
+                                "%s exited with code 0, but created no database cluster in %s. Check that the command writes to that directory"
+                                        .formatted(custom.name(), settings.dataDir()))
                         : outcome;
             }
         };

@@ -90,11 +90,12 @@ final class SyncStandbys {
         }
         SyncNames inForce = SyncNames.parse(now.names());
         if (wanted.filter(names -> !names.means(inForce)).isPresent()) {
-            return new Outcome.Failed("the server uses %s = '%s' instead of '%s'"
-                    .formatted(
-                            SyncNames.PARAMETER,
-                            now.names(),
-                            wanted.orElseThrow().text()));
+            return new Outcome.Failed(
+                    "the server uses %s = '%s' instead of '%s'. Check pg_file_settings for an error or an overriding value, such as one from ALTER SYSTEM"
+                            .formatted(
+                                    SyncNames.PARAMETER,
+                                    now.names(),
+                                    wanted.orElseThrow().text()));
         }
         Thread.sleep(SETTLING);
         if (!now.standby() && !(inForce instanceof SyncNames.Nobody)) {

@@ -28,8 +28,9 @@ record BaseBackup(RestorePlan.Base told, WalPosition start, Optional<Lsn> end) {
     /** One that is known by its {@code backup_label} alone. */
     static BaseBackup labelled(String tool, Path label) throws IOException, RestoreFailure {
         WalPosition start = BackupLabel.start(label)
-                .orElseThrow(
-                        () -> new RestoreFailure("the backup_label restored by %s has no start LSN".formatted(tool)));
+                .orElseThrow(() -> new RestoreFailure(
+                        "the backup_label restored by %s has no start LSN, so that base backup is unusable. Check it with the backup tool"
+                                .formatted(tool)));
         return new BaseBackup(
                 new RestorePlan.Base(tool, "at-" + start.lsn(), Optional.empty(), OptionalLong.empty()),
                 start,

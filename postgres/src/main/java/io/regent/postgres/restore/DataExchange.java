@@ -125,7 +125,8 @@ public final class DataExchange {
             place.reunite(folder.data());
             if (sealedAt(id).isEmpty() || new DataDirectory(folder.data()).content() != DataDirectory.Content.CLUSTER) {
                 throw new RestoreFailure(
-                        "There is no finished restored copy for restore %s in %s".formatted(id, folder.path()));
+                        "There is no finished restored copy for restore %s in %s. Check whether that directory was removed or its volume is not mounted"
+                                .formatted(id, folder.path()));
             }
             if (!place.isVacant() || halfDone().work().isPresent()) {
                 throw new RestoreFailure("%s is not empty. Check whether the cluster was resumed during the restore"

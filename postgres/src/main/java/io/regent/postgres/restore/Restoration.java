@@ -191,7 +191,7 @@ public final class Restoration {
             ControlData control = copy.control();
             if (control.state() != ControlData.State.SHUT_DOWN || !isOnNewTimeline(wish)) {
                 throw new RestoreFailure(
-                        "The restored copy is %s on timeline %s, but should be shut down on a new timeline"
+                        "The restored copy is %s on timeline %s, but should be shut down on a new timeline. It has not replaced the data directory"
                                 .formatted(control.state().text(), control.timeline()));
             }
             save(state().sealedAt(control.checkpoint().toString()));
@@ -364,7 +364,9 @@ public final class Restoration {
                 .filter(backup -> backup.name().equals(name))
                 .findFirst();
         if (all.isPresent() && found.isEmpty()) {
-            throw new RestoreFailure("%s no longer has backup %s".formatted(tool.name(), name));
+            throw new RestoreFailure(
+                    "%s no longer has backup %s; it may have expired. Repeat the command with the recovery target to select another backup"
+                            .formatted(tool.name(), name));
         }
         return found;
     }
@@ -413,7 +415,8 @@ public final class Restoration {
     }
 
     static String tooOld(String version) {
-        return "A restore needs PostgreSQL %d or newer, and this is %s".formatted(FIRST_VERSION, version);
+        return "A restore needs PostgreSQL %d or newer, and this is %s. Check postgresql.bin_dir, or see \"Restore by hand\" in docs/restore-reference.md"
+                .formatted(FIRST_VERSION, version);
     }
 
     /** A copy that has lost its control file, or its signal to recover behind this restore's back, is none. */

@@ -84,8 +84,9 @@ final class RestoreCopy {
         }
         SystemIdentifier system = control().system();
         if (cluster.filter(ours -> !ours.equals(system)).isPresent()) {
-            throw new RestoreFailure("The base backup has the system identifier %s, but this cluster has %s"
-                    .formatted(system, cluster.get()));
+            throw new RestoreFailure(
+                    "The base backup has the system identifier %s, but this cluster has %s. The backup is from another cluster, or from before a major upgrade. Check the backup section of the configuration"
+                            .formatted(system, cluster.get()));
         }
         FileMoves.copy(data.file("backup_label"), folder.label());
         server.prepare();
@@ -220,8 +221,9 @@ final class RestoreCopy {
         boolean lacks = plan.commits().last().stream().anyMatch(commit -> !reached.isAfter(commit.lsn()));
         boolean exceeds = plan.commits().next().stream().anyMatch(commit -> reached.isAfter(commit.lsn()));
         if (lacks || exceeds) {
-            throw new RestoreFailure("WAL replay stopped at LSN %s instead of %s"
-                    .formatted(reached, plan.stop().lsn()));
+            throw new RestoreFailure(
+                    "WAL replay stopped at LSN %s instead of %s, so the restored copy is not at the recovery target. Check the WAL archive for missing or damaged segments"
+                            .formatted(reached, plan.stop().lsn()));
         }
     }
 
@@ -249,7 +251,8 @@ final class RestoreCopy {
     ControlData control() throws InterruptedException, RestoreFailure {
         return server.control()
                 .data()
-                .orElseThrow(
-                        () -> new RestoreFailure("The control file in %s cannot be read".formatted(folder.data())));
+                .orElseThrow(() -> new RestoreFailure(
+                        "The control file in %s cannot be read: the output of pg_controldata for this restored copy is incomplete or invalid. Check that postgresql.bin_dir has the backup's major version"
+                                .formatted(folder.data())));
     }
 }

@@ -165,7 +165,8 @@ record RestorePlanner(
 
     static BaseBackup newest(List<BaseBackup> backups) throws RestoreFailure {
         if (backups.isEmpty()) {
-            throw new RestoreFailure("There is no complete base backup");
+            throw new RestoreFailure(
+                    "There is no complete base backup to restore from. Check the backup section of the configuration");
         }
         return backups.getLast();
     }
@@ -331,6 +332,10 @@ record RestorePlanner(
             }
         }
         throw new RestoreFailure(
-                "The archive does not have the WAL segment in which backup %s begins".formatted(backup.name()));
+                "The archive does not have the WAL segment in which backup %s begins (LSN %s, timeline %s). The backup cannot be restored without it. Check the WAL archive, or choose another backup with --to backup:NAME"
+                        .formatted(
+                                backup.name(),
+                                backup.start().lsn(),
+                                backup.start().timeline()));
     }
 }

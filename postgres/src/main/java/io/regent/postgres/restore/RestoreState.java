@@ -82,8 +82,9 @@ record RestoreState(
         try (var text = Files.newBufferedReader(file)) {
             all.load(text);
             if (!FORMAT.equals(all.getProperty("format"))) {
-                throw new RestoreFailure("%s has format version %s, but this version of Regent supports %s"
-                        .formatted(file, all.getProperty("format"), FORMAT));
+                throw new RestoreFailure(
+                        "%s has format version %s, but this version of Regent supports %s. Continue the restore with the version that began it"
+                                .formatted(file, all.getProperty("format"), FORMAT));
             }
             return Optional.of(new RestoreState(
                     all.getProperty("id", ""),
@@ -93,7 +94,8 @@ record RestoreState(
                     plan(all, AIM),
                     Optional.ofNullable(all.getProperty("checkpoint"))));
         } catch (IllegalArgumentException e) {
-            throw new RestoreFailure("%s cannot be parsed: %s".formatted(file, e.getMessage()));
+            throw new RestoreFailure("%s cannot be parsed: %s. The restore cannot continue without this state file"
+                    .formatted(file, e.getMessage()));
         }
     }
 

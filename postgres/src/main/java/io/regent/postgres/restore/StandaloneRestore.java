@@ -121,7 +121,8 @@ public record StandaloneRestore(String id, PostgresSettings settings, BackupTool
         try {
             return new RestoredDatabases(new PrivateServer(settings, folder()).settings()).detachSubscriptions();
         } catch (SQLException e) {
-            throw new RestoreFailure("The subscriptions of the clone cannot be disabled: " + e.getMessage());
+            throw new RestoreFailure(
+                    "The subscriptions of the clone cannot be disabled, so it is not safe to start: " + e.getMessage());
         } finally {
             server.stop();
         }

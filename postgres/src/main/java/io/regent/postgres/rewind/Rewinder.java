@@ -149,7 +149,8 @@ public record Rewinder(
     public static Outcome sourceReady(PostgresSettings settings, Upstream leader) throws InterruptedException {
         Optional<SystemIdentifier> ours = new Tools(settings).control().map(ControlData::system);
         if (ours.isEmpty()) {
-            return new Outcome.Failed("the local control file cannot be read");
+            return new Outcome.Failed(
+                    "the local control file cannot be read; run pg_controldata on the data directory to see why");
         }
         return switch (new LeaderProbe(settings).readyForRewind(leader, ours.get())) {
             case Readiness.Ready _ -> new Outcome.Done();
@@ -174,7 +175,9 @@ public record Rewinder(
             case SHUT_DOWN, SHUT_DOWN_IN_RECOVERY -> new Outcome.Done();
             case STARTING_UP, SHUTTING_DOWN, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY, IN_PRODUCTION ->
                 marker.work().isPresent() ? new Outcome.Done() : new SingleUserRecovery(settings, files).run();
-            case UNKNOWN -> new Outcome.Failed("the local control file cannot be read");
+            case UNKNOWN ->
+                new Outcome.Failed(
+                        "the local control file cannot be read; run pg_controldata on the data directory to see why");
         };
     }
 

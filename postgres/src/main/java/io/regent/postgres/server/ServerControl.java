@@ -51,7 +51,8 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         }
         if (!endOrphans()) {
             return new Outcome.Failed(
-                    "cannot terminate the leftover PostgreSQL processes of %s".formatted(settings.dataDir()));
+                    "cannot terminate the leftover PostgreSQL processes of %s, even with SIGKILL. PostgreSQL cannot start until they exit. Check for hung storage (process state D in ps)"
+                            .formatted(settings.dataDir()));
         }
         Files.deleteIfExists(data().file("postmaster.pid"));
         SocketLocks.removeStale(settings);
@@ -86,7 +87,9 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                     : Optional.empty();
         });
         if (outcome.isEmpty()) {
-            LOG.warn("PostgreSQL is still starting after {}", usualTime());
+            LOG.warn(
+                    "PostgreSQL is still starting after {}. See the server log for the progress of recovery",
+                    usualTime());
         }
         return outcome.orElseGet(Outcome.StillUnderWay::new);
     }
@@ -197,7 +200,9 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                 recovers = true;
             }
             if (!told && usual.isOver()) {
-                LOG.warn("PostgreSQL is still shutting down after {}", usualTime());
+                LOG.warn(
+                        "PostgreSQL is still shutting down after {}. See the server log: the shutdown checkpoint, WAL archiving or a slow standby can delay a shutdown",
+                        usualTime());
                 told = true;
             }
             progress.ifPresent(StopProgress::look);
@@ -207,7 +212,8 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
             conditionWait.pause();
         }
         if (!endOrphans()) {
-            return new Outcome.Failed("PostgreSQL processes are still running after the shutdown");
+            return new Outcome.Failed(
+                    "PostgreSQL processes are still running after the shutdown, even after SIGKILL. Check for hung storage (process state D in ps)");
         }
         progress.ifPresent(StopProgress::look);
         return new Outcome.Done();

@@ -63,7 +63,9 @@ public final class SyncRepSessions implements CommitQueue {
         try {
             return end(session(), List.copyOf(commits));
         } catch (SQLException e) {
-            LOG.warn("Cannot terminate the sessions that wait for synchronous replication: {}", e.getMessage());
+            LOG.warn(
+                    "Cannot terminate the sessions that wait for synchronous replication: {}. Their commits keep waiting; Regent retries",
+                    e.getMessage());
             close();
             return 0;
         }

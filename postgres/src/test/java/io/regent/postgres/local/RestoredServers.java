@@ -181,7 +181,7 @@ final class RestoredServers {
             assertThat(d.bootstrap(new BootstrapPlan(nothing, List.of(), Optional.empty())))
                     .isEqualTo(new Outcome.Failed(
                             "bootstrap.nothing (true): exited with code 0, but created no database cluster in "
-                                    + settings.dataDir()));
+                                    + settings.dataDir() + ". Check that the command writes to that directory"));
             assertThat(d.bootstrap(new BootstrapPlan(broken, List.of(), Optional.empty())))
                     .isEqualTo(new Outcome.Failed("bootstrap.broken (sh): exit code 4: no tape"));
             assertThat(d.bootstrap(initdb(Optional.of(List.of("sh", "-c", "echo not now >&2; exit 3")))))

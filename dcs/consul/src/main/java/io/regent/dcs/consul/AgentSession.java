@@ -71,7 +71,7 @@ final class AgentSession {
         if (limit.isPresent() && !limit.get().equals(shortest)) {
             shortest = limit.get();
             LOG.warn(
-                    "Consul's minimum session TTL is {} s (session_ttl_min), so the leader lease lasts {} s instead of {} s",
+                    "Consul's minimum session TTL is {} s (session_ttl_min), so the leader lease lasts {} s instead of {} s. A failover can take that much longer; lower session_ttl_min on the Consul servers to avoid it",
                     shortest.toSeconds(),
                     shortest.multipliedBy(GRACE).toSeconds(),
                     ttl.toSeconds());

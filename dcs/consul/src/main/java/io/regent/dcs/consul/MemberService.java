@@ -90,13 +90,16 @@ final class MemberService {
                 told = Optional.of(wanted);
             } else {
                 LOG.warn(
-                        "Cannot register the service {} in Consul: HTTP {} {}",
+                        "Cannot register the service {} in Consul: HTTP {} {}. Service discovery may be out of date; Regent retries",
                         id,
                         reply.status(),
                         reply.body().strip());
             }
         } catch (StoreUnavailable e) {
-            LOG.warn("Cannot register the service {} in Consul: {}", id, e.cause());
+            LOG.warn(
+                    "Cannot register the service {} in Consul: {}. Service discovery may be out of date; Regent retries",
+                    id,
+                    e.cause());
         }
     }
 

@@ -89,7 +89,10 @@ public final class MemberListener implements AutoCloseable {
             }
         } catch (ProtocolMismatch e) {
             if (reported.add(peer)) {
-                LOG.warn("raft: refused a connection from {}: {}", peer, e.getMessage());
+                LOG.warn(
+                        "raft: refused a connection from {}: {}. If that host belongs to this cluster, compare its raft settings and Regent version with this member's",
+                        peer,
+                        e.getMessage());
             }
         } catch (EOFException e) {
             LOG.trace("raft: {} closed the connection", peer);

@@ -174,14 +174,17 @@ final class Consensus implements AutoCloseable {
     /** Becomes a follower, because nothing was committed for so long. */
     void stepDown(Duration stalled) {
         LOG.warn(
-                "raft: the Raft leader {} steps down: it has committed nothing for {} ms. Last replies: {}",
+                "raft: the Raft leader {} steps down: no quorum has acknowledged a DCS write for {} ms. The embedded DCS holds a new election, which is not a PostgreSQL failover. Check the network and disks of the voters. Last replies: {}",
                 self.text(),
                 stalled.toMillis(),
                 lastReplies());
         try {
             ratisRequests.stepDown(TO_HAND_OVER);
         } catch (IOException e) {
-            LOG.warn("raft: the Raft leader {} cannot step down: {}", self.text(), ErrorText.of(e));
+            LOG.warn(
+                    "raft: the Raft leader {} cannot step down: {}. Regent retries while DCS writes are stalled",
+                    self.text(),
+                    ErrorText.of(e));
         }
     }
 
@@ -249,7 +252,9 @@ final class Consensus implements AutoCloseable {
         try {
             server.close();
         } catch (IOException e) {
-            LOG.warn("raft: this member did not shut down cleanly: {}", ErrorText.of(e));
+            LOG.warn(
+                    "raft: this member did not shut down cleanly: {}. It recovers from its Raft log at the next start",
+                    ErrorText.of(e));
         }
     }
 

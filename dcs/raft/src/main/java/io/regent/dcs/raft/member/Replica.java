@@ -107,7 +107,9 @@ final class Replica extends BaseStateMachine {
             return CompletableFuture.completedFuture(
                     Message.valueOf(text(apply(keyCommand, TermIndex.valueOf(entry)))));
         } catch (IllegalArgumentException e) {
-            OWN_LOG.error("raft: this version of Regent cannot apply an entry of the Raft log: {}", e.getMessage());
+            OWN_LOG.error(
+                    "raft: this version of Regent cannot apply an entry of the Raft log: {}. Check whether other members run a newer version, and upgrade this member",
+                    e.getMessage());
             return CompletableFuture.failedFuture(e);
         }
     }

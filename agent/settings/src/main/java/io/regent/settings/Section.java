@@ -288,7 +288,10 @@ final class Section {
         return NearestName.to(key, SecretSetting.withPlaces(known))
                 .map(name -> "%s Did you mean %s?".formatted(unknown, name))
                 .or(() -> SettingPlaces.hint(key).map("has no effect here. "::concat))
-                .orElse(unknown);
+                .orElse(
+                        path.endsWith("postgresql")
+                                ? unknown + " PostgreSQL parameters belong under postgresql.parameters."
+                                : unknown);
     }
 
     private interface Reading {

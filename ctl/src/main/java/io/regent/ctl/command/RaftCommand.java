@@ -74,7 +74,13 @@ final class RaftCommand implements Command {
                 case RECOVER -> asked.recover(store);
                 case BACKUP -> asked.backup(store, file(object));
                 case RESTORE -> asked.restore(store, file(object));
-                default -> commandContext.terminal().print(StoreText.of(store.status(), format));
+                default -> {
+                    RaftStatus status = store.status();
+                    commandContext
+                            .terminal()
+                            .print(StoreText.of(status, format)
+                                    + (format == Format.PRETTY ? StoreText.below(status) : ""));
+                }
             }
         } catch (RaftFailure | InvalidDcsSettings e) {
             throw new Refusal(String.valueOf(e.getMessage()));

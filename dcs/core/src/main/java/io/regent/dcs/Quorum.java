@@ -55,7 +55,7 @@ public record Quorum(List<String> voters, SortedMap<String, String> missing) {
     /** What to do about the {@link #problem}; leads up to the {@link #command}. */
     public String advice() {
         return isLost()
-                ? "Start the missing voters. Only if they are gone for good, run"
+                ? "Start the missing voters. Only if they are permanently lost and powered off, run"
                 : "Start the missing voter. If it is gone for good, remove it (and keep at least three voters)";
     }
 

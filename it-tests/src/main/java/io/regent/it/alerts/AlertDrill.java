@@ -202,8 +202,9 @@ public final class AlertDrill {
         fires("RegentNoLeader", cluster.etcd()::pause);
         assertThat(cluster.ctl("explain").orFail())
                 .as("what the alert sends people to works without the store")
-                .containsPattern(second
-                        + " lost the leader lease at [0-9: -]+ because the DCS was unreachable for .+ s; no member");
+                .containsPattern(
+                        second
+                                + " lost the leader lease at [0-9: -]+ because the DCS had been unreachable for .+ s; no member");
         cluster.etcd().resume();
         cluster.startAgents();
 

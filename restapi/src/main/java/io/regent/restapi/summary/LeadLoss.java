@@ -43,7 +43,8 @@ public record LeadLoss(String member, String how, Instant at, String why) {
             return new LeadLoss(own.member(), GAVE_UP, own.first(), "because its agent was stopped");
         }
         if (own.isCutOff()) {
-            return new LeadLoss(own.member(), LOST, own.first(), "because the DCS was unreachable" + silence(own, all));
+            return new LeadLoss(
+                    own.member(), LOST, own.first(), "because the DCS had been unreachable" + silence(own, all));
         }
         if (own.row().startsWith("STEP_DOWN")) {
             return onRequest(own.member(), own.first(), own.request().orElse("switchover"));

@@ -38,7 +38,7 @@ class HeadlineTest {
         tell("pg-2", 110, "DCS_SILENT_DEMOTE", "Demote", "leader=pg-2", SILENT, PRIMARY);
         assertThat(headline())
                 .isEqualTo(
-                        "pg-2 lost the leader lease at 110 because the DCS was unreachable for 10 s; no member has been promoted.");
+                        "pg-2 lost the leader lease at 110 because the DCS had been unreachable for 10 s; no member has been promoted.");
 
         tell("pg-1", 110.9, "PROMOTE", "Promote", "leader=nobody", MINE);
         assertThat(headline()).endsWith("for 10 s; pg-1 is being promoted.");
@@ -47,7 +47,7 @@ class HeadlineTest {
         tell("pg-2", 130, "DCS_SILENT_STANDBY", "Wait", "leader=pg-2", SILENT);
         assertThat(headline())
                 .isEqualTo(
-                        "pg-2 lost the leader lease at 110 because the DCS was unreachable for 10 s; pg-1 became the leader after 1.2 s.");
+                        "pg-2 lost the leader lease at 110 because the DCS had been unreachable for 10 s; pg-1 became the leader after 1.2 s.");
     }
 
     @Test

@@ -280,10 +280,14 @@ public final class LiveSettings {
         if (changes.isEmpty()) {
             LOG.info("Nothing has changed in the configuration");
         }
-        changes.forEach(change -> LOG.info(
-                "Changed in the configuration{}: {}",
-                AgentSettings.isReadAtStart(change.path()) ? " (takes effect after an agent restart)" : "",
-                change));
+        changes.forEach(change -> LOG.info("Changed in the configuration{}: {}", whenEffective(change.path()), change));
+    }
+
+    private static String whenEffective(String setting) {
+        if (setting.startsWith("bootstrap.")) {
+            return " (no effect on an existing cluster, use regentctl edit-config; a new cluster needs an agent restart)";
+        }
+        return AgentSettings.isReadAtStart(setting) ? " (takes effect after an agent restart)" : "";
     }
 
     private static void tellRefusal(String reason) {

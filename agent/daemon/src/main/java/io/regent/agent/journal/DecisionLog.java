@@ -31,6 +31,10 @@ public final class DecisionLog implements Journal {
             case Action.Exit(int code, String _) when code == 0 -> LOG.info("{}", Sentence.of(view, decision));
             case Action.Exit _, Action.AbandonBootstrap _ -> LOG.error("{}", Sentence.of(view, decision));
             case Action.Command _ -> {
+                if (decision.rule() == Rule.RESTART_CRASHED) {
+                    LOG.warn(
+                            "PostgreSQL is not running, although this member is the leader. See the server log for the cause");
+                }
                 Sentence.whyAnother(view)
                         .filter(why -> !lastSentence.contains(why))
                         .ifPresent(why -> LOG.info("{}", why));

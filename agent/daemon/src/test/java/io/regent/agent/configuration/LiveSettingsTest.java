@@ -130,6 +130,17 @@ class LiveSettingsTest {
     }
 
     @Test
+    void a_change_in_bootstrap_promises_no_effect() throws IOException {
+        write(yaml() + "bootstrap: {dcs: {ttl: 44}}\n");
+
+        assertThat(told(settings::reload))
+                .filteredOn(line -> line.contains("bootstrap.dcs.ttl: 44"))
+                .singleElement()
+                .asString()
+                .contains("no effect on an existing cluster");
+    }
+
+    @Test
     void a_reload_tells_what_it_has_changed_and_what_has_to_wait() throws IOException {
         write(yaml().replace("127.0.0.1:2379", "127.0.0.1:2380") + "tags: {nofailover: true}\n");
 

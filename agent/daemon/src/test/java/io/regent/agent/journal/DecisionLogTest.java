@@ -58,6 +58,13 @@ class DecisionLogTest {
     }
 
     @Test
+    void a_crash_of_the_primary_is_a_warning() {
+        append(new Action.Wait(), Rule.RESTART_CRASHED);
+
+        assertThat(lines.events()).extracting(event -> event.getLevel()).containsExactly(Level.WARN, Level.INFO);
+    }
+
+    @Test
     void an_operator_is_told_that_a_request_is_taken_away() {
         append(new Action.ClearFailover(), Rule.REQUEST_DONE);
 

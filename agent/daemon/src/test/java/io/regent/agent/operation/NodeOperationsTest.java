@@ -105,8 +105,11 @@ class NodeOperationsTest {
 
         String merged = "{\"ttl\":40,\"postgresql\":{\"pg_hba\":[\"b\"],\"x\":1}}";
         assertThat(answer)
-                .isEqualTo(new ConfigAnswer.Current(
-                        Samples.config(merged), List.of("postgresql.x: is unknown and has no effect.")));
+                .isEqualTo(
+                        new ConfigAnswer.Current(
+                                Samples.config(merged),
+                                List.of(
+                                        "postgresql.x: is unknown and has no effect. PostgreSQL parameters belong under postgresql.parameters.")));
         assertThat(node.key("config")).contains(merged);
         assertThatLoopIsWoken();
     }

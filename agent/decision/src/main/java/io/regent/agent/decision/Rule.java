@@ -192,7 +192,7 @@ public enum Rule {
             "not promoting yet: the DCS named me without a leader race, and the unreachable former leader may still accept writes"),
     LEADER_VANISHED(
             "LES-008",
-            "delaying the failover until the old leader lease expires: the leader key is gone, but the unreachable leader may still accept writes"),
+            "delaying the failover until the old leader lease expires: the leader key is gone, but by my clock the unreachable leader's lease has not ended yet"),
     CATCH_UP(
             "LES-027",
             "streaming missing WAL before the leader race, from a member that is ahead but cannot be promoted"),

@@ -108,7 +108,7 @@ final class RaftMembers implements AutoCloseable {
                     return Optional.of(answer);
                 }
                 case RaftReply.Elsewhere(Optional<HostPort> leader) -> {
-                    cause = "the embedded DCS has no Raft leader";
+                    cause = "the embedded DCS has no Raft leader (an election is running, or its quorum is lost)";
                     leader.ifPresent(rotation::prefer);
                 }
                 case RaftReply.Failed(String reason) -> {

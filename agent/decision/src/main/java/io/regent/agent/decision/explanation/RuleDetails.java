@@ -14,6 +14,7 @@ import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.TakeoverObstacle;
@@ -56,6 +57,10 @@ final class RuleDetails {
                         .flatMap(FailoverRequest::candidate)
                         .map(MemberName::value)
                         .orElse("");
+            case WAIT_FOR_LEADER ->
+                view.cluster().leader().isEmpty() && view.cluster().initialization() instanceof Initialization.Done
+                        ? "the cluster exists in the DCS, but this member has no data and there is no leader to clone. Start a member that has data, mount the data volume, or see docs/troubleshooting.md#no-leader"
+                        : "";
             case HAND_OVER -> successor(view);
             case RELEASE_PEER_AHEAD -> rival(view, Rule.PEER_AHEAD);
             case PROMOTION_FAILED -> failedPromotion(view);

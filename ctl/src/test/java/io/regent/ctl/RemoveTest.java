@@ -44,7 +44,7 @@ class RemoveTest {
 
         assertThat(outcome.output())
                 .contains(
-                        "\nThese keys do not belong to the cluster, but are removed too: members/, of/another/product\nPlease confirm");
+                        "\nThese other DCS keys are under the cluster's prefix, and will also be deleted if you confirm: members/, of/another/product\nPlease confirm");
         assertThat(cli.get("of/another/product") + cli.get("members/")).isEmpty();
         assertThat(cli.dcs().get("/service/demo2/leader")).contains("pg-9");
     }

@@ -264,7 +264,7 @@ class RolloutTest {
                         .errors())
                 .startsWith("Error: eve@db3 has started a rolling restart (this). Follow it with regentctl rollout");
         assertThat(cli.answering("y").run("rollout", "abort", "demo").output()).endsWith("""
-                        Success: the rolling restart ends after this step: Restart standby pg-2
+                        Success: the rolling restart is aborted after this step: Restart standby pg-2
                         Pending restart: pg-1 (work: 1->2), pg-2 (work: 1->2), pg-3 (work: 1->2)
                         Undo the change: regentctl edit-config demo -p 'work=1'
                         """);

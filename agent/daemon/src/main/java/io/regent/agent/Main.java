@@ -54,7 +54,7 @@ public final class Main {
         --generate-config           generate a configuration from the running local PostgreSQL server,
                                     and write it to a new FILE or to standard output
           --dsn DSN                 connection string, such as "host=10.0.0.11 user=postgres"
-        --generate-sample-config    generate a sample configuration; fill in the values marked #FIXME
+        --generate-sample-config    generate a sample configuration; then replace its placeholders
         --validate-config           report all configuration errors, and exit with 1 if there are any;
                                     nothing is started or changed
           -i, --ignore-listen-port  do not report ports in use (for when the agent is running)

@@ -122,7 +122,7 @@ final class Runner<S extends OperationRecord<S>> {
         String text = Wire.config(new DynamicConfig(config));
         ConfigText.excess(text).ifPresent(reason -> {
             throw OperationFailure.refused(
-                    "The dynamic configuration was not stored, because no member could read it: " + reason);
+                    "The dynamic configuration was not stored, because it exceeds a limit: " + reason);
         });
         return host.write(ClusterKey.CONFIG, text, OperationJournal.unchanged(cluster.config()));
     }

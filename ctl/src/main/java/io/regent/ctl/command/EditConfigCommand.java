@@ -225,7 +225,7 @@ final class EditConfigCommand implements Command {
     static void write(DynamicConfig config, long revision, RecordedCluster recorded) {
         String text = Wire.config(config);
         ConfigText.excess(text).ifPresent(reason -> {
-            throw new Refusal("The dynamic configuration was not stored, because no member could read it: " + reason);
+            throw new Refusal("The dynamic configuration was not stored, because it exceeds a limit: " + reason);
         });
         var answer = recorded.write(ClusterKey.CONFIG, text, new Precondition.Unchanged(revision));
         if (answer instanceof WriteAnswer.Conflict) {

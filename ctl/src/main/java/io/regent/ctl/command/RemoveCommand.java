@@ -56,7 +56,8 @@ final class RemoveCommand implements Command {
                 .toList();
         if (!strangers.isEmpty()) {
             terminal.say(
-                    "These keys do not belong to the cluster, but are removed too: " + String.join(", ", strangers));
+                    "These other DCS keys are under the cluster's prefix, and will also be deleted if you confirm: "
+                            + String.join(", ", strangers));
         }
     }
 

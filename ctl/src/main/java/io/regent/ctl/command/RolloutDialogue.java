@@ -85,7 +85,7 @@ final class RolloutDialogue extends OperationDialogue {
         ask("Abort the rolling restart started by %s (%s)?".formatted(last.lastBy(), last.what()));
         Cluster now = client.carryOut(Order.OnRollout.ABORT);
         RolloutRun ended = RolloutRun.in(now);
-        terminal.say("Success: the rolling restart ends"
+        terminal.say("Success: the rolling restart is aborted"
                 + ended.first(RecordedStep.State.RUNNING)
                         .map(step -> " after this step: " + step.what())
                         .orElse(""));

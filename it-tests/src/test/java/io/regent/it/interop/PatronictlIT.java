@@ -174,7 +174,7 @@ class PatronictlIT {
                     .satisfies(refused -> assertThat(refused.code()).isZero())
                     .satisfies(refused -> assertThat(refused.output())
                             .startsWith("<time>\tNo connection to role '%s' is available. 127.0.0.1:".formatted(role))
-                            .endsWith(" is no %s\n".formatted(role)));
+                            .endsWith(" is not a %s\n".formatted(role)));
         }
     }
 

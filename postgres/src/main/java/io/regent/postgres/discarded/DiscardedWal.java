@@ -92,7 +92,7 @@ public record DiscardedWal(PostgresSettings settings) {
                     false);
             if (!fits) {
                 LOG.warn(
-                        "The discarded WAL is not saved: its segments ({} bytes) exceed discarded_wal_limit. Regent continues, so its transactions cannot be inspected later",
+                        "This member's diverged WAL ({} bytes) exceeds regent.discarded_wal_limit, and is discarded without a copy. Commits in it cannot be inspected later. Raise the limit to keep a copy next time",
                         bytes);
                 return;
             }

@@ -529,7 +529,7 @@ public final class LocalPostgres implements Postgres {
                 new Tools(settings).control().map(ControlData::settings).orElse(Map.of());
         if (Queries.resumeReplayFor(settings, needed)) {
             LOG.info(
-                    "Resumed WAL replay, which PostgreSQL had paused because of insufficient parameter settings. The control file requires {}",
+                    "Resumed WAL replay, which was paused because this standby's settings are lower than the primary's. PostgreSQL now shuts down, and the agent starts it with {}",
                     needed);
         }
         return new Outcome.Done();

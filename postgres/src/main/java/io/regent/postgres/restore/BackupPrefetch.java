@@ -72,7 +72,9 @@ public final class BackupPrefetch {
         } catch (InterruptedException e) {
             return false;
         } catch (IOException | RestoreFailure | BackupFailure e) {
-            LOG.info("Restore: the base backup could not be fetched during the check: {}", ErrorText.of(e));
+            LOG.info(
+                    "Restore: the base backup could not be fetched during the check: {}. No action is needed: the restore fetches it again after the check",
+                    ErrorText.of(e));
             return false;
         }
     }

@@ -55,7 +55,8 @@ record TablespaceLinks(Path data, String ending) {
                 Path place = link.location().resolve(files.getFileName());
                 if (Files.exists(place)) {
                     throw new RestoreFailure(
-                            "%s is in the way of %s. Move it elsewhere and repeat the command".formatted(place, files));
+                            "Cannot move the tablespace files %2$s to %1$s, which already exists. Move %1$s elsewhere and repeat the command"
+                                    .formatted(place, files));
                 }
             }
             FileMoves.link(data, link.path(), link.location());

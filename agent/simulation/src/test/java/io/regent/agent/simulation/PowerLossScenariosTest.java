@@ -101,7 +101,7 @@ class PowerLossScenariosTest {
                                 .contains("all acknowledged commits are on each of")
                                 .contains(nodes.lastLeader().name().value())
                                 .contains(nodes.standby().name().value())
-                                .contains("this member holds");
+                                .contains("this member has WAL up to");
                     });
             assertThat(findings).allMatch(memberFinding -> memberFinding.verdict() != MemberFinding.Verdict.FIT);
 

@@ -93,7 +93,7 @@ final class RaftCommand implements Command {
                 .dcs()
                 .filter(section -> section.name().equals("raft"))
                 .orElseThrow(() -> new Refusal(
-                        "The configuration has no raft section. This command manages only the embedded DCS" + " here"));
+                        "The configuration has no raft section. This command manages only the embedded DCS"));
         return RaftSettings.of(store.settings());
     }
 

@@ -98,7 +98,6 @@ final class PsqlSession implements PoolerConnector.Session {
         return line;
     }
 
-    /** Who has ended takes no words any more, and has said why. */
     @Override
     public void send(String commands) {
         if (process == null) {
@@ -109,7 +108,7 @@ final class PsqlSession implements PoolerConnector.Session {
             input.write(commands.getBytes(StandardCharsets.UTF_8));
             input.flush();
         } catch (IOException e) {
-            lines.add(Optional.empty());
+            // psql has exited. Only the listener ends the output, after it has delivered the error message.
         }
     }
 

@@ -20,8 +20,8 @@ final class ForecastTrial {
 
     static final Duration LASTING = Duration.ofMinutes(5);
 
-    /** For the HA cycle that notices the vacant lease, the requests to unreachable members, and two more cycles: the simulator loses replies. */
-    private static final Duration SLACK = Duration.ofSeconds(35);
+    /** For the HA cycle that notices the vacant lease, and the requests to unreachable members. */
+    private static final Duration SLACK = Duration.ofSeconds(15);
 
     private ForecastTrial() {}
 

@@ -44,10 +44,14 @@ final class RaftStore implements DcsStore {
     private volatile Duration deadline = FIRST_DEADLINE;
 
     RaftStore(RaftMembers raftMembers, ClusterPath path) {
+        this(raftMembers, path, RaftWatch.LONG_POLL);
+    }
+
+    RaftStore(RaftMembers raftMembers, ClusterPath path, Duration longPoll) {
         this.raftMembers = raftMembers;
         this.path = path;
         this.leader = path.of(ClusterKey.LEADER);
-        this.watch = new RaftWatch(raftMembers, path);
+        this.watch = new RaftWatch(raftMembers, path, longPoll);
         this.quorumProbe = new QuorumProbe(raftMembers::views);
     }
 
@@ -71,6 +75,7 @@ final class RaftStore implements DcsStore {
         try {
             byte[] prefix = path.prefix().getBytes(StandardCharsets.UTF_8);
             KeyListing keyListing = KeyListing.read(text(raftMembers.ask(RequestKind.READ, prefix, deadline)));
+            watch.leaderIs(raftMembers.lastUseful());
             raftMembers.learn(keyListing.members().stream()
                     .flatMap(member -> Addresses.parse(member).stream())
                     .toList());

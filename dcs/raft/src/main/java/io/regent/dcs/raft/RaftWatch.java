@@ -2,6 +2,7 @@ package io.regent.dcs.raft;
 
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.EndlessStream;
 import io.regent.dcs.adapter.StoreUnavailable;
 import io.regent.dcs.raft.keys.Changes;
@@ -10,19 +11,24 @@ import io.regent.dcs.raft.link.RequestKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
 /**
- * Asks what changed after the last revision that it knows of; the answer comes when something has. Revisions are the same on every member, so
- * that nothing is missed when another one answers.
+ * Long-polls the Raft leader for the changes after the last known revision. Revisions are the same on every member, so nothing is missed when the
+ * leader changes.
  */
 final class RaftWatch implements AutoCloseable {
 
-    /** How long a member lets a question rest. */
-    private static final Duration QUIET = Duration.ofSeconds(5);
-    /** When a member that says nothing counts as gone. */
-    private static final Duration SILENT = QUIET.plusSeconds(1);
+    /** How long the Raft leader holds a poll while nothing changes. */
+    static final Duration LONG_POLL = Duration.ofSeconds(5);
+
+    private static final Duration REPLY_MARGIN = Duration.ofSeconds(1);
 
     private static final long UNKNOWN = -1;
 
@@ -30,11 +36,28 @@ final class RaftWatch implements AutoCloseable {
     private final ClusterPath path;
     private final EndlessStream stream = new EndlessStream("raft-watch", this::follow);
     private final List<Consumer<ClusterKey>> listeners = new CopyOnWriteArrayList<>();
+    private final Duration longPoll;
     private long revision = UNKNOWN;
 
-    RaftWatch(RaftMembers raftMembers, ClusterPath path) {
+    // guarded by this object's lock
+    private Optional<HostPort> leader = Optional.empty();
+    private Optional<Future<Optional<Changes>>> pending = Optional.empty();
+
+    RaftWatch(RaftMembers raftMembers, ClusterPath path, Duration longPoll) {
         this.raftMembers = raftMembers;
         this.path = path;
+        this.longPoll = longPoll;
+    }
+
+    /**
+     * Abandons a poll that went to an earlier Raft leader. A lost host closes no connection, and the poll's timeout would outlast a short lease, whose
+     * expiry the standbys have to see at once.
+     */
+    synchronized void leaderIs(HostPort current) {
+        if (!leader.equals(Optional.of(current))) {
+            leader = Optional.of(current);
+            pending.ifPresent(poll -> poll.cancel(false));
+        }
     }
 
     synchronized void start(Consumer<ClusterKey> listener) {
@@ -49,21 +72,47 @@ final class RaftWatch implements AutoCloseable {
         stream.close();
     }
 
+    /** After a failed poll the stream is opened again, with a pause. */
     private void follow() {
-        try {
-            while (!stream.isClosed()) {
-                var request = new WatchRequest(path.prefix(), revision, QUIET);
-                byte[] answer = raftMembers.ask(
-                        RequestKind.WATCH, request.write().getBytes(StandardCharsets.UTF_8), SILENT, SILENT);
-                Changes changes = Changes.read(new String(answer, StandardCharsets.UTF_8));
-                revision = changes.revision();
-                changes.keys()
+        while (!stream.isClosed()) {
+            try {
+                Optional<Changes> changes = beginPoll().get();
+                if (changes.isEmpty()) {
+                    return;
+                }
+                revision = changes.get().revision();
+                changes.get()
+                        .keys()
                         .map(keys -> keys.stream().map(path::keyOf).toList())
                         .orElse(List.of(ClusterKey.LEADER))
                         .forEach(this::tell);
+            } catch (CancellationException e) {
+                // the next poll goes to the new Raft leader
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            } catch (ExecutionException e) {
+                throw new IllegalStateException(e);
             }
+        }
+    }
+
+    private synchronized Future<Optional<Changes>> beginPoll() {
+        var request = new WatchRequest(path.prefix(), revision, longPoll);
+        var poll = new FutureTask<>(() -> poll(request));
+        pending = Optional.of(poll);
+        Thread.ofVirtual().name("raft-poll").start(poll);
+        return poll;
+    }
+
+    private Optional<Changes> poll(WatchRequest request) {
+        Duration timeout = longPoll.plus(REPLY_MARGIN);
+        try {
+            byte[] answer = raftMembers.ask(
+                    RequestKind.WATCH, request.write().getBytes(StandardCharsets.UTF_8), timeout, timeout);
+            return Optional.of(Changes.read(new String(answer, StandardCharsets.UTF_8)));
         } catch (StoreUnavailable e) {
-            // opened again after a pause; nothing is missed
+            return Optional.empty();
         }
     }
 

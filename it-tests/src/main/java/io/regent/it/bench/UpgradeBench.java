@@ -18,11 +18,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A major upgrade of three members behind PgBouncer, beside stop, {@code pg_upgrade --link} and start of a single server with the same data. */
@@ -30,6 +32,7 @@ final class UpgradeBench {
 
     private static final int FROM = 15;
     private static final int TO = 18;
+    private static final int ROUNDS = 3;
     private static final int MEGABYTES_PER_SCALE = 15;
     private static final Duration LIMIT = Duration.ofHours(1);
 
@@ -51,14 +54,33 @@ final class UpgradeBench {
         int megabytes = sizes.isEmpty() ? 5000 : Integer.parseInt(sizes.get(0));
         int tables = sizes.size() < 2 ? 1000 : Integer.parseInt(sizes.get(1));
         String name = "major upgrade of %d MB and %d tables: writes wait".formatted(megabytes, tables);
+        var rounds = new ArrayList<Round>();
+        while (rounds.size() < ROUNDS) {
+            rounds.add(round(megabytes, tables));
+            System.err.println(rounds.getLast());
+        }
+        var results = new LinkedHashMap<String, List<Figure>>();
+        results.put(
+                Product.REGENT.name(),
+                List.of(
+                        median(name, rounds, Round::writesWait),
+                        median("major upgrade: both standbys stream after a further", rounds, Round::standbysFollow)));
+        results.put(byHandColumn, List.of(median(name, rounds, Round::byHand)));
+        return results;
+    }
+
+    /** Seconds, on one new cluster. */
+    private record Round(double byHand, double writesWait, double standbysFollow) {}
+
+    private static Figure median(String name, List<Round> rounds, Function<Round, Double> seconds) {
+        return new Figure(name, "s", Figure.median(rounds.stream().map(seconds).toList()));
+    }
+
+    private static Round round(int megabytes, int tables) throws IOException {
         try (var workspace = new Workspace(Distribution.top().resolve("target/bench/upgrade"), Path.of("/var/tmp"))) {
             var bench = new UpgradeBench(workspace);
             bench.fill(megabytes, tables);
-            var byHand = new Figure(name, "s", bench.byHand());
-            var results = new LinkedHashMap<String, List<Figure>>();
-            results.put(Product.REGENT.name(), bench.withRegent(name));
-            results.put(byHandColumn, List.of(byHand));
-            return results;
+            return bench.withRegent(bench.byHand());
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
@@ -83,7 +105,7 @@ final class UpgradeBench {
                         .contains("2"));
     }
 
-    private List<Figure> withRegent(String name) throws IOException {
+    private Round withRegent(double byHand) throws IOException {
         cluster.awaitSettled();
         Node primary = cluster.awaitLeader();
         Shell.run("sync").orFail();
@@ -109,12 +131,8 @@ final class UpgradeBench {
                     Collections.max(outcome.log(), Comparator.comparing(PooledClients.Committed::took));
             double streaming = Double.parseDouble(Psql.at(
                     primary.postgresPort(), "SELECT extract(epoch FROM max(backend_start)) FROM pg_stat_replication"));
-            return List.of(
-                    new Figure(name, "s", held.took().toMillis() / 1e3),
-                    new Figure(
-                            "major upgrade: both standbys stream after a further",
-                            "s",
-                            streaming - held.at().toEpochMilli() / 1e3));
+            return new Round(
+                    byHand, held.took().toMillis() / 1e3, streaming - held.at().toEpochMilli() / 1e3);
         }
     }
 

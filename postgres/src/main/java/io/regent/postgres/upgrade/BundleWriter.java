@@ -99,7 +99,7 @@ final class BundleWriter {
         }
     }
 
-    /** Name and size do not show it: a sequence has both as before, and is written anew. Its page then has another LSN. */
+    /** Name and size do not show it: a sequence has both as before, and is rewritten. Its page then has another LSN. */
     private static boolean isCarriedOver(Path main, Path oldDatabase) throws IOException {
         String name = main.getFileName().toString();
         if (!name.chars().allMatch(Character::isDigit)

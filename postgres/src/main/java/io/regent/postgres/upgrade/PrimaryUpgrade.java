@@ -4,12 +4,17 @@ import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Builds the new version's data from those of the primary, with {@code pg_upgrade}. */
 record PrimaryUpgrade(
@@ -57,8 +62,26 @@ record PrimaryUpgrade(
                 exchange.swapped().list(order.from());
             }
             sandbox.upgrade(order.mode());
+            syncAndBundle(sandbox);
         }
-        BundleWriter.write(exchange, order, exchange.state().get(CHECKPOINT));
+    }
+
+    /** Clients wait for both, and neither changes a file of the new directory, so they run in parallel. */
+    private void syncAndBundle(Sandbox sandbox) throws IOException, InterruptedException, UpgradeFailure {
+        String checkpoint = exchange.state().get(CHECKPOINT);
+        try (var executor = Executors.newSingleThreadExecutor()) {
+            Future<Boolean> bundle = executor.submit(() -> {
+                BundleWriter.write(exchange, order, checkpoint);
+                return true;
+            });
+            sandbox.sync(order.mode());
+            bundle.get();
+        } catch (ExecutionException e) {
+            throw new UpgradeFailure(
+                    "Cannot save the new catalogs for the standbys: "
+                            + ErrorText.of(Objects.requireNonNullElse(e.getCause(), e)),
+                    e);
+        }
     }
 
     static String checkpointOf(ControlData data) {

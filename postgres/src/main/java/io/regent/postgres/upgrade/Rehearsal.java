@@ -47,6 +47,7 @@ record Rehearsal(PostgresSettings settings, UpgradeOrder order, LongSupplier nan
             long began = nanos.getAsLong();
             sandbox.stopOld();
             sandbox.upgrade(order.mode());
+            sandbox.sync(order.mode());
             sandbox.startNew();
             Duration outage = Duration.ofNanos(nanos.getAsLong() - began);
 

@@ -67,7 +67,7 @@ final class Sandbox implements AutoCloseable {
         this.profile = profile;
     }
 
-    /** {@code pg_upgrade} syncs the directory at its end. */
+    /** The result is not synced. */
     void initdb() throws InterruptedException, UpgradeFailure {
         var command = new ArrayList<>(
                 List.of(newBinaries.path("initdb"), "--pgdata=" + newData, "--no-sync", "--auth=reject"));
@@ -75,14 +75,28 @@ final class Sandbox implements AutoCloseable {
         run(command, Map.of());
     }
 
+    /** The result is durable only after {@link #sync}. */
     void upgrade(UpgradeOrder.Mode mode) throws IOException, InterruptedException, UpgradeFailure {
-        pgUpgrade(
-                mode,
-                List.of(
-                        "--old-port=" + PORT,
-                        "--old-options=" + options(oldBinaries),
-                        "--jobs=" + Runtime.getRuntime().availableProcessors()),
-                Map.of());
+        var options = new ArrayList<>(List.of(
+                "--old-port=" + PORT,
+                "--old-options=" + options(oldBinaries),
+                "--jobs=" + Runtime.getRuntime().availableProcessors()));
+        if (mode != UpgradeOrder.Mode.SWAP) {
+            options.add("--no-sync");
+        }
+        pgUpgrade(mode, options, Map.of());
+    }
+
+    /**
+     * The sync of {@code pg_upgrade} comes too early: afterwards it runs the new server once more, with {@code fsync=off}, which changes the control
+     * file, WAL and slots. In swap mode it is kept for the catalogs, because it skips the relations that are durable already.
+     */
+    void sync(UpgradeOrder.Mode mode) throws InterruptedException, UpgradeFailure {
+        var command = new ArrayList<>(List.of(newBinaries.path("initdb"), "--sync-only", "--pgdata=" + newData));
+        if (mode == UpgradeOrder.Mode.SWAP) {
+            command.add("--no-sync-data-files");
+        }
+        run(command, Map.of());
     }
 
     /**
@@ -237,8 +251,12 @@ final class Sandbox implements AutoCloseable {
                 .with(environment);
     }
 
+    /**
+     * {@code pg_upgrade} turns {@code full_page_writes} off. Standbys would inherit a checkpoint that says so, and refuse base backups until their next
+     * restartpoint.
+     */
     private String newOptions() throws IOException {
-        return options(newBinaries) + " -c archive_mode=off";
+        return options(newBinaries) + " -c archive_mode=off -c full_page_writes=on";
     }
 
     /** The old server keeps its {@code archive_mode}, so that it retains unarchived WAL in case the upgrade is aborted. */

@@ -32,9 +32,12 @@ final class Changes {
         undos.push(undo);
     }
 
-    /** On undo, the file gets back its content, or is deleted if it does not exist now. */
+    /** On undo, the file gets back its content or becomes a symbolic link again, or is deleted if it does not exist now. */
     void remember(Path file) throws IOException {
-        if (Files.exists(file)) {
+        if (Files.isSymbolicLink(file)) {
+            Path target = Files.readSymbolicLink(file);
+            onUndo(() -> link(file, target));
+        } else if (Files.exists(file)) {
             byte[] content = Files.readAllBytes(file);
             PosixFileAttributes attributes = attributes(file);
             onUndo(() -> put(file, content, attributes));
@@ -47,7 +50,12 @@ final class Changes {
     void keepOriginal(Path file) throws IOException {
         Path copy = Path.of(file + ORIGINAL);
         if (Files.exists(file) && !Files.exists(copy)) {
-            write(copy, Files.readAllBytes(file), file);
+            if (Files.isSymbolicLink(file)) {
+                remember(copy);
+                link(copy, Files.readSymbolicLink(file));
+            } else {
+                write(copy, Files.readAllBytes(file), file);
+            }
         }
         remember(file);
     }
@@ -95,6 +103,12 @@ final class Changes {
 
     private static PosixFileAttributes attributes(Path file) throws IOException {
         return Files.readAttributes(file, PosixFileAttributes.class);
+    }
+
+    private static void link(Path file, Path target) throws IOException {
+        Path draft = Path.of(file + ".regent");
+        Files.deleteIfExists(draft);
+        Files.move(Files.createSymbolicLink(draft, target), file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** The file has its owner before it has its name, so PostgreSQL can read it at every moment. */

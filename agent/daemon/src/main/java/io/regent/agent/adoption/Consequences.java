@@ -1,6 +1,8 @@
 package io.regent.agent.adoption;
 
 import io.regent.postgres.sql.ServerDescription;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -48,6 +50,14 @@ record Consequences(Inventory server, AdoptedSettings settings) {
             notes.add(
                     "pg_hba.conf holds a secret, so it is not stored in the DCS. Standbys get a copy of today's file; edit it on each member.");
         }
+        listed(
+                notes,
+                "These symbolic links become files that the agent writes: %s. Their targets stay as they are; keep your configuration management from restoring the links.",
+                Stream.of("config_file", "hba_file", "ident_file")
+                        .map(server::file)
+                        .filter(Files::isSymbolicLink)
+                        .map(Path::toString)
+                        .toList());
         if (settings.cloneWouldReferToThisHost()) {
             notes.add(
                     "postgresql.conf names paths that other hosts may lack. Its settings move to the DCS, and its includes are no longer read.");

@@ -7,6 +7,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsBackend;
 import io.regent.dcs.DcsStore;
+import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.StoreDescription;
 import io.regent.dcs.Stores;
@@ -247,5 +248,14 @@ final class Cli {
         private String shown() {
             return shown.toString(StandardCharsets.UTF_8);
         }
+    }
+
+    /** Merges JSON fields into a key's document; null removes one. */
+    void patch(String key, String fields) {
+        put(
+                key,
+                Json.compact(DocumentPatch.apply(
+                        Json.parseObject(get(key)).orElseThrow(),
+                        Json.parseObject("{" + fields + "}").orElseThrow())));
     }
 }

@@ -3,8 +3,6 @@ package io.regent.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
-import io.regent.dcs.DocumentPatch;
-import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +22,7 @@ class UpgradeTest {
 
     @BeforeEach
     void all_are_fit() {
-        List.of("pg-1", "pg-2", "pg-3").forEach(member -> add("members/" + member, "\"regent\":\"1\""));
+        List.of("pg-1", "pg-2", "pg-3").forEach(member -> cli.patch("members/" + member, "\"regent\":\"1\""));
         members.answering(
                 "GET /patroni",
                 200,
@@ -35,14 +33,6 @@ class UpgradeTest {
     @AfterEach
     void close() {
         members.close();
-    }
-
-    private void add(String key, String fields) {
-        cli.put(
-                key,
-                Json.compact(DocumentPatch.apply(
-                        Json.parseObject(cli.get(key)).orElseThrow(),
-                        Json.parseObject("{" + fields + "}").orElseThrow())));
     }
 
     private void upgraded() {
@@ -83,7 +73,7 @@ class UpgradeTest {
         assertThat(run("plan --to 18").output()).contains("no standby is kept", "base backup of PostgreSQL 17");
         assertThat(run("plan --to 18 --keep pg-2").output()).contains("pg-2: stays on 17");
 
-        add("config", "\"synchronous_mode\":true,\"synchronous_mode_strict\":true");
+        cli.patch("config", "\"synchronous_mode\":true,\"synchronous_mode_strict\":true");
         assertThat(refused("plan --to 18 --keep pg-2").errors()).contains("synchronous_mode_strict needs");
     }
 
@@ -94,7 +84,7 @@ class UpgradeTest {
             config       | "pause":true                   | is paused         | regentctl resume demo
             """)
     void an_unsuitable_cluster_is_refused_with_the_way_out(String key, String fields, String cause, String way) {
-        add(key, fields);
+        cli.patch(key, fields);
 
         assertThat(refused("plan --to 18").errors()).contains(cause, way);
         assertThat(refused("run --to 18 --force").errors()).contains(cause, way);
@@ -102,9 +92,9 @@ class UpgradeTest {
 
     @Test
     void the_only_standby_in_another_site_is_not_kept_when_commits_need_it() {
-        add("config", "\"survive\":\"site\"");
+        cli.patch("config", "\"survive\":\"site\"");
         Map.of("pg-1", "a", "pg-2", "a", "pg-3", "b")
-                .forEach((member, site) -> add("members/" + member, "\"site\":\"%s\"".formatted(site)));
+                .forEach((member, site) -> cli.patch("members/" + member, "\"site\":\"%s\"".formatted(site)));
 
         assertThat(run("plan --to 18").output()).contains("pg-2: stays on 17");
         assertThat(refused("plan --to 18 --keep pg-3").errors()).contains("needs a synchronous standby");
@@ -172,7 +162,7 @@ class UpgradeTest {
     @Test
     void an_open_upgrade_is_shown_and_keeps_other_operations_out() {
         upgraded();
-        add("members/pg-3", "\"state\":\"stopped\"");
+        cli.patch("members/pg-3", "\"state\":\"stopped\"");
 
         assertThat(cli.run("list", "demo").output()).contains("awaits regentctl upgrade finish");
         assertThat(cli.onScreen(200).run("list", "demo").output())

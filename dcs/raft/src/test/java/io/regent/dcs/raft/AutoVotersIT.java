@@ -3,6 +3,7 @@ package io.regent.dcs.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.FullRun;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
@@ -124,6 +125,26 @@ class AutoVotersIT {
                     .isInstanceOf(LeaseAnswer.Granted.class);
 
             awaitVoters(members, admin, 1);
+        }
+    }
+
+    /** Takes the minute after which a voter counts as lost. */
+    @Test
+    @FullRun.Only
+    void a_spare_host_gets_the_vote_of_a_lost_one() throws Exception {
+        try (var members = new TestMembers(folder, 4, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            init(members, admin);
+            for (int member = 1; member <= 3; member++) {
+                join(members, admin, member);
+            }
+            awaitVoters(members, admin, 0, 1, 2);
+
+            members.stop(1);
+            awaitVoters(members, admin, 0, 2, 3);
+
+            members.stop(2);
+            assertHasData(members);
         }
     }
 

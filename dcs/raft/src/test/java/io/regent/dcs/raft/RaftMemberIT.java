@@ -272,7 +272,7 @@ class RaftMemberIT {
     static void await(Callable<Boolean> condition) throws Exception {
         long start = System.nanoTime();
         while (!holds(condition)) {
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(60));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMinutes(3));
             Await.pause(start);
         }
     }

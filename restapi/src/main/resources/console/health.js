@@ -87,7 +87,8 @@ function writes(cluster) {
   if (leaderOf(cluster)?.state !== 'running') return rated('warning', 'Unknown', 'No primary is confirmed');
   if (cluster.failsafe) return rated('warning', 'Accepted', 'Failsafe mode is active');
   if (!cluster.dcs.reachable) return rated('warning', 'Accepted', 'The leader lease is not confirmed');
-  return rated('good', 'Accepted', `Automatic failover is ${cluster.pause ? 'paused' : 'on'}`);
+  return rated('good', 'Accepted', `Automatic failover is ${cluster.pause ? 'paused' : 'on'}`,
+    `Survives the loss of ${count(cluster.tolerated_losses, 'host')}`);
 }
 
 function replication(cluster) {

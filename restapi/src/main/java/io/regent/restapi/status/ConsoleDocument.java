@@ -2,6 +2,7 @@ package io.regent.restapi.status;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
+import io.regent.dcs.FaultTolerance;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
@@ -91,6 +92,11 @@ public final class ConsoleDocument {
         document.put("loop_wait", status.settings().loopWait().toSeconds());
         document.put("lag_limit", status.settings().maximumLagOnFailover());
         document.put("dcs", dcs());
+        if (dcsReachable) {
+            document.put(
+                    "tolerated_losses",
+                    FaultTolerance.of(cluster, status.dcs().quorum()).losses());
+        }
         document.put("troubles", allTroubles().map(Trouble::fields).toList());
         putLeader(document);
         putModes(document);

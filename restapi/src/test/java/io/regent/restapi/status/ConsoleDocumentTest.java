@@ -54,6 +54,15 @@ class ConsoleDocumentTest {
     }
 
     @Test
+    void only_standbys_that_can_be_promoted_count_for_the_tolerated_losses() {
+        var eligible = member("pg-2", Map.of("replication_state", "streaming"));
+        var excluded = member("pg-3", Map.of("replication_state", "streaming", "tags", Map.of("nofailover", true)));
+
+        assertThat(of(TestNode.leader().withCluster(cluster(ME, member("pg-1", PRIMARY), eligible, excluded))))
+                .containsEntry("tolerated_losses", 1);
+    }
+
+    @Test
     void without_a_leader_each_member_that_may_not_take_over_says_why() {
         var troubles = troubles(TestNode.replica()
                 .withCluster(cluster(

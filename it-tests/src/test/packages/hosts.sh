@@ -66,12 +66,12 @@ enter_step() {
     done
 }
 
-# wait_for WHAT COMMAND...
+# wait_for WHAT COMMAND...: tries every second, or every $pause
 wait_for() {
     local end=$((SECONDS + PATIENCE_SECONDS))
     until "${@:2}" >/dev/null 2>&1; do
         [ $SECONDS -lt $end ] || fail "waited $PATIENCE_SECONDS s for $1"
-        sleep 1
+        sleep "${pause:-1}"
     done
     echo "--- after $SECONDS s: $1"
 }
@@ -113,8 +113,8 @@ leave_nothing() {
 
 # client STATEMENT: finds the primary by $address
 client() {
-    PGPASSWORD=$superuser_password PGCONNECT_TIMEOUT=60 timeout $PATIENCE_SECONDS \
-        psql -qAtX "$address user=postgres dbname=postgres" -c "$1"
+    PGPASSWORD=$superuser_password timeout $PATIENCE_SECONDS \
+        psql -qAtX "$address user=postgres dbname=postgres connect_timeout=${connect_timeout:-60}" -c "$1"
 }
 
 # ---- the machines, and an etcd

@@ -17,6 +17,7 @@ import io.regent.postgres.discarded.DiscardedWal;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.DataExchange;
 import io.regent.postgres.server.OrphanedPrograms;
+import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.TimelineHistory;
@@ -98,7 +99,7 @@ final class NewCopy {
             if (outcome instanceof Outcome.Done
                     && source.isPresent()
                     && !usable.equals(withoutBackups(plan))
-                    && isAbandoned(source.get())) {
+                    && (isOfAnotherSystem(source.get()) || isAbandoned(source.get()))) {
                 outcome = tryEach(source, withoutBackups(plan), links);
             }
             done = outcome instanceof Outcome.Done;
@@ -123,6 +124,30 @@ final class NewCopy {
                     reserved.getFirst());
         }
         return endangers;
+    }
+
+    /** After a major upgrade or its rollback, the newest base backup is of the other version. */
+    private boolean isOfAnotherSystem(Upstream source) throws InterruptedException {
+        try {
+            SystemIdentifier wanted = new LeaderProbe(settings).log(source).system();
+            boolean differs = new DataDirectory(settings.dataDir()).majorVersion() != now.majorVersion()
+                    || new Tools(settings)
+                            .control()
+                            .filter(control -> !control.system().equals(wanted))
+                            .isPresent();
+            if (differs) {
+                LOG.warn(
+                        "The base backup has another major version or system identifier than {}. Cloning with pg_basebackup instead; take a new base backup",
+                        source.name());
+            }
+            return differs;
+        } catch (SQLException e) {
+            LOG.warn(
+                    "Cannot compare the base backup with the system identifier of {}: {}",
+                    source.name(),
+                    e.getMessage());
+            return false;
+        }
     }
 
     /** Whether the new data come from a base backup of WAL that the cluster has abandoned. A source that is behind the backup cannot say. */

@@ -112,7 +112,10 @@ public record BackupSettings(
     private static String name(Section section, String key) {
         String allowed = "the cluster's name in the backup tool, made of letters, digits, _, . and -";
         String name = section.requiredText(key, allowed);
-        if (!NAME_IN_TOOL.matcher(name).matches()) {
+        // Barman has a server for each major version, and pgBackRest one stanza for all.
+        if (!NAME_IN_TOOL
+                .matcher(key.equals("server") ? name.replace("%v", "0") : name)
+                .matches()) {
             section.problems().notAllowed(section.at(key), name, allowed);
         }
         return name;

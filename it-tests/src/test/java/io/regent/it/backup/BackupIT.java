@@ -180,10 +180,12 @@ class BackupIT {
         var host = new ToolHost(
                 List.of(new SshServer(clusters.workspace()).command().split(" ")));
         var tool = new io.regent.postgres.backup.Barman(
-                List.of("sh", "-c", "sleep 600 & echo $! >'%s'; wait".formatted(pid)),
-                "demo",
-                host,
-                Optional.empty(),
+                new io.regent.postgres.backup.Barman.Configured(
+                        List.of("sh", "-c", "sleep 600 & echo $! >'%s'; wait".formatted(pid)),
+                        "demo",
+                        host,
+                        Optional.empty(),
+                        Optional.empty()),
                 Optional.empty(),
                 _ -> Optional.empty());
         var backup = new FutureTask<>(() -> {

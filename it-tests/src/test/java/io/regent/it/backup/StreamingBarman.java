@@ -27,6 +27,11 @@ public final class StreamingBarman implements Repository {
         this.workspace = workspace;
         this.cluster = cluster;
         this.barman = Barman.watched(workspace, cluster, program);
+        configure(barman, cluster);
+        workspace.closing(this::stop);
+    }
+
+    static void configure(Barman barman, ProcessCluster cluster) throws IOException {
         Files.writeString(
                 barman.configuration(),
                 Files.readString(barman.configuration())
@@ -38,7 +43,6 @@ public final class StreamingBarman implements Repository {
                             .replace("archive_mode: 'on'", "archive_mode: 'off'")
                             .replace("    loop_wait:", "    slots: {barman: {type: physical}}\n    loop_wait:"));
         }
-        workspace.closing(this::stop);
     }
 
     @Override
@@ -57,7 +61,7 @@ public final class StreamingBarman implements Repository {
     public String archiveNow() {
         WaitFor.until("Barman to stream", Archiving.PATIENCE, () -> {
             keepReceiving();
-            return slot("active");
+            return slot(cluster, "active");
         });
         String name = Archiving.archiveNow(cluster, segment -> {
             keepReceiving();
@@ -75,7 +79,7 @@ public final class StreamingBarman implements Repository {
     /** What the manual asks for after a confirmed restore: the receiver's position is in the abandoned WAL. */
     public void reset() {
         stop();
-        WaitFor.until("the slot of Barman", Archiving.PATIENCE, () -> slot("NOT active"));
+        WaitFor.until("the slot of Barman", Archiving.PATIENCE, () -> slot(cluster, "NOT active"));
         barman.run("receive-wal", "--reset", cluster.scope());
     }
 
@@ -87,7 +91,7 @@ public final class StreamingBarman implements Repository {
         });
     }
 
-    private boolean slot(String condition) throws SQLException {
+    static boolean slot(ProcessCluster cluster, String condition) throws SQLException {
         return !Sql.query(
                         cluster.awaitLeader(),
                         "SELECT 1 FROM pg_replication_slots WHERE slot_name = 'barman' AND " + condition)

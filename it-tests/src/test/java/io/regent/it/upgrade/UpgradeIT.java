@@ -1,11 +1,14 @@
 package io.regent.it.upgrade;
 
+import static io.regent.it.upgrade.UpgradeSetup.binDir;
+import static io.regent.it.upgrade.UpgradeSetup.prepared;
+import static io.regent.it.upgrade.UpgradeSetup.scheduleBackups;
+import static io.regent.it.upgrade.UpgradeSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.ToolCache;
-import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
 import io.regent.it.harness.Account;
@@ -17,7 +20,6 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -31,7 +33,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -46,7 +47,7 @@ class UpgradeIT {
 
     @Test
     void the_manual_from_15_to_18() throws Exception {
-        var members = prepared(15, 3);
+        var members = prepared(clusters, 15, 3);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         Map<Node, String> files = cluster.tableFiles();
         String page = Files.readString(Distribution.top().resolve("docs/upgrade.md"));
@@ -76,7 +77,7 @@ class UpgradeIT {
     @Test
     @FullRun.Only
     void from_13_to_17_with_debians_layout_strict_synchronous_mode_and_pgbackrest() throws Exception {
-        var members = prepared(13, 3);
+        var members = prepared(clusters, 13, 3);
         Repository repository = pgBackRest(members);
         UpgradedCluster.addParameters(
                 members,
@@ -183,7 +184,7 @@ class UpgradeIT {
     @Test
     @FullRun.Only
     void a_rollback_after_writes_and_a_second_upgrade_while_a_member_is_away() throws Exception {
-        var members = prepared(15, 3);
+        var members = prepared(clusters, 15, 3);
         Repository repository = pgBackRest(members);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         repository.open();
@@ -221,7 +222,7 @@ class UpgradeIT {
     @Test
     @FullRun.Only
     void a_failed_swap_is_undone_and_a_killed_agent_resumes() throws Exception {
-        var members = prepared(17, 2);
+        var members = prepared(clusters, 17, 2);
         Layout.TABLESPACE.prepare(clusters.workspace(), members);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         Map<Node, String> files = cluster.tableFiles();
@@ -250,7 +251,7 @@ class UpgradeIT {
     @Test
     @FullRun.Only
     void an_abort_fails_no_transaction_and_the_loss_of_the_primary_ends_in_a_failover() throws Exception {
-        var members = prepared(17, 3);
+        var members = prepared(clusters, 17, 3);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         Path afterwards = clusters.workspace().write("after-pg_upgrade", "");
         String[] options = {"--to", "18", "--bin-dir", binariesThatRun(afterwards), "--force"};
@@ -283,7 +284,7 @@ class UpgradeIT {
     @Test
     @FullRun.Only
     void obstacles_are_named_and_a_standby_that_is_behind_is_cloned() throws Exception {
-        var members = prepared(15, 2);
+        var members = prepared(clusters, 15, 2);
         UpgradedCluster.addParameters(members, "archive_mode: 'on'");
         for (Node node : members.nodes()) {
             UpgradedCluster.edit(
@@ -343,7 +344,7 @@ class UpgradeIT {
     @Test
     @FullRun.Only
     void a_single_member_without_bin_dir_keeps_its_logical_slot() throws Exception {
-        var members = prepared(17, 1);
+        var members = prepared(clusters, 17, 1);
         UpgradedCluster.edit(
                 members.nodes().getFirst(),
                 "        max_connections:",
@@ -393,85 +394,31 @@ class UpgradeIT {
 
     @Test
     @FullRun.Only
-    void a_pgbackrest_that_is_too_old_is_refused() {
-        assumeThat(Shell.run("pgbackrest", "version").output()).startsWith("pgBackRest 2.4");
-        var members = prepared(15, 1);
-        var repository = new PgBackRest(clusters.workspace(), members, Repository.WATCH_ONLY);
-        members.startAgents();
-        repository.open();
-
-        Shell.Result plan = InProcessRegentctl.run(members, "upgrade", "plan", "--to", "18", "--bin-dir", binDir(18));
-
-        assertThat(plan.output()).contains("Cannot upgrade", "pgBackRest does not support PostgreSQL 18");
-    }
-
-    @Test
-    @FullRun.Only
-    void a_subscriber_with_backups_in_a_directory_from_15_to_18_to_19() throws Exception {
-        var members = prepared(15, 1);
-        Node node = members.nodes().getFirst();
-        Path backups = clusters.workspace().path("backups");
-        for (String directory :
-                List.of("15", "15/base", "15/wal", "18", "18/base", "18/wal", "19", "19/base", "19/wal")) {
-            Account.own(Files.createDirectories(backups.resolve(directory)));
+    void clone_mode_on_xfs() throws Exception {
+        var members = prepared(clusters, 15, 2);
+        for (Node node : members.nodes()) {
+            mountXfs(node);
         }
-        UpgradedCluster.addParameters(
-                members,
-                "archive_mode: 'on'",
-                "checkpoint_completion_target: 0",
-                "archive_command: cp %%p %s/$(cat PG_VERSION)/wal/%%f".formatted(backups));
-        UpgradedCluster.edit(
-                node,
-                "restapi:\n",
-                "backup: {tool: directory, directory: '%s/%%v/base', archive_directory: '%1$s/%%v/wal', %s}\nrestapi:\n"
-                        .formatted(backups, Repository.WATCH_ONLY));
         var cluster = new UpgradedCluster(clusters.workspace(), members);
-        var publisher = Publisher.start(clusters.workspace(), PostgresVersions.server(15));
-        cluster.execute(Publisher.TABLE);
-        cluster.execute(publisher.subscription("feed"));
-        publisher.publishRowTo(node);
+        Node primary = members.awaitLeader();
+        Node standby = members.replicas().getFirst();
+        Map<Node, String> files = cluster.tableFiles();
 
-        assertThat(cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--force")
-                        .orFail())
-                .contains("Subscriptions are disabled", "all rows again: feed", "Take a full base backup now");
-        awaitListed(members, "Newest backup: none", "no WAL segment has been archived since the major upgrade");
-        assertThat(backups.resolve("18/base")).as("watch_only").isEmptyDirectory();
+        cluster.underLoad(
+                () -> cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--mode", "clone", "--force")
+                        .orFail());
         cluster.upgrade("finish", "--force").orFail();
-        assertThat(cluster.ask("SELECT subenabled FROM pg_subscription")).isEqualTo("f");
-        cluster.execute("TRUNCATE events; ALTER SUBSCRIPTION feed ENABLE");
-        cluster.execute("ALTER SUBSCRIPTION feed REFRESH PUBLICATION");
-        publisher.publishRowTo(node);
-        scheduleBackups(members);
-        awaitListed(members, "Restore: to any point in time");
 
-        assertThat(cluster.underLoad(
-                        () -> cluster.upgrade("run", "--to", "19", "--force").orFail()))
-                .contains("Subscriptions continue");
-        String backup = FileMoves.content(backups.resolve("19/base"))
-                .getLast()
-                .getFileName()
-                .toString();
-        awaitListed(members, "Newest backup: " + backup, "WAL archiving works");
-        cluster.upgrade("finish", "--force").orFail();
-        publisher.publishRowTo(node);
-        cluster.assertHealthy(19);
-        cluster.recoverDroppedTable(() -> {
-            String segment = WaitFor.value(
-                    "a WAL switch",
-                    WaitFor.PATIENCE,
-                    () -> Optional.of(cluster.ask("SELECT pg_walfile_name(pg_switch_wal())")));
-            WaitFor.until(
-                    segment + " in the archive",
-                    WaitFor.PATIENCE,
-                    () -> cluster.ask("SELECT last_archived_wal FROM pg_stat_archiver")
-                            .equals(segment));
-        });
+        cluster.assertHealthy(18);
+        assertThat(cluster.tableFiles().get(primary)).isNotEqualTo(files.get(primary));
+        assertThat(cluster.tableFiles().get(standby)).as("upgraded in place").isEqualTo(files.get(standby));
+        cluster.failOver();
     }
 
     @Test
     @FullRun.Only
     void plan_refuses_clone_mode_without_reflinks_and_words_a_failed_check() throws Exception {
-        var members = prepared(15, 1);
+        var members = prepared(clusters, 15, 1);
         assumeThat(Files.getFileStore(clusters.workspace().path(".")).type()).isIn("tmpfs", "ext4");
         var cluster = new UpgradedCluster(clusters.workspace(), members);
 
@@ -487,18 +434,19 @@ class UpgradeIT {
                 .doesNotContain("fatal", "in the file");
     }
 
-    private static void scheduleBackups(ProcessCluster members) throws IOException {
-        for (Node node : members.nodes()) {
-            UpgradedCluster.edit(node, Repository.WATCH_ONLY, "schedule: every 9999d");
-        }
-        InProcessRegentctl.run(members, "reload", members.scope(), "--force").orFail();
-    }
-
-    private static void awaitListed(ProcessCluster members, String... texts) {
-        WaitFor.until("the state of the backups", WaitFor.PATIENCE, () -> {
-            assertThat(InProcessRegentctl.run(members, "list", "-e").output()).contains(texts);
-            return true;
-        });
+    private void mountXfs(Node node) throws IOException {
+        String data = Files.createDirectory(node.dataDirectory()).toString();
+        Shell.Result mounted = Shell.run(
+                "sh",
+                "-c",
+                "truncate --size=2G \"$0.xfs\" && /sbin/mkfs.xfs -q \"$0.xfs\" && mount -o loop \"$0.xfs\" \"$0\" && chmod 700 \"$0\"",
+                data);
+        assumeThat(mounted.code())
+                .as("needs root and XFS: %s", mounted.output())
+                .isZero();
+        clusters.workspace().closing(() -> Shell.run("umount", "-l", data));
+        clusters.workspace().closing(node);
+        Account.own(node.dataDirectory());
     }
 
     private static void archiveWith(ProcessCluster members, String command) throws IOException {
@@ -530,20 +478,6 @@ class UpgradeIT {
         return Files.setPosixFilePermissions(
                 clusters.workspace().write(name, "#!/bin/sh\n" + commands + "\n"),
                 PosixFilePermissions.fromString("rwx------"));
-    }
-
-    private ProcessCluster prepared(int version, int members) {
-        return ProcessCluster.prepare(
-                clusters.workspace(), settings(version), Collections.nCopies(members, Product.REGENT));
-    }
-
-    private static SettingsOfCluster settings(int version) {
-        assumeThat(PostgresVersions.present()).as("see .ci/postgres-versions").containsKeys(version, 17, 18);
-        return SettingsOfCluster.LONG_LEASE.with(PostgresVersions.server(version));
-    }
-
-    private static String binDir(int version) {
-        return PostgresVersions.server(version).toString();
     }
 
     /** The newest release, which knows the newest PostgreSQL. */

@@ -158,7 +158,7 @@ final class UpgradedCluster {
         }
     }
 
-    private static void run(int version, Node node, String user, String password, String program, String... options) {
+    static void run(int version, Node node, String user, String password, String program, String... options) {
         Shell.runUnprivileged(
                         Stream.concat(
                                         Stream.of(PostgresVersions.server(version)

@@ -71,4 +71,8 @@ public final class ArchivedLog {
                         "%s%08X".formatted(prefix, numbers.length() - 1)));
         return last;
     }
+
+    public boolean isEmpty() {
+        return segments.isEmpty() && histories.isEmpty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.server.Program;
@@ -16,15 +17,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Barman 3.4 or newer, by its command {@code barman} on this host or on its own (its manual, "Server commands" and "Backup commands"). */
-public final class Barman implements RelocatingTool {
+public final class Barman implements RelocatingTool, SingleVersionTool {
 
     private static final String ORIGINAL = ".origin";
 
     /** A backup is of no use before the archive has its last segment, and one that never comes must not keep the next backup away. */
     private static final String SECONDS_FOR_LAST_SEGMENT = "3600";
 
+    /** {@code barman cron} starts a WAL receiver once a minute. */
+    private static final String SECONDS_FOR_FIRST_SEGMENT = "120";
+
+    private static final String FIND_ARCHIVED = "find \"$3/\" -type f";
+
+    private final Configured configured;
     private final List<String> program;
     private final String server;
     private final ToolHost host;
@@ -36,25 +44,82 @@ public final class Barman implements RelocatingTool {
     private final Map<String, Backup> known = new ConcurrentHashMap<>();
 
     /**
-     * Asks nothing yet.
+     * The settings, before the major version is filled in.
      *
      * @param server the name of the cluster in Barman
      * @param sshBack the command by which Barman reaches this host
      * @param restoreCommand the operator's own, as {@code barman-wal-restore}
      */
-    public Barman(
+    public record Configured(
             List<String> program,
             String server,
             ToolHost host,
             Optional<String> sshBack,
-            Optional<String> restoreCommand,
-            JsonReader json) {
-        this.program = List.copyOf(program);
-        this.server = server;
-        this.host = host;
-        this.sshBack = sshBack;
-        this.restoreCommand = restoreCommand;
+            Optional<String> restoreCommand) {
+        private Stream<String> versioned() {
+            return Stream.concat(Stream.of(server), restoreCommand.stream());
+        }
+    }
+
+    /** Does not run Barman yet. */
+    public Barman(Configured configured, PostgresSettings postgres, JsonReader json) {
+        this(configured, VersionPlaceholder.valueFor(configured.versioned(), postgres), json);
+    }
+
+    /** For a given major version. */
+    public Barman(Configured configured, Optional<String> version, JsonReader json) {
+        this.configured = configured;
+        this.program = List.copyOf(configured.program());
+        this.server = VersionPlaceholder.fill(configured.server(), version);
+        this.host = configured.host();
+        this.sshBack = configured.sshBack();
+        this.restoreCommand = configured.restoreCommand().map(command -> VersionPlaceholder.fill(command, version));
         this.json = json;
+    }
+
+    @Override
+    public String repositorySetting() {
+        return "backup.server";
+    }
+
+    @Override
+    public Optional<SingleVersionTool> forVersion(int version) {
+        return configured.versioned().allMatch(VersionPlaceholder::isIn)
+                ? Optional.of(new Barman(configured, Optional.of(Integer.toString(version)), json))
+                : Optional.empty();
+    }
+
+    /** Barman creates the directories of a new server only when it needs them. */
+    @Override
+    public boolean isEmpty() throws BackupFailure, InterruptedException {
+        return ask("list-backup").items().isEmpty()
+                && listWal("[ ! -e \"$3\" ] || " + FIND_ARCHIVED).isEmpty();
+    }
+
+    /** The name in Barman of that version's server. */
+    public String serverOf(int version) {
+        return VersionPlaceholder.fill(configured.server(), Optional.of(Integer.toString(version)));
+    }
+
+    /** Whether Barman receives WAL with {@code pg_receivewal}. */
+    public boolean streams() throws BackupFailure, InterruptedException {
+        return Boolean.parseBoolean(ask("show-server").text("streaming_archiver"));
+    }
+
+    /** Barman takes no base backup of a new server before it has archived a segment. */
+    public void archiveFirstSegment() throws BackupFailure, InterruptedException {
+        requireActive();
+        host.work(
+                "barman switch-wal",
+                ShellWords.with(
+                        program, "switch-wal", "--archive", "--archive-timeout", SECONDS_FOR_FIRST_SEGMENT, server));
+    }
+
+    /** Barman's commands skip an inactive server, and exit with 0. */
+    private void requireActive() throws BackupFailure, InterruptedException {
+        if (!Boolean.parseBoolean(ask("show-server").text("active"))) {
+            throw new BackupFailure("the Barman server %s is not active".formatted(server));
+        }
     }
 
     @Override
@@ -178,6 +243,10 @@ public final class Barman implements RelocatingTool {
      */
     @Override
     public Optional<ArchivedLog> archive() throws BackupFailure, InterruptedException {
+        return Optional.of(listWal(FIND_ARCHIVED));
+    }
+
+    private ArchivedLog listWal(String findArchived) throws BackupFailure, InterruptedException {
         ToolAnswer folders = ask("show-server");
         var log = new ArchivedLog();
         host.ask(
@@ -185,13 +254,13 @@ public final class Barman implements RelocatingTool {
                 List.of(
                         "sh",
                         "-c",
-                        "ls \"$1\" \"$2\" 2>/dev/null; find \"$3/\" -type f",
+                        "ls \"$1\" \"$2\" 2>/dev/null; " + findArchived,
                         "sh",
                         folders.text("incoming_wals_directory"),
                         folders.text("streaming_wals_directory"),
                         folders.text("wals_directory")),
                 log::add);
-        return Optional.of(log);
+        return log;
     }
 
     /** Barman pulls from the server that its own configuration names, whoever gives the order. */
@@ -209,5 +278,6 @@ public final class Barman implements RelocatingTool {
                     }
                     return false;
                 });
+        requireActive();
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** WAL-G 2 or newer (its pages "PostgreSQL" and "Storage tools"). */
-public final class WalG implements BackupTool {
+public final class WalG implements SingleVersionTool {
 
     private static final String LIST = "wal-g backup-list";
 
@@ -26,6 +26,8 @@ public final class WalG implements BackupTool {
     /** In the name of a backup that holds only what has changed. */
     private static final String DELTA = "_D_";
 
+    private final List<String> configuredProgram;
+    private final Optional<String> configuredRestoreCommand;
     private final List<String> program;
     private final PostgresSettings server;
     private final Optional<String> restoreCommand;
@@ -40,10 +42,51 @@ public final class WalG implements BackupTool {
      * @param restoreCommand the operator's own
      */
     public WalG(List<String> program, PostgresSettings server, Optional<String> restoreCommand, JsonReader json) {
-        this.program = List.copyOf(program);
+        this(
+                program,
+                server,
+                restoreCommand,
+                VersionPlaceholder.valueFor(Stream.concat(program.stream(), restoreCommand.stream()), server),
+                json);
+    }
+
+    private WalG(
+            List<String> program,
+            PostgresSettings server,
+            Optional<String> restoreCommand,
+            Optional<String> version,
+            JsonReader json) {
+        this.configuredProgram = List.copyOf(program);
+        this.configuredRestoreCommand = restoreCommand;
+        this.program = program.stream()
+                .map(word -> VersionPlaceholder.fill(word, version))
+                .toList();
         this.server = server;
-        this.restoreCommand = restoreCommand;
+        this.restoreCommand = restoreCommand.map(command -> VersionPlaceholder.fill(command, version));
         this.json = json;
+    }
+
+    @Override
+    public String repositorySetting() {
+        return "backup.program";
+    }
+
+    @Override
+    public Optional<SingleVersionTool> forVersion(int version) {
+        return configuredProgram.stream().anyMatch(VersionPlaceholder::isIn)
+                        && configuredRestoreCommand.stream().allMatch(VersionPlaceholder::isIn)
+                ? Optional.of(new WalG(
+                        configuredProgram,
+                        server,
+                        configuredRestoreCommand,
+                        Optional.of(Integer.toString(version)),
+                        json))
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean isEmpty() throws BackupFailure, InterruptedException {
+        return list("--json").isEmpty() && archive().orElseThrow().isEmpty();
     }
 
     @Override
@@ -145,7 +188,7 @@ public final class WalG implements BackupTool {
                         .map(own -> own.matches("(?s).*wal-g.* wal-fetch.*"))
                         .orElse(true)
                 ? failure.exitCode() == ABSENT
-                : BackupTool.super.meansAbsent(failure);
+                : SingleVersionTool.super.meansAbsent(failure);
     }
 
     /** On a versioned bucket further columns follow the name. */

@@ -4,8 +4,9 @@ import io.regent.postgres.backup.BackupDirectory;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupPaths;
 import io.regent.postgres.backup.BackupTool;
-import io.regent.postgres.backup.OwnCommands;
+import io.regent.postgres.backup.Barman;
 import io.regent.postgres.backup.PgBackRest;
+import io.regent.postgres.backup.SingleVersionTool;
 import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
@@ -36,7 +37,7 @@ record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
                     AND setting !~ '^(|:|exit [01]|cd [.]|(/usr)?(/bin/)?(true|false))$'""")), tool);
     }
 
-    HostUpgrade.Findings check(int newVersion) throws IOException {
+    HostUpgrade.Findings check(int oldVersion, int newVersion) throws IOException, InterruptedException {
         var obstacles = new ArrayList<String>();
         var notes = new ArrayList<String>();
         if (pgBackRest().isPresent()) {
@@ -44,12 +45,10 @@ record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
                     "pgBackRest: stanza-upgrade will start a new WAL archive. A repository host needs the same pgBackRest release as the members");
         } else if (tool.orElse(null) instanceof BackupDirectory directory) {
             obstacles.addAll(obstaclesOf(directory.configured(), newVersion));
-        } else if (tool.isPresent() && !(tool.get() instanceof OwnCommands)) {
-            obstacles.add(
-                    ("The repository of %s cannot hold two major versions. For the upgrade remove the backup section and restore_command, and set"
-                                    + " archive_command to '', which retains WAL. Afterwards configure a new server name or prefix")
-                            .formatted(tool.get().name()));
-            return new HostUpgrade.Findings(obstacles, notes);
+        } else if (tool.orElse(null) instanceof SingleVersionTool single) {
+            HostUpgrade.Findings found = findingsOf(single, oldVersion, newVersion);
+            obstacles.addAll(found.obstacles());
+            notes.addAll(found.notes());
         }
         commands.forEach((name, command) -> {
             if (command.contains("PG_VERSION")) {
@@ -61,6 +60,38 @@ record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
             }
         });
         return new HostUpgrade.Findings(obstacles, notes);
+    }
+
+    private static HostUpgrade.Findings findingsOf(SingleVersionTool single, int oldVersion, int newVersion)
+            throws InterruptedException {
+        var obstacles = new ArrayList<String>();
+        var notes = new ArrayList<String>();
+        try {
+            Optional<SingleVersionTool> next = single.forVersion(newVersion);
+            if (next.isEmpty()) {
+                obstacles.add(
+                        "A repository of %s cannot hold two major versions. Put %%v for the major version into %s, and into backup.restore_command where set. See docs/upgrade.md"
+                                .formatted(single.name(), single.repositorySetting()));
+            } else if (single instanceof Barman barman && barman.streams()) {
+                notes.add(
+                        "Barman streams WAL, so it needs one step by hand, but only when PostgreSQL %d serves clients: %s. Then run regentctl upgrade resume"
+                                .formatted(newVersion, serverChange(barman, oldVersion, newVersion)));
+            } else if (!next.get().isEmpty()) {
+                obstacles.add(
+                        "The repository of %s for PostgreSQL %d is not empty, and its files would collide with those of the upgraded cluster. Check %s, or move them away"
+                                .formatted(single.name(), newVersion, single.repositorySetting()));
+            }
+        } catch (BackupFailure e) {
+            obstacles.add("%s needs a repository for each of PostgreSQL %d and %d, but %s. See docs/upgrade.md"
+                    .formatted(single.name(), oldVersion, newVersion, ErrorText.of(e)));
+        }
+        return new HostUpgrade.Findings(obstacles, notes);
+    }
+
+    /** A server that streams would take WAL of whichever version runs, and Regent does not edit Barman's configuration. */
+    private static String serverChange(Barman barman, int from, int to) {
+        return "in Barman's configuration, set active = false for %s, and make %s an active server"
+                .formatted(barman.serverOf(from), barman.serverOf(to));
     }
 
     private static List<String> obstaclesOf(BackupPaths paths, int newVersion) throws IOException {
@@ -89,11 +120,27 @@ record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
             upgradeStanza(pgBackRest().get());
             return List.of("pgBackRest: stanza-upgrade has started a new WAL archive");
         }
-        return isRollback && !commands.isEmpty()
+        if (tool.orElse(null) instanceof Barman barman) {
+            openServer(
+                    barman,
+                    isRollback
+                            ? serverChange(barman, order.to(), order.from())
+                            : serverChange(barman, order.from(), order.to()));
+        }
+        return isRollback && (tool.isPresent() || !commands.isEmpty())
                 ? List.of(
                         "Move the WAL archive of PostgreSQL %d away before the next upgrade: its file names would collide"
                                 .formatted(order.to()))
                 : List.of();
+    }
+
+    private static void openServer(Barman barman, String serverChange) throws UpgradeFailure, InterruptedException {
+        try {
+            barman.archiveFirstSegment();
+        } catch (BackupFailure e) {
+            throw new UpgradeFailure(
+                    "%s. Barman receives no WAL of this version: %s".formatted(ErrorText.of(e), serverChange), e);
+        }
     }
 
     /** An asynchronous {@code archive-push} holds the same lock for a moment, each time the server retries it. */

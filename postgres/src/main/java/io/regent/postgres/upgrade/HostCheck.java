@@ -58,7 +58,7 @@ final class HostCheck {
             parameters(files);
             hba(files.hbaFile());
             content();
-            HostUpgrade.Findings archive = ArchiveSwitch.of(live, tool).check(order.to());
+            HostUpgrade.Findings archive = ArchiveSwitch.of(live, tool).check(order.from(), order.to());
             obstacles.addAll(archive.obstacles());
             notes.addAll(archive.notes());
             room();

@@ -9,7 +9,6 @@ import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.backup.Barman;
 import io.regent.postgres.backup.ToolHost;
 import io.regent.postgres.backup.WalG;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,23 +22,27 @@ class ArchiveSwitchTest {
     private static final String BY_VERSION = "cp %p /backups/$(cat PG_VERSION)/wal/%f";
 
     @Test
-    void barman_and_wal_g_are_refused_with_the_way_around() throws IOException {
-        for (BackupTool tool : List.of(
-                new Barman(
-                        List.of("barman"),
-                        "demo",
-                        new ToolHost(List.of()),
-                        Optional.empty(),
-                        Optional.empty(),
-                        _ -> Optional.empty()),
-                new WalG(List.of("wal-g"), SampleSettings.with(Map.of()), Optional.empty(), _ -> Optional.empty()))) {
-            assertThat(obstacles(tool, BY_VERSION))
-                    .contains(tool.name() + " cannot hold two major versions", "remove the backup section");
-        }
+    void barman_and_wal_g_need_the_version_in_their_settings() throws Exception {
+        assertThat(obstacles(barman("demo", "get %v"), BY_VERSION)).contains("Put %v", "backup.server");
+        assertThat(obstacles(barman("demo-%v", "get"), BY_VERSION)).contains("Put %v", "backup.restore_command");
+        assertThat(obstacles(walG("wal-g"), BY_VERSION)).contains("Put %v", "backup.program");
     }
 
     @Test
-    void every_path_of_a_directory_must_depend_on_the_version(@TempDir Path root) throws IOException {
+    void the_new_prefix_of_wal_g_must_be_readable_and_empty(@TempDir Path root) throws Exception {
+        BackupTool tool = walG("sh", "-c", "[ \"$1\" = backup-list ] || ls \"$0\"", root + "/%v");
+        assertThat(obstacles(tool, BY_VERSION)).contains("a repository for each of PostgreSQL 17 and 18", root + "/18");
+
+        Path prefix = Files.createDirectory(root.resolve("18"));
+        assertThat(obstacles(tool, BY_VERSION)).isEmpty();
+        assertThat(obstacles(tool, "wal-g wal-push %p")).contains("archive_command would use one WAL archive");
+
+        Files.createFile(prefix.resolve("00000002.history.lz4"));
+        assertThat(obstacles(tool, BY_VERSION)).contains("for PostgreSQL 18 is not empty");
+    }
+
+    @Test
+    void every_path_of_a_directory_must_depend_on_the_version(@TempDir Path root) throws Exception {
         Files.createDirectories(root.resolve("18/wal"));
 
         assertThat(obstacles(directory(root, "base", "%v/wal", "get %v"), BY_VERSION))
@@ -55,11 +58,23 @@ class ArchiveSwitchTest {
     }
 
     @Test
-    void the_new_directories_must_exist_and_be_empty(@TempDir Path root) throws IOException {
+    void the_new_directories_must_exist_and_be_empty(@TempDir Path root) throws Exception {
         Files.createFile(Files.createDirectories(root.resolve("18/wal")).resolve("00000002.history"));
 
         assertThat(obstacles(directory(root, "%v/base", "%v/wal", "get %v"), BY_VERSION))
                 .contains("18/base is missing", "18/wal is not empty");
+    }
+
+    private static BackupTool barman(String server, String restoreCommand) {
+        return new Barman(
+                new Barman.Configured(
+                        List.of("barman"), server, ToolHost.LOCAL, Optional.empty(), Optional.of(restoreCommand)),
+                SampleSettings.with(Map.of()),
+                _ -> Optional.empty());
+    }
+
+    private static BackupTool walG(String... program) {
+        return new WalG(List.of(program), SampleSettings.with(Map.of()), Optional.empty(), _ -> Optional.of(List.of()));
     }
 
     private static BackupTool directory(Path root, String base, String wal, String restoreCommand) {
@@ -68,11 +83,11 @@ class ArchiveSwitchTest {
                 SampleSettings.in(root, Map.of()));
     }
 
-    private static String obstacles(BackupTool tool, String archiveCommand) throws IOException {
+    private static String obstacles(BackupTool tool, String archiveCommand) throws Exception {
         return String.join(
                 "\n",
                 new ArchiveSwitch(Map.of("archive_command", archiveCommand), Optional.of(tool))
-                        .check(18)
+                        .check(17, 18)
                         .obstacles());
     }
 }

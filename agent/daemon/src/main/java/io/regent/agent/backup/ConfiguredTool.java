@@ -47,7 +47,10 @@ public final class ConfiguredTool {
                         restoreCommand,
                         ConfiguredTool::json);
             case BackupToolSettings.Barman(var program, var name, var ssh, var sshBack) ->
-                new Barman(program, name, new ToolHost(ssh), sshBack, restoreCommand, ConfiguredTool::json);
+                new Barman(
+                        new Barman.Configured(program, name, new ToolHost(ssh), sshBack, restoreCommand),
+                        server,
+                        ConfiguredTool::json);
             case BackupToolSettings.WalG(var program) ->
                 new WalG(program, server, restoreCommand, ConfiguredTool::json);
             case BackupToolSettings.Directory(var directory, var archive) ->

@@ -1,0 +1,202 @@
+package io.regent.it.upgrade;
+
+import static io.regent.it.upgrade.UpgradeSetup.binDir;
+import static io.regent.it.upgrade.UpgradeSetup.prepared;
+import static io.regent.it.upgrade.UpgradeSetup.scheduleBackups;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.regent.FullRun;
+import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.backup.PgBackRest;
+import io.regent.it.backup.Repository;
+import io.regent.it.backup.VersionedBarman;
+import io.regent.it.harness.Account;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.WaitFor;
+import io.regent.postgres.PostgresVersions;
+import io.regent.postgres.directory.FileMoves;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Base backups and WAL archives across a major upgrade. */
+class UpgradeBackupsIT {
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @Test
+    @FullRun.Only
+    void barman_gets_the_first_backup_of_each_version_in_an_upgrade_and_its_rollback() throws Exception {
+        var members = prepared(clusters, 15, 3);
+        var barman = new VersionedBarman(clusters.workspace(), members, false);
+        barman.define(15, true);
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        barman.archiveNow(15);
+        assertThat(cluster.upgrade("plan", "--to", "18", "--bin-dir", binDir(18))
+                        .output())
+                .contains("Cannot upgrade", "Unknown server 'demo-18'");
+        barman.define(18, true);
+        scheduleBackups(members);
+
+        cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--force").orFail();
+        assertThat(barman.backups(18)).contains("Size:");
+
+        cluster.upgrade("rollback", "--force").orFail();
+        cluster.assertHealthy(15);
+        cluster.recoverDroppedTable(() -> barman.archiveNow(15));
+        members.awaitSettled();
+        assertThat(cluster.upgrade("plan", "--to", "18", "--bin-dir", binDir(18))
+                        .output())
+                .contains("Barman for PostgreSQL 18 is not empty");
+    }
+
+    @Test
+    @FullRun.Only
+    void with_a_streaming_barman_clients_are_served_while_the_upgrade_waits_for_its_new_server() throws Exception {
+        var members = prepared(clusters, 15, 2);
+        var barman = new VersionedBarman(clusters.workspace(), members, true);
+        barman.define(15, true);
+        barman.define(18, false);
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        barman.receive(15);
+        scheduleBackups(members);
+
+        assertThat(cluster.underLoad(() -> cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--force")
+                        .output()))
+                .contains(
+                        "The base backup failed: the Barman server demo-18 is not active",
+                        "set active = false for demo-15",
+                        "regentctl upgrade resume");
+        barman.define(15, false);
+        barman.define(18, true);
+        barman.receive(18);
+        cluster.upgrade("resume").orFail();
+        cluster.upgrade("finish", "--force").orFail();
+
+        cluster.assertHealthy(18);
+        cluster.recoverDroppedTable(() -> barman.archiveNow(18));
+    }
+
+    @Test
+    @FullRun.Only
+    void a_replica_method_that_restores_the_old_version_gives_way_to_pg_basebackup() throws Exception {
+        var members = prepared(clusters, 15, 2);
+        Path backup = clusters.workspace().path("old-backup");
+        for (Node node : members.nodes()) {
+            UpgradedCluster.edit(
+                    node,
+                    "  pgpass: ",
+                    "  create_replica_methods: [old, basebackup]\n  old: {command: cp -aT %s %s, no_params: true}\n  pgpass: "
+                            .formatted(backup, node.dataDirectory()));
+        }
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        UpgradedCluster.run(
+                15,
+                members.awaitLeader(),
+                "replicator",
+                "replication-secret",
+                "pg_basebackup",
+                "--checkpoint=fast",
+                "--pgdata=" + backup);
+        Node kept = members.replicas().getFirst();
+
+        cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--keep", kept.name(), "--force")
+                .orFail();
+        cluster.upgrade("finish", "--force").orFail();
+
+        cluster.assertHealthy(18);
+        assertThat(clusters.workspace().log(kept.name())).content().containsOnlyOnce("another major version");
+    }
+
+    @Test
+    @FullRun.Only
+    void a_pgbackrest_that_is_too_old_is_refused() {
+        assumeThat(Shell.run("pgbackrest", "version").output()).startsWith("pgBackRest 2.4");
+        var members = prepared(clusters, 15, 1);
+        var repository = new PgBackRest(clusters.workspace(), members, Repository.WATCH_ONLY);
+        members.startAgents();
+        repository.open();
+
+        Shell.Result plan = InProcessRegentctl.run(members, "upgrade", "plan", "--to", "18", "--bin-dir", binDir(18));
+
+        assertThat(plan.output()).contains("Cannot upgrade", "pgBackRest does not support PostgreSQL 18");
+    }
+
+    @Test
+    @FullRun.Only
+    void a_subscriber_with_backups_in_a_directory_from_15_to_18_to_19() throws Exception {
+        var members = prepared(clusters, 15, 1);
+        Node node = members.nodes().getFirst();
+        Path backups = clusters.workspace().path("backups");
+        for (String directory :
+                List.of("15", "15/base", "15/wal", "18", "18/base", "18/wal", "19", "19/base", "19/wal")) {
+            Account.own(Files.createDirectories(backups.resolve(directory)));
+        }
+        UpgradedCluster.addParameters(
+                members,
+                "archive_mode: 'on'",
+                "checkpoint_completion_target: 0",
+                "archive_command: cp %%p %s/$(cat PG_VERSION)/wal/%%f".formatted(backups));
+        UpgradedCluster.edit(
+                node,
+                "restapi:\n",
+                "backup: {tool: directory, directory: '%s/%%v/base', archive_directory: '%1$s/%%v/wal', %s}\nrestapi:\n"
+                        .formatted(backups, Repository.WATCH_ONLY));
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        var publisher = Publisher.start(clusters.workspace(), PostgresVersions.server(15));
+        cluster.execute(Publisher.TABLE);
+        cluster.execute(publisher.subscription("feed"));
+        publisher.publishRowTo(node);
+
+        assertThat(cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--force")
+                        .orFail())
+                .contains("Subscriptions are disabled", "all rows again: feed", "Take a full base backup now");
+        awaitListed(members, "Newest backup: none", "no WAL segment has been archived since the major upgrade");
+        assertThat(backups.resolve("18/base")).as("watch_only").isEmptyDirectory();
+        cluster.upgrade("finish", "--force").orFail();
+        assertThat(cluster.ask("SELECT subenabled FROM pg_subscription")).isEqualTo("f");
+        cluster.execute("TRUNCATE events; ALTER SUBSCRIPTION feed ENABLE");
+        cluster.execute("ALTER SUBSCRIPTION feed REFRESH PUBLICATION");
+        publisher.publishRowTo(node);
+        scheduleBackups(members);
+        awaitListed(members, "Restore: to any point in time");
+
+        assertThat(cluster.underLoad(
+                        () -> cluster.upgrade("run", "--to", "19", "--force").orFail()))
+                .contains("Subscriptions continue");
+        String backup = FileMoves.content(backups.resolve("19/base"))
+                .getLast()
+                .getFileName()
+                .toString();
+        awaitListed(members, "Newest backup: " + backup, "WAL archiving works");
+        cluster.upgrade("finish", "--force").orFail();
+        publisher.publishRowTo(node);
+        cluster.assertHealthy(19);
+        cluster.recoverDroppedTable(() -> {
+            String segment = WaitFor.value(
+                    "a WAL switch",
+                    WaitFor.PATIENCE,
+                    () -> Optional.of(cluster.ask("SELECT pg_walfile_name(pg_switch_wal())")));
+            WaitFor.until(
+                    segment + " in the archive",
+                    WaitFor.PATIENCE,
+                    () -> cluster.ask("SELECT last_archived_wal FROM pg_stat_archiver")
+                            .equals(segment));
+        });
+    }
+
+    private static void awaitListed(ProcessCluster members, String... texts) {
+        WaitFor.until("the state of the backups", WaitFor.PATIENCE, () -> {
+            assertThat(InProcessRegentctl.run(members, "list", "-e").output()).contains(texts);
+            return true;
+        });
+    }
+}

@@ -1,0 +1,41 @@
+package io.regent.it.upgrade;
+
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.backup.Repository;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Product;
+import io.regent.it.harness.SettingsOfCluster;
+import io.regent.postgres.PostgresVersions;
+import java.io.IOException;
+import java.util.Collections;
+
+/** The members that the tests of upgrades begin with. */
+final class UpgradeSetup {
+
+    private UpgradeSetup() {}
+
+    static void scheduleBackups(ProcessCluster members) throws IOException {
+        for (Node node : members.nodes()) {
+            UpgradedCluster.edit(node, Repository.WATCH_ONLY, "schedule: every 9999d");
+        }
+        InProcessRegentctl.run(members, "reload", members.scope(), "--force").orFail();
+    }
+
+    static ProcessCluster prepared(Clusters clusters, int version, int members) {
+        return ProcessCluster.prepare(
+                clusters.workspace(), settings(version), Collections.nCopies(members, Product.REGENT));
+    }
+
+    static SettingsOfCluster settings(int version) {
+        assumeThat(PostgresVersions.present()).as("see .ci/postgres-versions").containsKeys(version, 17, 18);
+        return SettingsOfCluster.LONG_LEASE.with(PostgresVersions.server(version));
+    }
+
+    static String binDir(int version) {
+        return PostgresVersions.server(version).toString();
+    }
+}

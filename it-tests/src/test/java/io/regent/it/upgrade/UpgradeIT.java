@@ -62,6 +62,11 @@ class UpgradeIT {
                 () -> steps.stream().map(line -> type(members, line)).collect(Collectors.joining()));
 
         assertThat(output).contains("--data-checksums", "amcheck found no corruption");
+        for (Node standby : members.replicas()) {
+            assertThat(clusters.workspace().log(standby.name()))
+                    .content()
+                    .containsSubsequence("restartpoint completed", "major upgrade: stopping PostgreSQL");
+        }
         cluster.assertHealthy(18);
         assertThat(cluster.tableFiles().values())
                 .as("only the standby that was kept is cloned")

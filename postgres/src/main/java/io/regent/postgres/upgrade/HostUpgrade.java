@@ -65,6 +65,9 @@ public interface HostUpgrade {
     /** On the running primary: does ahead of the outage what can be done ahead. */
     void prepare(UpgradeOrder order) throws UpgradeFailure, InterruptedException;
 
+    /** On a running standby, after the checkpoint of {@link #prepare}: leaves little for its shutdown to write, for which clients may wait. */
+    void restartpoint() throws UpgradeFailure, InterruptedException;
+
     /** Empty while the server runs, or when it was not shut down cleanly. {@code pg_upgrade} advances that of the primary. */
     Optional<Checkpoint> shutdownCheckpoint();
 

@@ -99,6 +99,11 @@ public final class LocalUpgrade implements HostUpgrade {
     }
 
     @Override
+    public void restartpoint() throws UpgradeFailure, InterruptedException {
+        perform(() -> new Databases(member.settings()).execute(member.settings().database(), "CHECKPOINT"));
+    }
+
+    @Override
     public Optional<Checkpoint> shutdownCheckpoint() {
         try {
             return new Tools(member.settings())

@@ -122,7 +122,13 @@ record UpgradeDuty(UpgradeWork work, UpgradeRecord upgrade) {
                 view.notice().filter(notice -> notice.isActiveAt(view.now())).isPresent();
         return switch (upgrade.step().orElseThrow()) {
             case CHECKING -> Optional.of(UpgradeWork.CHECK);
-            case PREPARING -> when(primary && upgrade.isOn(view.me()), UpgradeWork.PREPARE);
+            case PREPARING ->
+                upgrade.isOn(view.me())
+                        ? when(primary, UpgradeWork.PREPARE)
+                        : when(
+                                upgrade.reported().contains(upgrade.roles().primary())
+                                        && view.postgres() instanceof PostgresState.Running,
+                                UpgradeWork.RESTARTPOINT);
             case STOPPING -> when(leads && stopped, UpgradeWork.REPORT_CHECKPOINT);
             case UPGRADING -> when(stopped, UpgradeWork.REPORT_CHECKPOINT);
             case VERIFYING, HALTING ->

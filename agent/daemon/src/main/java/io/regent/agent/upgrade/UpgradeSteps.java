@@ -57,6 +57,7 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, BackupAccess backup
                 return Map.of("notes", backUp(job));
             }
             case PREPARE -> host.prepare(order);
+            case RESTARTPOINT -> host.restartpoint();
             case DISCARD_OLD_DATA -> host.discardOldData(order);
             case DISCARD_NEW_DATA -> host.discardNewData(order);
             case ANALYZE -> host.analyze(order, job::phase);

@@ -2,6 +2,7 @@ package io.regent.operation.upgrade;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.operation.Execution;
@@ -40,17 +41,33 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
 
     /** A standby that is not ready would abort the upgrade only after the outage has begun. */
     Move<UpgradeRecord> prepare() {
-        return result(
-                state.roles().primary(),
-                UpgradeWork.PREPARE,
-                _ -> state.roles().essential().stream()
-                        .filter(name -> cluster()
-                                .member(name)
-                                .filter(UpgradePlan::isInStep)
-                                .isEmpty())
+        MemberName primary = state.roles().primary();
+        if (!state.reported().contains(primary)) {
+            return result(primary, UpgradeWork.PREPARE, _ -> new Move.Save<>(state.reportedBy(primary)));
+        }
+        List<MemberName> inStep = cluster().members().stream()
+                .filter(UpgradePlan::isInStep)
+                .map(Member::name)
+                .toList();
+        return firstOpen(inStep)
+                .map(this::awaitRestartpoint)
+                .or(() -> state.roles().essential().stream()
+                        .filter(name -> !inStep.contains(name))
                         .findFirst()
-                        .map(name -> waitFor(name + " does not stream, or has a replay lag"))
-                        .orElseGet(() -> done(state)));
+                        .map(name -> waitFor(name + " does not stream, or has a replay lag")))
+                .orElseGet(() -> done(state));
+    }
+
+    /** It only shortens the outage, so a failure stops nothing. */
+    private Move<UpgradeRecord> awaitRestartpoint(MemberName standby) {
+        return new Move.Post<>(
+                standby,
+                UpgradeReply.ENDPOINT,
+                resultOrder(UpgradeWork.RESTARTPOINT),
+                REQUEST_TIMEOUT,
+                answer -> UpgradeReply.read(answer) instanceof OrderReply.Running
+                        ? waitFor(standby + " has not completed its restartpoint")
+                        : new Move.Save<>(state.reportedBy(standby)));
     }
 
     Move<UpgradeRecord> awaitShutdown() {
@@ -166,11 +183,8 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
     private Move<UpgradeRecord> result(
             MemberName member, UpgradeWork work, Duration limit, Function<UpgradeReply, Move<UpgradeRecord>> then) {
         return new Move.Post<>(
-                member,
-                UpgradeReply.ENDPOINT,
-                Map.of("order", "result", "ticket", state.ticket(work)),
-                REQUEST_TIMEOUT,
-                answer -> switch (UpgradeReply.read(answer)) {
+                member, UpgradeReply.ENDPOINT, resultOrder(work), REQUEST_TIMEOUT, answer -> switch (UpgradeReply.read(
+                        answer)) {
                     case OrderReply.Done(var result) -> then.apply(new UpgradeReply(result));
                     case OrderReply.Running _
                     when work == UpgradeWork.REPORT_CHECKPOINT ->
@@ -181,6 +195,10 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
                     case OrderReply.Refused(String reason) -> new Move.Wait<>(member + ": " + reason, limit);
                     case OrderReply.Failed(String reason) -> new Move.Stop<>(member + ": " + reason);
                 });
+    }
+
+    private Map<String, String> resultOrder(UpgradeWork work) {
+        return Map.of("order", "result", "ticket", state.ticket(work));
     }
 
     /** Members mostly have the same notes. */

@@ -4,6 +4,8 @@ package io.regent.dcs.operation;
 public enum UpgradeWork {
     CHECK,
     PREPARE,
+    /** Writes a standby's dirty buffers ahead of its shutdown. */
+    RESTARTPOINT,
     /** Reports the checkpoint of the stopped server. */
     REPORT_CHECKPOINT,
     UPGRADE_PRIMARY,
@@ -25,8 +27,15 @@ public enum UpgradeWork {
     public boolean changesData() {
         return switch (this) {
             case UPGRADE_PRIMARY, UPGRADE_STANDBY, DISCARD_OLD_DATA, DISCARD_NEW_DATA, UNDO -> true;
-            case CHECK, PREPARE, REPORT_CHECKPOINT, SWITCH_ARCHIVE, ANALYZE, UPDATE_EXTENSIONS, BACK_UP, CLEAN_UP ->
-                false;
+            case CHECK,
+                    PREPARE,
+                    RESTARTPOINT,
+                    REPORT_CHECKPOINT,
+                    SWITCH_ARCHIVE,
+                    ANALYZE,
+                    UPDATE_EXTENSIONS,
+                    BACK_UP,
+                    CLEAN_UP -> false;
         };
     }
 }

@@ -60,6 +60,11 @@ final class SimulatedHostUpgrade implements HostUpgrade {
     }
 
     @Override
+    public void restartpoint() throws UpgradeFailure, InterruptedException {
+        onRunningServer();
+    }
+
+    @Override
     public Optional<HostUpgrade.Checkpoint> shutdownCheckpoint() {
         return node.server()
                 .data()

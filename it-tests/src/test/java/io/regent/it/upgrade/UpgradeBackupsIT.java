@@ -135,6 +135,7 @@ class UpgradeBackupsIT {
     void a_subscriber_with_backups_in_a_directory_from_15_to_18_to_19() throws Exception {
         var members = prepared(clusters, 15, 1);
         Node node = members.nodes().getFirst();
+        UpgradedCluster.edit(node, "  pgpass: ", "  use_unix_socket: true\n  use_unix_socket_repl: true\n  pgpass: ");
         Path backups = clusters.workspace().path("backups");
         for (String directory :
                 List.of("15", "15/base", "15/wal", "18", "18/base", "18/wal", "19", "19/base", "19/wal")) {

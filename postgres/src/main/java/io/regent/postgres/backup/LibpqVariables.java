@@ -22,6 +22,11 @@ public final class LibpqVariables {
         return of(settings, settings.authentication().replication(), settings.useUnixSocketForReplication());
     }
 
+    /** For a Unix socket, libpq wants the directory and not the file. */
+    public static String hostOf(Upstream.Address address) {
+        return address.host().replaceFirst("/\\.s\\.PGSQL\\.[0-9]+$", "");
+    }
+
     private static Map<String, String> of(PostgresSettings settings, Credentials role, boolean bySocket) {
         Upstream.Address address = LocalEndpoint.of(settings).address(bySocket);
         var variables = new HashMap<String, String>();
@@ -29,7 +34,7 @@ public final class LibpqVariables {
                 .forEach((word, value) ->
                         variables.put("PG" + word.replace("_", "").toUpperCase(Locale.ROOT), value));
         variables.put("PGDATA", settings.dataDir().toString());
-        variables.put("PGHOST", address.host());
+        variables.put("PGHOST", hostOf(address));
         variables.put("PGPORT", Integer.toString(address.port()));
         variables.put("PGDATABASE", settings.database());
         role.username().ifPresent(name -> variables.put("PGUSER", name));

@@ -139,7 +139,9 @@ record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
             barman.archiveFirstSegment();
         } catch (BackupFailure e) {
             throw new UpgradeFailure(
-                    "%s. Barman receives no WAL of this version: %s".formatted(ErrorText.of(e), serverChange), e);
+                    "%s. Barman receives no WAL of this version. See regentctl list -e and barman check. If it streams WAL: %s"
+                            .formatted(ErrorText.of(e), serverChange),
+                    e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.regent.postgres.upgrade;
 
+import io.regent.postgres.backup.LibpqVariables;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.PostmasterFile;
 import io.regent.postgres.directory.FileMoves;
@@ -8,6 +9,7 @@ import io.regent.postgres.server.ConditionWait;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.OrphanedPrograms;
 import io.regent.postgres.server.Program;
+import io.regent.postgres.sql.LocalEndpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -113,7 +115,10 @@ final class Sandbox implements AutoCloseable {
         }
         var login = new HashMap<>(live.login());
         String port = login.getOrDefault("PGPORT", "");
-        String host = login.getOrDefault("PGHOST", "").replaceFirst("/\\.s\\.PGSQL\\.[0-9]+$", "");
+        // The agent of an adopted server has a role of its own, and no password of the bootstrap superuser.
+        boolean bySocket = live.settings().useUnixSocket()
+                || !login.getOrDefault("PGUSER", profile.user()).equals(profile.user());
+        String host = LibpqVariables.hostOf(LocalEndpoint.of(live.settings()).address(bySocket));
         Files.writeString(oldData.resolve("postmaster.pid"), "\n\n\n%s\n%s\n".formatted(port, host));
         // The same variables reach the new server, which asks for no password.
         login.keySet().removeAll(Set.of("PGHOST", "PGDATA", "PGCHANNELBINDING", "PGGSSENCMODE"));

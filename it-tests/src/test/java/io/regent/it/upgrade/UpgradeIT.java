@@ -143,7 +143,7 @@ class UpgradeIT {
         assertThat(cluster.ask("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'feed'"))
                 .isEqualTo("1");
         assertThat(cluster.ask("SHOW synchronous_standby_names")).isNotEmpty();
-        cluster.failOver();
+        cluster.failOver(Node::killBoth);
         cluster.recoverDroppedTable(repository::archiveNow);
     }
 

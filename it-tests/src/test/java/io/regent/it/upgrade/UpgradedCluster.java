@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -180,9 +181,13 @@ final class UpgradedCluster {
 
     /** The former primary returns with its unchanged {@code regent.yml}. */
     void failOver() throws SQLException {
+        failOver(Node::stop);
+    }
+
+    void failOver(Consumer<Node> loss) throws SQLException {
         members.awaitSettled();
         Node former = members.awaitLeader();
-        former.stop();
+        loss.accept(former);
         int port = pooled.poolerOf(members.awaitLeaderOtherThan(former)).port();
         members.startAgents();
         pooled.awaitWritable();

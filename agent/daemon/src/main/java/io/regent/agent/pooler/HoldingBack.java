@@ -3,10 +3,12 @@ package io.regent.agent.pooler;
 import io.regent.agent.pooler.PoolerConsole.Answer;
 import io.regent.agent.pooler.PoolerConsole.Answer.Said;
 import io.regent.agent.pooler.PoolerConsole.Answer.Silent;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Precondition;
+import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
 import io.regent.settings.PgbouncerSettings;
@@ -35,6 +37,9 @@ record HoldingBack(
 
     /** How long a pooler may take to be done with the logins that it has begun. */
     private static final Duration LOGINS = Duration.ofSeconds(1);
+
+    /** What is left of the shortest lease when its renewal is due. */
+    private static final Duration SHORTEST_TAKEOVER = Duration.ofSeconds(2);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(10);
 
@@ -72,6 +77,7 @@ record HoldingBack(
     private List<String> pause(Map<HostPort, Integer> poolers, Map<HostPort, Integer> before, Consoles consoles)
             throws InterruptedException {
         Deadline end = Deadline.after(access.clock().nanos(), atMost);
+        Deadline prompt = Deadline.after(access.clock().nanos(), SHORTEST_TAKEOVER);
         if (!isNoted(poolers, before, end)) {
             return List.of("no PgBouncer was paused, because the pause could not be recorded in the DCS");
         }
@@ -81,7 +87,8 @@ record HoldingBack(
                 .removeIf(pooler -> !before.containsKey(pooler)
                         && answers.get(pooler) instanceof Said said
                         && said.complaint().isPresent());
-        if (ours.size() < poolers.size()) {
+        // While this agent was frozen, a new primary may have removed the note. Nobody would end the late pause.
+        if (ours.size() < poolers.size() || (prompt.passedAt(access.clock().nanos()) && isNoteGone())) {
             isNoted(ours, before, end);
         }
         return answers.entrySet().stream()
@@ -92,6 +99,13 @@ record HoldingBack(
                 .stream()
                 .map(group -> "PgBouncer at %s %s".formatted(group.getValue(), group.getKey()))
                 .toList();
+    }
+
+    private boolean isNoteGone() {
+        return access.store().read() instanceof ReadAnswer.Seen(Cluster now)
+                && PauseNote.in(now)
+                        .map(note -> PauseNote.read(note.value()).isOver())
+                        .orElse(true);
     }
 
     private String result(Answer answer, boolean ours) {

@@ -399,6 +399,27 @@ class UpgradeIT {
 
     @Test
     @FullRun.Only
+    void the_agent_has_a_role_of_its_own_as_after_an_adoption() throws Exception {
+        var members = prepared(clusters, 15, 1);
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        cluster.execute("CREATE ROLE regent LOGIN SUPERUSER PASSWORD 'own-secret'");
+        Node node = members.awaitLeader();
+        node.stop();
+        Path hba = node.dataDirectory().resolve("pg_hba.conf");
+        Files.writeString(
+                hba, "local all postgres trust\nhost template1 postgres all reject\n" + Files.readString(hba));
+        node.startAgent(Map.of("PATRONI_SUPERUSER_USERNAME", "regent", "PATRONI_SUPERUSER_PASSWORD", "own-secret"));
+        assertThat(cluster.ask("SELECT count(*) FROM pg_hba_file_rules WHERE auth_method = 'reject'"))
+                .isEqualTo("1");
+        members.awaitSettled();
+
+        cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--force").orFail();
+
+        cluster.assertHealthy(18);
+    }
+
+    @Test
+    @FullRun.Only
     void clone_mode_on_xfs() throws Exception {
         var members = prepared(clusters, 15, 2);
         for (Node node : members.nodes()) {

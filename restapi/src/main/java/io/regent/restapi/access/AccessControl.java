@@ -110,6 +110,12 @@ public final class AccessControl {
                                 .formatted(needed.word(), userName(caller).orElse(ANONYMOUS), role.word())));
     }
 
+    /** Whether the caller has shown neither a password nor a certificate. Where no password is set, this host is trusted. */
+    public boolean isAnonymous(Caller caller) {
+        boolean isTrustedHost = caller.local() && inForce.rules().credentials().isEmpty();
+        return userName(caller).isEmpty() && !caller.certified() && !isTrustedHost;
+    }
+
     /** Empty without a valid password. The name of a failed login is never used: it may be a password in the wrong field. */
     public Optional<String> userName(Caller caller) {
         return user(caller, inForce.rules()).map(user -> user.credentials().username());

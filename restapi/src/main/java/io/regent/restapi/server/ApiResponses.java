@@ -368,6 +368,10 @@ final class ApiResponses {
         return fromFreshReading(cluster -> new Document(OK, OperationStatus.document(cluster)));
     }
 
+    ApiReply anonymousOperation() {
+        return fromFreshReading(cluster -> new Document(OK, OperationStatus.anonymousDocument(cluster)));
+    }
+
     OperationOrders orders() {
         return orders;
     }

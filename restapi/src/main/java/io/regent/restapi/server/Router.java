@@ -33,6 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
@@ -153,11 +154,19 @@ final class Router implements HttpHandler, AutoCloseable {
                 replyLater(exchange, segment, wantsLast(exchange) ? apiResponses::lastCluster : apiResponses::cluster);
             case CONFIG -> replyNowOrLater(exchange, segment, apiResponses.knownConfig(), apiResponses::config);
             case HISTORY -> replyNowOrLater(exchange, segment, apiResponses.knownHistory(), apiResponses::history);
-            case OPERATION -> replyLater(exchange, segment, apiResponses::operation);
+            case OPERATION ->
+                replyLater(
+                        exchange,
+                        segment,
+                        isAnonymous(exchange) ? apiResponses::anonymousOperation : apiResponses::operation);
             case CONSOLE -> console(exchange, path);
             case HEALTH_CHECK ->
                 checkHealth(exchange, path, code -> writer(exchange).shared(code, apiResponses.preparedStatus()));
         }
+    }
+
+    private boolean isAnonymous(HttpServerExchange exchange) {
+        return accessControl.isAnonymous(caller(exchange));
     }
 
     private void checkHealth(HttpServerExchange exchange, String path, IntConsumer answer) {
@@ -189,6 +198,7 @@ final class Router implements HttpHandler, AutoCloseable {
                 pageLater(
                         exchange,
                         () -> WebContent.json(audit.entries().reversed().stream()
+                                .map(isAnonymous(exchange) ? AuditEntry::withoutReason : UnaryOperator.identity())
                                 .map(AuditEntry::fields)
                                 .toList()));
             case "user" ->

@@ -2,6 +2,12 @@ package io.regent.restapi.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.Versioned;
+import io.regent.dcs.audit.Actor;
+import io.regent.dcs.audit.AuditEntry;
 import io.regent.restapi.ApiRole;
 import io.regent.restapi.ConfigAnswer;
 import io.regent.restapi.FakeAudit;
@@ -11,9 +17,11 @@ import io.regent.restapi.FakeStatus;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.TestSettings;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,14 +125,50 @@ class RolesTest {
                         "PATCH /config a.b; by admin: refused 422 Unprocessable Entity");
     }
 
+    @Test
+    void an_anonymous_reader_does_not_learn_what_an_operation_has_found() {
+        String found = "subscription payroll_feed of role hr_admin";
+        String upgrade = """
+                {"driver": "1", "execution": {"driver": "1", "order": "1", "failure": "%1$s", "activity": "%1$s",
+                 "messages": [{"number": 1, "text": "%1$s"}]}}""".formatted(found);
+        Cluster none = Cluster.EMPTY;
+        agent.reading = new ReadAnswer.Seen(new Cluster(
+                none.initialization(),
+                none.config(),
+                none.leader(),
+                none.members(),
+                none.status(),
+                none.failover(),
+                none.sync(),
+                none.history(),
+                none.failsafe(),
+                Map.of(ClusterKey.UPGRADE, new Versioned<>(upgrade, 1)),
+                1));
+        var actor = new Actor("admin", "10.0.0.1", "pg-1");
+        audit.order(AuditEntry.started(Instant.EPOCH, actor, "upgrade run").ended("failed: " + found));
+        audit.order(AuditEntry.started(Instant.EPOCH, actor, "POST /upgrade").ended("409 " + found));
+
+        for (String path : List.of("/operation", "/console/audit")) {
+            assertThat(ask("read:p", "GET", path, "")).contains(found);
+            assertThat(List.of(client.get(path), ask("read:wrong", "GET", path, "")))
+                    .allSatisfy(reply ->
+                            assertThat(reply).contains("200 OK", "upgrade").doesNotContain("payroll_feed"));
+        }
+        assertThat(client.get("/operation")).contains("\"state\"", "\"order\"");
+    }
+
     private int send(String login, String method, String path, String body) {
-        return RawClient.code(client.say(
+        return RawClient.code(ask(login, method, path, body));
+    }
+
+    private String ask(String login, String method, String path, String body) {
+        return client.say(
                 "%s %s HTTP/1.1\r\nHost: x\r\nAuthorization: Basic %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
                         .formatted(
                                 method,
                                 path,
                                 Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)),
                                 body.length(),
-                                body)));
+                                body));
     }
 }

@@ -40,6 +40,15 @@ public record AuditEntry(String id, Instant at, Actor actor, String action, Stri
         return new AuditEntry(Integer.toHexString((actor + action + why).hashCode()), at, actor, action, why);
     }
 
+    /** For a reader who has not logged in: why a restore or an upgrade failed can name roles, databases and subscriptions. */
+    public AuditEntry withoutReason() {
+        String outcome = result.replaceFirst("failed: .*", "failed");
+        return ended(
+                action.matches("POST /(restore|upgrade).*")
+                        ? outcome.replaceFirst("\\b([45][0-9]{2}) .*", "$1")
+                        : outcome);
+    }
+
     public boolean isRunning() {
         return result.equals(STARTED);
     }

@@ -43,6 +43,26 @@ public record OperationStatus(State state, String by, Optional<String> summary, 
         return document;
     }
 
+    /**
+     * The same for a caller who has not logged in. Messages and failures quote checks and PostgreSQL, which name roles, databases and
+     * subscriptions.
+     */
+    public static Map<String, Object> anonymousDocument(Cluster cluster) {
+        var document = new LinkedHashMap<String, Object>();
+        for (OperationKind kind : OperationKind.values()) {
+            document.put(kind.word(), of(kind.in(cluster)).withoutTexts().json());
+        }
+        return document;
+    }
+
+    /** The summary of an operation that has stopped can include the failure. */
+    private OperationStatus withoutTexts() {
+        StoredFields kept = StoredFields.EMPTY
+                .withOptional("order", execution.fields().optional("order"))
+                .withOptional("owner", execution.owner());
+        return new OperationStatus(state, by, summary.filter(_ -> state == State.RUNNING), new Execution(kept));
+    }
+
     /** Reads that answer; empty when it is something else. */
     public static Optional<OperationStatus> parse(String document, OperationKind kind) {
         StoredFields fields =

@@ -46,6 +46,36 @@ class EditConfigTest {
     }
 
     @Test
+    void a_pg_hba_that_locks_the_cluster_out_is_refused_with_a_members_file_and_questioned_without()
+            throws IOException {
+        String file = Files.writeString(folder.resolve("member.yml"), """
+                        scope: demo
+                        postgresql:
+                          data_dir: /data
+                          listen: 10.0.0.11:5432
+                          authentication:
+                            superuser: {username: regent, password_command: 'false'}
+                            replication: {username: replicator, password: x}
+                        """).toString();
+        cli.put("members/a", "{\"conn_url\":\"postgres://10.0.0.11:5432/postgres\"}")
+                .put("members/b", "{\"conn_url\":\"postgres://10.0.0.12:5432/postgres\"}");
+        String closed = "postgresql.pg_hba=[host shop app all md5]";
+
+        Outcome refused = cli.run("-c", file, "edit-config", "--force", "-s", closed);
+        Outcome asked = cli.answering("n").run("edit-config", "demo", "-s", closed);
+
+        assertThat(refused.code()).isEqualTo(1);
+        assertThat(refused.errors())
+                .contains("host postgres regent samehost scram-sha-256", "host replication replicator 10.0.0.12/32");
+        assertThat(asked.errors()).contains("WARNING - postgresql.pg_hba: probably rejects replication from b");
+        assertThat(cli.get("config")).isEqualTo(CONFIG);
+
+        String open = "postgresql.pg_hba=[host all all all md5, host replication replicator all md5]";
+        assertThat(cli.run("-c", file, "edit-config", "--force", "-q", "-s", open))
+                .isEqualTo(new Outcome(0, "Configuration changed\n", ""));
+    }
+
+    @Test
     void what_has_no_effect_is_told_before_it_is_written() {
         assertThat(cli.run("edit-config", "demo", "--force", "-s", "loop_wiat=5", "-p", "work_memm=1MB")
                         .errors())

@@ -114,6 +114,7 @@ class ArchitectureTest {
                         20,
                         "io.regent.dcs",
                         "io.regent.postgres",
+                        "io.regent.postgres.sql.survey",
                         "io.regent.postgres.wal",
                         "io.regent.restapi",
                         "io.regent.restapi.client",

@@ -61,6 +61,13 @@ public record PostgresqlSettings(
     private static final List<String> PROGRAMS =
             List.of("pg_ctl", "initdb", "pg_controldata", "pg_basebackup", "postgres", "pg_isready", "pg_rewind");
 
+    /** Those in a configuration; empty when it is not a member's, or has a fault. */
+    public static Optional<PostgresqlSettings> in(Map<String, Object> configuration) {
+        var problems = new Problems();
+        return Optional.of(from(new Section("", configuration, problems).section("postgresql")))
+                .filter(_ -> problems.faults().isEmpty());
+    }
+
     static PostgresqlSettings from(Section section) {
         section.requiredText("data_dir", "the path of the data directory");
         Path dataDir = section.file("data_dir").orElse(Path.of("missing"));

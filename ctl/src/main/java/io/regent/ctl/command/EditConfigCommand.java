@@ -3,6 +3,7 @@ package io.regent.ctl.command;
 import io.regent.ctl.output.UnifiedDiff;
 import io.regent.ctl.output.YamlText;
 import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.CtlConfig;
 import io.regent.ctl.session.EditorAndPager;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
@@ -23,7 +24,9 @@ import io.regent.dcs.wire.Wire;
 import io.regent.postgres.catalogue.ParameterReview;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.ConfigReview;
+import io.regent.settings.HbaReview;
 import io.regent.settings.Misplaced;
+import io.regent.settings.PostgresqlSettings;
 import io.regent.settings.SynchronousSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -138,10 +141,11 @@ final class EditConfigCommand implements Command {
                         .mapToObj(version -> ParameterReview.of(review.parameters(), version))
                         .findFirst()
                         .orElseGet(() -> ParameterReview.inAnyVersion(review.parameters()));
-        Stream.of(review.warnings(), parameters.warnings())
+        HbaReview access = reviewAccess(before, after, recorded, commandContext.config());
+        Stream.of(review.warnings(), parameters.warnings(), access.warnings())
                 .flatMap(List::stream)
                 .forEach(commandContext.terminal()::warn);
-        List<String> faults = Stream.of(review.faults(), parameters.faults())
+        List<String> faults = Stream.of(review.faults(), parameters.faults(), access.faults())
                 .flatMap(List::stream)
                 .toList();
         if (!faults.isEmpty()) {
@@ -151,6 +155,18 @@ final class EditConfigCommand implements Command {
         if (SurvivalGoal.in(after.document()).isPresent()) {
             warnOfBlockedCommits(after, recorded.read(), commandContext.terminal());
         }
+    }
+
+    /** The roles in the file of another cluster's member say nothing about this one. */
+    private static HbaReview reviewAccess(
+            DynamicConfig before, DynamicConfig after, RecordedCluster recorded, CtlConfig config) {
+        return HbaReview.of(
+                before,
+                after,
+                config.scope()
+                        .filter(recorded.name()::equals)
+                        .flatMap(_ -> PostgresqlSettings.in(config.source().settings())),
+                () -> recorded.read().members());
     }
 
     /** {@code survive} implies strict synchronous mode, which its name does not say. */

@@ -15,31 +15,33 @@ import io.regent.postgres.catalogue.ParameterReview;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.restapi.ConfigAnswer;
 import io.regent.settings.ConfigReview;
+import io.regent.settings.HbaReview;
 import io.regent.settings.Misplaced;
+import io.regent.settings.PostgresqlSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /** Changes of the dynamic document in the store. */
 final class ConfigDocument {
 
     private final ClusterStore store;
     private final Runnable wakeLoop;
-    private final DataDirectory data;
+    private final Supplier<PostgresqlSettings> local;
 
-    /** @param data of the server here, which knows what parameters its version takes */
-    ConfigDocument(ClusterStore store, Runnable wakeLoop, DataDirectory data) {
+    /** @param local the settings of this member's file */
+    ConfigDocument(ClusterStore store, Runnable wakeLoop, Supplier<PostgresqlSettings> local) {
         this.store = store;
         this.wakeLoop = wakeLoop;
-        this.data = data;
+        this.local = local;
     }
 
     ConfigAnswer patch(Map<String, Object> patch) {
         return switch (store.read()) {
             case ReadAnswer.Unreachable(String cause) -> new ConfigAnswer.Unreachable(cause);
             case ReadAnswer.Seen(Cluster cluster) ->
-                cluster.config().map(current -> patch(current, patch)).orElseGet(ConfigAnswer.Missing::new);
+                cluster.config().map(current -> patch(cluster, current, patch)).orElseGet(ConfigAnswer.Missing::new);
         };
     }
 
@@ -53,12 +55,14 @@ final class ConfigDocument {
                                 DocumentPatch.readsSame(current.value().document(), wanted.document()))
                         .isPresent();
                 DynamicConfig before = cluster.config().map(Versioned::value).orElse(DynamicConfig.EMPTY);
-                yield same ? new ConfigAnswer.Current(wanted) : write(before, wanted, new Precondition.Anything());
+                yield same
+                        ? new ConfigAnswer.Current(wanted)
+                        : write(cluster, before, wanted, new Precondition.Anything());
             }
         };
     }
 
-    private ConfigAnswer patch(Versioned<DynamicConfig> current, Map<String, Object> patch) {
+    private ConfigAnswer patch(Cluster cluster, Versioned<DynamicConfig> current, Map<String, Object> patch) {
         if (current.value().excess().isPresent()) {
             return new ConfigAnswer.Refused(
                     "Cannot patch the stored dynamic configuration; replace it with regentctl edit-config --replace: "
@@ -67,13 +71,13 @@ final class ConfigDocument {
         var wanted = new DynamicConfig(DocumentPatch.apply(current.value().document(), patch));
         return wanted.equals(current.value())
                 ? new ConfigAnswer.Current(wanted)
-                : write(current.value(), wanted, new Precondition.Unchanged(current.revision()));
+                : write(cluster, current.value(), wanted, new Precondition.Unchanged(current.revision()));
     }
 
     /**
      * What the members could not use, or would not read, is not stored: they would hear of no later change either until it is mended.
      */
-    private ConfigAnswer write(DynamicConfig before, DynamicConfig config, Precondition precondition) {
+    private ConfigAnswer write(Cluster cluster, DynamicConfig before, DynamicConfig config, Precondition precondition) {
         String text = Wire.config(config);
         Optional<String> excess =
                 ConfigText.excess(text).or(() -> Misplaced.refusal(before.document(), config.document()));
@@ -82,7 +86,8 @@ final class ConfigDocument {
         }
         ConfigReview review = ConfigReview.of(before, config);
         ParameterReview parameters = review(review.parameters());
-        List<String> faults = joined(review.faults(), parameters.faults());
+        HbaReview access = HbaReview.of(before, config, Optional.of(local.get()), cluster::members);
+        List<String> faults = joined(List.of(review.faults(), parameters.faults(), access.faults()));
         if (!faults.isEmpty()) {
             return new ConfigAnswer.Refused(
                     "The dynamic configuration is invalid and was not saved: " + String.join("; ", faults));
@@ -91,7 +96,8 @@ final class ConfigDocument {
         wakeLoop.run();
         return switch (answer) {
             case WriteAnswer.Done _ ->
-                new ConfigAnswer.Current(config, joined(review.warnings(), parameters.warnings()));
+                new ConfigAnswer.Current(
+                        config, joined(List.of(review.warnings(), parameters.warnings(), access.warnings())));
             case WriteAnswer.Conflict _ -> new ConfigAnswer.Conflict();
             case WriteAnswer.Rejected(String cause) -> new ConfigAnswer.Unreachable(cause);
             case WriteAnswer.Unreachable(String cause) -> new ConfigAnswer.Unreachable(cause);
@@ -99,12 +105,13 @@ final class ConfigDocument {
     }
 
     private ParameterReview review(Map<String, Object> parameters) {
+        var data = new DataDirectory(local.get().dataDir());
         return data.content() == DataDirectory.Content.CLUSTER
                 ? ParameterReview.of(parameters, data.majorVersion())
                 : ParameterReview.inAnyVersion(parameters);
     }
 
-    private static List<String> joined(List<String> some, List<String> others) {
-        return Stream.concat(some.stream(), others.stream()).toList();
+    private static List<String> joined(List<List<String>> lists) {
+        return lists.stream().flatMap(List::stream).toList();
     }
 }

@@ -27,7 +27,6 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
-import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.upgrade.BundleTransfer;
@@ -116,9 +115,7 @@ public final class NodeOperations implements Operations {
         this.wakeLoop = agentComponents.turnTimer()::look;
         this.changes = changes;
         this.config = new ConfigDocument(
-                store,
-                wakeLoop,
-                new DataDirectory(agentComponents.settings().file().postgresql().dataDir()));
+                store, wakeLoop, () -> agentComponents.settings().file().postgresql());
         this.server = new ServerRequests(agentComponents, leadership, status);
         this.postgres = agentComponents.postgres();
         this.peers = peers;

@@ -96,6 +96,20 @@ class NodeOperationsTest {
         assertThat(operations.readClusterAfterChange(Duration.ofMillis(5))).isInstanceOf(ReadAnswer.Seen.class);
     }
 
+    @Test
+    void a_pg_hba_that_locks_the_agent_out_is_not_stored() {
+        node.dcs.put(FakeNode.PREFIX + "config", "{\"ttl\":30}");
+        Map<String, Object> closed = Map.of("postgresql", Map.of("pg_hba", List.of("host shop app all md5")));
+
+        assertThat(List.of(operations.patchConfig(closed), operations.replaceConfig(closed)))
+                .allSatisfy(answer -> assertThat(answer)
+                        .isInstanceOfSatisfying(
+                                ConfigAnswer.Refused.class,
+                                refused -> assertThat(refused.reason())
+                                        .contains("rejects the agent's connection to its own server")));
+        assertThat(node.dcs.get(FakeNode.PREFIX + "config")).contains("{\"ttl\":30}");
+    }
+
     @Spec("API-087")
     @Test
     void a_patch_is_merged_into_what_is_stored() {

@@ -1,0 +1,190 @@
+package io.regent.settings;
+
+import io.regent.postgres.sql.survey.AccessRule;
+import io.regent.postgres.sql.survey.AddressRange;
+import io.regent.settings.HbaLogin.Place;
+import io.regent.settings.HbaLogin.Source;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What PostgreSQL would make of a {@code pg_hba} list, as far as the text tells. Groups, patterns, files and host names may match, so they can
+ * admit a connection, but never reject one.
+ */
+final class HbaList {
+
+    /** From best to worst. */
+    enum Verdict {
+        MAY_BE_ADMITTED,
+        /** Its line asks for something that the role does not seem to have. */
+        DOUBTFUL,
+        REJECTED
+    }
+
+    /** In ascending order. */
+    private enum Match {
+        NO,
+        MAYBE,
+        YES
+    }
+
+    private record Line(AccessRule rule, String text) {}
+
+    private static final Pattern TYPE = Pattern.compile("local|host((no)?(ssl|gssenc))?");
+    private static final Pattern METHOD = Pattern.compile(
+            "trust|reject|scram-sha-256|md5|password|gss|sspi|ident|peer|ldap|radius|cert|pam|bsd|oauth");
+
+    /** Includes, continued lines, and quotes around what this parser would split at. */
+    private static final Pattern OPAQUE =
+            Pattern.compile("include.*|.*\\\\|[^\"#]*(\"[^\"]*\"[^\"#]*)*\"[^\"]*([#,][^\"]*\"|\"\").*");
+
+    private final List<Line> lines = new ArrayList<>();
+    private final List<Integer> invalid = new ArrayList<>();
+    private boolean isOpaque;
+
+    /** @param entries none when the agents leave the file alone */
+    HbaList(List<String> entries) {
+        isOpaque = entries.isEmpty();
+        List<String> texts =
+                String.join("\n", entries).lines().map(String::strip).toList();
+        for (int i = 0; i < texts.size(); i++) {
+            String text = texts.get(i);
+            if (!text.isEmpty() && !text.startsWith("#")) {
+                isOpaque |= OPAQUE.matcher(text).matches();
+                Optional<AccessRule> rule = AccessRule.parse(i + 1, text.replaceAll(",\\s+", ","))
+                        .filter(found -> TYPE.matcher(found.type()).matches()
+                                && METHOD.matcher(found.method()).matches());
+                if (rule.isPresent()) {
+                    lines.add(new Line(rule.get(), text));
+                } else {
+                    invalid.add(i + 1);
+                }
+            }
+        }
+    }
+
+    /** The numbers of the lines that are no rules. PostgreSQL loads nothing of such a file. */
+    List<Integer> invalidLines() {
+        return isOpaque ? List.of() : List.copyOf(invalid);
+    }
+
+    /** The method that works with the passwords as they are stored: SCRAM fails for an MD5 hash. */
+    String passwordMethod() {
+        return lines.stream().anyMatch(line -> line.rule().method().equals("md5")) ? "md5" : "scram-sha-256";
+    }
+
+    Verdict judge(HbaLogin login) {
+        if (isOpaque || !invalid.isEmpty()) {
+            return Verdict.MAY_BE_ADMITTED;
+        }
+        return login.sources().stream()
+                .flatMap(source -> types(login, source).map(type -> judge(login, source, type)))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** The type of line that is for exactly one way of connecting. */
+    private static Stream<String> types(HbaLogin login, Source source) {
+        return source instanceof Source.Socket
+                ? Stream.of("local")
+                : Stream.of("hostssl", "hostnossl")
+                        .filter(type -> type.equals("hostssl") ? login.mayUseTls() : login.mayOmitTls());
+    }
+
+    /** The first line that matches decides. */
+    private Verdict judge(HbaLogin login, Source source, String type) {
+        Verdict best = Verdict.REJECTED;
+        for (Line line : lines) {
+            AccessRule rule = line.rule();
+            Match match = Stream.of(
+                            type(rule.type(), type),
+                            best(rule.databases().stream().map(name -> database(name, login))),
+                            best(rule.users().stream().map(name -> user(name, login))),
+                            rule.range().map(range -> address(range, source)).orElse(Match.YES),
+                            // Quotes turn a keyword into a name.
+                            line.text().contains("\"") ? Match.MAYBE : Match.YES)
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
+            if (match != Match.NO && method(line, login).compareTo(best) < 0) {
+                best = method(line, login);
+            }
+            if (match == Match.YES) {
+                break;
+            }
+        }
+        return best;
+    }
+
+    private static Verdict method(Line line, HbaLogin login) {
+        String method = line.rule().method();
+        boolean lacksCertificate = (method.equals("cert") || line.text().matches(".*clientcert=(1|verify).*"))
+                && login.role().isPresent()
+                && login.option("sslcert").isEmpty();
+        boolean hasOtherName = (method.equals("peer") || method.equals("ident"))
+                && !line.text().contains("map=")
+                && login.user().filter(user -> !user.equals("postgres")).isPresent();
+        if (!line.rule().admits()) {
+            return Verdict.REJECTED;
+        }
+        return lacksCertificate || hasOtherName ? Verdict.DOUBTFUL : Verdict.MAY_BE_ADMITTED;
+    }
+
+    private static Match type(String written, String used) {
+        if (written.equals("local") || used.equals("local") || written.endsWith("ssl")) {
+            return certain(written.equals(used));
+        }
+        return written.equals("host") ? Match.YES : Match.MAYBE;
+    }
+
+    /** {@code all} does not include physical replication. */
+    private static Match database(String written, HbaLogin login) {
+        if (written.startsWith("@")) {
+            return Match.MAYBE;
+        }
+        return login.database()
+                .map(name -> written.startsWith("/") || written.matches("same(user|role|group)")
+                        ? Match.MAYBE
+                        : certain(written.equals("all") || written.equals(name)))
+                .orElseGet(() -> certain(written.equals("replication")));
+    }
+
+    private static Match user(String written, HbaLogin login) {
+        if (written.equals("all")) {
+            return Match.YES;
+        }
+        return login.user()
+                .filter(_ -> !written.matches("[+/@].*"))
+                .map(user -> certain(user.equals(written)))
+                .orElse(Match.MAYBE);
+    }
+
+    private static Match address(AddressRange range, Source source) {
+        if (!(source instanceof Source.Host(Optional<String> address, Place place))) {
+            return Match.NO;
+        }
+        if (range.address().equals("all")) {
+            return Match.YES;
+        }
+        if (range.isThisHost() && !range.isEverywhere() && place == Place.OTHER_HOST) {
+            return Match.NO;
+        }
+        if (range.address().matches("same(host|net)") && place == Place.SERVERS_HOST) {
+            return Match.YES;
+        }
+        return address.filter(_ -> HbaLogin.isAddress(range.address()))
+                .map(known -> certain(range.mayMean(known)))
+                .orElse(Match.MAYBE);
+    }
+
+    private static Match best(Stream<Match> matches) {
+        return matches.max(Comparator.naturalOrder()).orElse(Match.NO);
+    }
+
+    private static Match certain(boolean matches) {
+        return matches ? Match.YES : Match.NO;
+    }
+}

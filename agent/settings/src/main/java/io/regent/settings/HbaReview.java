@@ -1,0 +1,174 @@
+package io.regent.settings;
+
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.HostPort;
+import io.regent.dcs.Member;
+import io.regent.postgres.Authentication;
+import io.regent.postgres.Credentials;
+import io.regent.postgres.ListenAddresses;
+import io.regent.postgres.ServerRole;
+import io.regent.postgres.sql.survey.AddressRange;
+import io.regent.settings.HbaList.Verdict;
+import io.regent.settings.HbaLogin.Place;
+import io.regent.settings.HbaLogin.Source;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Which of the cluster's own connections a change of {@code pg_hba} would lock out. Open sessions survive a reload, so the damage would show
+ * only at the next restart or failover. What the present list locks out already is not repeated.
+ *
+ * @param faults an agent or replication is certainly locked out
+ * @param warnings the same, unless something holds that cannot be seen from here, such as a member that connects from another address
+ */
+public record HbaReview(List<String> faults, List<String> warnings) {
+
+    private static final String LOOPBACK = "127.0.0.1";
+
+    /**
+     * A connection that the cluster needs.
+     *
+     * @param expected as the published addresses suggest
+     * @param possible with every source that it can have; empty when its loss is only worth a warning
+     */
+    private record Need(String purpose, HbaLogin expected, Optional<HbaLogin> possible) {}
+
+    public HbaReview {
+        faults = List.copyOf(faults);
+        warnings = List.copyOf(warnings);
+    }
+
+    /**
+     * Compares the lists of two documents.
+     *
+     * @param local the file of one member, whose roles all members share; without it there are only warnings
+     * @param members asked only if a list changes
+     */
+    public static HbaReview of(
+            DynamicConfig before,
+            DynamicConfig after,
+            Optional<PostgresqlSettings> local,
+            Supplier<List<Member>> members) {
+        Map<String, Object> overrides = local.map(PostgresqlSettings::overrides).orElse(Map.of());
+        if (!(ClusterSettings.effective(after, overrides) instanceof EffectiveSettings.InForce next)) {
+            return new HbaReview(List.of(), List.of());
+        }
+        Optional<ServerSettings> present =
+                ClusterSettings.effective(before, overrides) instanceof EffectiveSettings.InForce(var settings, var _)
+                        ? Optional.of(settings.server())
+                        : Optional.empty();
+        ServerSettings server = next.settings().server();
+        List<ServerRole> changed = Stream.of(ServerRole.values())
+                .filter(role -> !entries(server, role)
+                        .equals(present.map(known -> entries(known, role)).orElse(List.of())))
+                .toList();
+        List<Need> needs = changed.isEmpty() ? List.of() : needs(server, local, members.get());
+        var faults = new LinkedHashSet<String>();
+        var warnings = new LinkedHashSet<String>();
+        for (ServerRole role : changed) {
+            String setting = "postgresql.pg_hba" + (ofRole(server, role).isPresent() ? "_" + role.word() : "");
+            var old = new HbaList(present.map(known -> entries(known, role)).orElse(List.of()));
+            var list = new HbaList(entries(server, role));
+            if (old.invalidLines().isEmpty()) {
+                list.invalidLines()
+                        .forEach(line -> warnings.add(
+                                "%s: line %d is not a valid rule. PostgreSQL would keep the old rules, and fail at its next start"
+                                        .formatted(setting, line)));
+            }
+            for (Need need : needs) {
+                String fix = need.expected().line(old.passwordMethod());
+                String user =
+                        need.expected().user().map(" as the role "::concat).orElse("");
+                if (need.possible()
+                        .filter(login -> list.judge(login) == Verdict.REJECTED && old.judge(login) != Verdict.REJECTED)
+                        .isPresent()) {
+                    faults.add(
+                            "%s: rejects %s%s. Put this line first: %s".formatted(setting, need.purpose(), user, fix));
+                } else if (list.judge(need.expected()).compareTo(old.judge(need.expected())) > 0) {
+                    warnings.add("%s: probably rejects %s%s. To admit it, put this line first: %s"
+                            .formatted(setting, need.purpose(), user, fix));
+                }
+            }
+        }
+        return new HbaReview(List.copyOf(faults), List.copyOf(warnings));
+    }
+
+    private static List<String> entries(ServerSettings server, ServerRole role) {
+        return ofRole(server, role).or(server::pgHba).orElse(List.of());
+    }
+
+    private static Optional<List<String>> ofRole(ServerSettings server, ServerRole role) {
+        return Optional.ofNullable(server.forRoles().get(role)).flatMap(different -> different.hbaLines());
+    }
+
+    private static List<Need> needs(ServerSettings server, Optional<PostgresqlSettings> local, List<Member> members) {
+        Optional<String> database =
+                Optional.of(local.map(PostgresqlSettings::database).orElse("postgres"));
+        Function<Function<Authentication, Credentials>, Optional<Credentials>> role =
+                which -> local.map(PostgresqlSettings::authentication).map(which);
+        var agent = new HbaLogin(database, role.apply(Authentication::superuser), ownSources(server, local));
+        var needs = new ArrayList<>(
+                List.of(new Need("the agent's connection to its own server", agent, local.map(_ -> agent))));
+        List<String> hosts =
+                members.stream().flatMap(member -> host(member).stream()).toList();
+        for (Member member : hosts.size() > 1 ? members : List.<Member>of()) {
+            host(member).ifPresent(host -> {
+                List<Source> sources = sources(host, hosts);
+                Optional<Credentials> replication = role.apply(Authentication::replication);
+                var anywhere = new Source.Host(Optional.empty(), place(host, hosts));
+                needs.add(new Need(
+                        "replication from %s (%s)".formatted(member.name(), host),
+                        new HbaLogin(Optional.empty(), replication, sources),
+                        local.map(_ -> new HbaLogin(Optional.empty(), replication, List.of(anywhere)))));
+                if (server.rewind().enabled()) {
+                    needs.add(new Need(
+                            "pg_rewind from %s (%s)".formatted(member.name(), host),
+                            new HbaLogin(database, role.apply(Authentication::rewinder), sources),
+                            Optional.empty()));
+                }
+            });
+        }
+        return needs;
+    }
+
+    private static List<Source> ownSources(ServerSettings server, Optional<PostgresqlSettings> local) {
+        if (local.isEmpty()) {
+            return List.of(new Source.Host(Optional.empty(), Place.SERVERS_HOST), new Source.Socket());
+        }
+        if (server.useUnixSocket() && !"".equals(server.parameters().get("unix_socket_directories"))) {
+            return List.of(new Source.Socket());
+        }
+        var listen = local.get().listen();
+        String host = new ListenAddresses(listen.hosts(), listen.port()).localHost();
+        return (host.equals("localhost") ? Stream.of(LOOPBACK, "::1") : withLoopback(host))
+                .<Source>map(address -> Source.Host.of(address, Place.SERVERS_HOST))
+                .toList();
+    }
+
+    private static List<Source> sources(String host, List<String> hosts) {
+        return withLoopback(host)
+                .<Source>map(address -> Source.Host.of(address, place(host, hosts)))
+                .toList();
+    }
+
+    /** Linux connects to every address of 127.0.0.0/8 from 127.0.0.1. */
+    private static Stream<String> withLoopback(String host) {
+        return host.startsWith("127.") ? Stream.of(host, LOOPBACK) : Stream.of(host);
+    }
+
+    private static Place place(String host, List<String> hosts) {
+        return AddressRange.host(host).isThisHost() || hosts.stream().allMatch(host::equals)
+                ? Place.SERVERS_HOST
+                : Place.OTHER_HOST;
+    }
+
+    private static Optional<String> host(Member member) {
+        return member.address().map(HostPort::host);
+    }
+}

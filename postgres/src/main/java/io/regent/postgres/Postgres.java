@@ -66,7 +66,8 @@ public interface Postgres extends AutoCloseable {
     Outcome start(StartAs role, Supplier<Outcome> permit);
 
     /**
-     * Stops the server and waits until none of its processes is alive.
+     * Stops the server and waits until none of its processes is alive. A fast stop ends what blocks it: WAL senders by SIGTERM, anything
+     * else by an immediate shutdown. A primary then runs crash recovery, which the timeout does not cover.
      *
      * @param timeout how long to wait; after it the answer is {@link Outcome.StillUnderWay} and the server is still stopping
      * @param listener told on this thread how far a fast stop has come

@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.ControlData;
 import io.regent.postgres.LogArchive;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
@@ -66,6 +67,20 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
                     status(),
                     ErrorText.of(e));
             return 0;
+        }
+    }
+
+    /** Called before a start as a standby, which recycles unarchived WAL unless {@code archive_mode} is {@code always}. */
+    void reportWalLeftByPrimary() throws InterruptedException {
+        int backlog = backlog();
+        var tools = new Tools(settings);
+        if (backlog > 0
+                && tools.control().filter(ControlData::isFromPrimary).isPresent()
+                && tools.configured("archive_mode").equals(Optional.of("on"))) {
+            LOG.warn(
+                    "{} WAL files of this former primary are not archived (see the .ready files in {}), and a standby does not archive them. The archive may keep a gap that point-in-time recovery cannot pass. Fix WAL archiving, then take a new base backup",
+                    backlog,
+                    status());
         }
     }
 

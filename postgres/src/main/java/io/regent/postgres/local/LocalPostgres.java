@@ -174,7 +174,28 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public Outcome stop(StopMode mode, Duration timeout, StopListener listener) {
-        return Cancellable.work(() -> prepared().control().stop(mode, timeout, listener));
+        return Cancellable.work(() -> {
+            Outcome stopped = prepared().control().stop(mode, timeout, listener);
+            return stopped instanceof Outcome.Done && mode == StopMode.FAST && process.wasShutdownEscalated()
+                    ? recoverAfterEscalation()
+                    : stopped;
+        });
+    }
+
+    /**
+     * Gives a primary the shutdown checkpoint that the caller of a fast stop relies on. A switchover then finds that no standby has all
+     * WAL, and restarts this primary instead of losing commits. If the recovery fails, the server is still stopped, as after any crash.
+     */
+    private Outcome recoverAfterEscalation() {
+        Outcome recovered =
+                control().filter(ControlData::isUncleanPrimary).isPresent() ? recoverInSingleUserMode() : new Outcome.Done();
+        if (recovered instanceof Outcome.Cancelled) {
+            return recovered;
+        }
+        if (!(recovered instanceof Outcome.Done)) {
+            LOG.warn("Crash recovery after the immediate shutdown failed, and is repeated at the next start. See the server log");
+        }
+        return new Outcome.Done();
     }
 
     @Override
@@ -485,6 +506,9 @@ public final class LocalPostgres implements Postgres {
         if (role instanceof StartAs.Primary && isLastSegmentClosed()) {
             return new Outcome.Failed(
                     "the last WAL segment was closed for archiving, so PostgreSQL must start as a standby and be promoted");
+        }
+        if (role instanceof StartAs.Standby) {
+            new CommandArchive(settings).reportWalLeftByPrimary();
         }
         RoleConfiguration.Start start = roleConfiguration.forStart(settings, role);
         start.warnings().forEach(LOG::warn);

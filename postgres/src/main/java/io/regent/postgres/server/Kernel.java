@@ -21,6 +21,7 @@ final class Kernel {
     static final int QUIT = 3;
     static final int KILL = 9;
     static final int USR1 = 10;
+    static final int TERM = 15;
 
     /** The same on every architecture. */
     private static final long PIDFD_OPEN = 434;

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -32,6 +33,7 @@ public final class LinuxServerProcess implements ServerProcess {
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
     private final AtomicReference<Optional<Identity>> starting = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<ShutdownGuard>> shutdownGuard = new AtomicReference<>(Optional.empty());
     private volatile String directory;
     private volatile String program;
     private volatile Optional<Identity> adopted = Optional.empty();
@@ -59,6 +61,7 @@ public final class LinuxServerProcess implements ServerProcess {
 
     /** The process is about to become the postmaster. */
     void starts(long pid) {
+        shutdownGuard.set(Optional.empty());
         starting.set(ProcessTable.find(pid).map(ProcessTable.Entry::identity));
     }
 
@@ -182,6 +185,27 @@ public final class LinuxServerProcess implements ServerProcess {
                 .filter(title -> title.startsWith(BACKEND))
                 .map(title -> title.substring(BACKEND.length()))
                 .toList();
+    }
+
+    /** The titles of the postmaster's children by PID. A process that is exiting has none, and is left out. */
+    Map<Long, String> childTitles() {
+        return living().stream()
+                .map(entry -> Map.entry(entry.pid(), ProcessTable.title(entry.pid())))
+                .filter(child -> child.getValue().startsWith(BACKEND))
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, child -> child.getValue().substring(BACKEND.length())));
+    }
+
+    /** The guard of the living postmaster's fast shutdown. It is kept here because callers wait for one shutdown in several calls. */
+    Optional<ShutdownGuard> shutdownGuard(Duration pgCtlTimeout) {
+        return postmaster()
+                .flatMap(running -> shutdownGuard.updateAndGet(known -> known.filter(guard -> guard.guards(running))
+                        .or(() -> Optional.of(new ShutdownGuard(this, running, pgCtlTimeout)))));
+    }
+
+    /** Whether the last fast shutdown was blocked, and was changed to an immediate one. */
+    public boolean wasShutdownEscalated() {
+        return shutdownGuard.get().filter(ShutdownGuard::hasEscalated).isPresent();
     }
 
     /** Whether a WAL receiver runs, connected or not. */

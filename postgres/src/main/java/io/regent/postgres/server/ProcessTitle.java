@@ -1,6 +1,9 @@
 package io.regent.postgres.server;
 
+import io.regent.postgres.wal.Lsn;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What a process of the server says it is, by the title that it gives itself (PostgreSQL manual, "Standard Unix Tools"). */
@@ -27,6 +30,19 @@ final class ProcessTitle {
 
     private static final Pattern STARTUP = Pattern.compile("startup( .*)?");
     private static final Pattern RECEIVER = Pattern.compile("wal ?receiver( .*)?");
+    private static final Pattern SENDER = Pattern.compile("wal ?sender .*");
+    private static final Pattern ARCHIVER = Pattern.compile("archiver( .*)?");
+
+    /** Processes that a fast shutdown keeps until the shutdown checkpoint is written. */
+    private static final Pattern EXITS_LAST =
+            Pattern.compile("(checkpointer|archiver|wal ?sender|logger|stats collector|io worker)( .*)?");
+
+    /** The end of a physical WAL sender's title, once it has sent WAL. */
+    private static final Pattern STREAMING = Pattern.compile(" streaming ([0-9A-F]{1,8}/[0-9A-F]{1,8})$");
+
+    /** With {@code update_process_title = off} a title ends with the client's address. */
+    private static final Pattern WITHOUT_ACTIVITY = Pattern.compile(".*(\\([0-9]+\\)|\\[local])");
+
     private static final Pattern PREFIX = Pattern.compile("^postgres: (bgworker: )?");
 
     private ProcessTitle() {}
@@ -53,6 +69,32 @@ final class ProcessTitle {
     /** Whether it is the process that fetches the log from another server. */
     static boolean isReceiver(String title) {
         return matches(RECEIVER, title);
+    }
+
+    /** Whether a fast shutdown waits for its exit before anything else. */
+    static boolean exitsFirst(String title) {
+        return !matches(EXITS_LAST, title);
+    }
+
+    static boolean isArchiver(String title) {
+        return matches(ARCHIVER, title);
+    }
+
+    static boolean isSender(String title) {
+        return matches(SENDER, title);
+    }
+
+    /** Whether it is a WAL sender that shows another activity than physical streaming: logical decoding, or a base backup. */
+    static boolean isSenderWithoutPhysicalStream(String title) {
+        return isSender(title)
+                && streamedUpTo(title).isEmpty()
+                && !WITHOUT_ACTIVITY.matcher(title.strip()).matches();
+    }
+
+    /** The LSN up to which a physical WAL sender has sent WAL. */
+    static Optional<Lsn> streamedUpTo(String title) {
+        Matcher streaming = STREAMING.matcher(title.strip());
+        return streaming.find() ? Optional.of(Lsn.parse(streaming.group(1))) : Optional.empty();
     }
 
     private static boolean matches(Pattern kind, String title) {

@@ -115,8 +115,10 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         Optional<StopProgress> progress = mode == StopMode.FAST && running.isPresent()
                 ? tools().controlFields().map(layout -> new StopProgress(data(), process, layout, listener))
                 : Optional.empty();
+        Optional<ShutdownGuard> guard =
+                mode == StopMode.FAST ? process.shutdownGuard(settings.startTimeout()) : Optional.empty();
         running.ifPresent(postmaster -> Kernel.signal(postmaster.pid(), signal(mode)));
-        return awaitEnd(timeout, progress);
+        return awaitEnd(timeout, progress, guard);
     }
 
     private static int signal(StopMode mode) {
@@ -186,8 +188,10 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
      * that nobody has told (seen with PostgreSQL 15, 17 and 18). Nothing can be lost, for nobody is let in, and the next start recovers again.
      *
      * @param progress for a fast stop
+     * @param guard likewise
      */
-    private Outcome awaitEnd(Duration timeout, Optional<StopProgress> progress) throws InterruptedException {
+    private Outcome awaitEnd(Duration timeout, Optional<StopProgress> progress, Optional<ShutdownGuard> guard)
+            throws InterruptedException {
         ConditionWait conditionWait = ConditionWait.of(timeout);
         ConditionWait usual = ConditionWait.of(settings.startTimeout());
         boolean told = false;
@@ -205,6 +209,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                 told = true;
             }
             progress.ifPresent(StopProgress::look);
+            guard.ifPresent(present -> present.check(data()));
             if (conditionWait.isOver()) {
                 return new Outcome.StillUnderWay();
             }

@@ -80,6 +80,18 @@ class LocalPostgresServerTest {
                 .doesNotContain("their postmaster has exited");
     }
 
+    @Test
+    @Spec("LES-043")
+    void a_fast_shutdown_ends_whatever_blocks_it_and_loses_no_commit() throws Exception {
+        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
+        assertThat(lives(BlockedShutdowns.class, PostgresVersions.present().lastKey()))
+                .contains("its consumer has not confirmed all WAL")
+                .contains("its client has read no WAL")
+                .contains("Crash recovery follows")
+                .contains("WAL files of this former primary are not archived")
+                .containsPattern("immediate mode: process [0-9]+ \\(demo: archiver");
+    }
+
     /** The disk is mounted where nobody but the story sees it. */
     @Test
     @Spec("LES-105")

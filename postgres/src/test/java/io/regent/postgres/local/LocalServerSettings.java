@@ -61,6 +61,37 @@ final class LocalServerSettings {
                 Duration.ofSeconds(30));
     }
 
+    /** The same settings with another {@code pg_ctl_timeout}. */
+    static PostgresSettings withPgCtlTimeout(PostgresSettings settings, Duration timeout) {
+        return new PostgresSettings(
+                settings.memberName(),
+                settings.clusterName(),
+                settings.dataDir(),
+                settings.configDir(),
+                settings.configBaseName(),
+                settings.customConf(),
+                settings.programs(),
+                settings.listen(),
+                settings.connectHost(),
+                settings.database(),
+                settings.authentication(),
+                settings.pgpass(),
+                settings.serverLog(),
+                settings.parameters(),
+                settings.hbaLines(),
+                settings.identLines(),
+                settings.hostsLines(),
+                settings.forRoles(),
+                settings.useSlots(),
+                settings.managesStandbySlots(),
+                settings.useUnixSocket(),
+                settings.useUnixSocketForReplication(),
+                settings.remote(),
+                settings.discardedLogLimit(),
+                timeout,
+                settings.statementTimeout());
+    }
+
     private static Map<String, Object> parameters(Path folder) {
         return Map.of(
                 "archive_mode",

@@ -30,7 +30,7 @@ final class ServerStop {
     private static final Logger LOG = LoggerFactory.getLogger(ServerStop.class);
     /** How long an immediate stop may take before the processes are killed. */
     private static final Duration IMMEDIATE_STOP = Duration.ofSeconds(3);
-    /** Without {@code primary_stop_timeout} a graceful shutdown has no timeout; fencing still applies if the lease expires. */
+    /** Without {@code primary_stop_timeout} a graceful shutdown has no timeout here: {@link Postgres#stop} ends what blocks it. */
     private static final Duration UNLIMITED = Duration.ofDays(1);
 
     private static final Duration BETWEEN_ARCHIVINGS = Duration.ofSeconds(5);

@@ -1,0 +1,123 @@
+package io.regent.postgres.server;
+
+import io.regent.postgres.ControlData.State;
+import io.regent.postgres.ServerProcess.Identity;
+import io.regent.postgres.ServerProcess.Signal;
+import io.regent.postgres.control.ControlFile;
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.server.ShutdownStalls.Child;
+import io.regent.postgres.server.ShutdownStalls.Remedy;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends what blocks the fast shutdown of one postmaster, as {@link ShutdownStalls} decides. It uses only signals and the process table,
+ * because a server that shuts down accepts no session.
+ */
+final class ShutdownGuard {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownGuard.class);
+
+    /** Most shutdowns are over before the first check, and so do not pay for reading the process table. */
+    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(500);
+
+    /** A short {@code pg_ctl_timeout} must not turn an ordinary shutdown into a crash. */
+    private static final Duration SHORTEST_LIMIT = Duration.ofSeconds(10);
+
+    /** In an immediate shutdown the postmaster itself kills its children after 5 s. */
+    private static final Duration BEFORE_KILL = Duration.ofSeconds(10);
+
+    private final LinuxServerProcess process;
+    private final Identity postmaster;
+    private final ShutdownStalls stalls;
+    private final Set<Long> reported = new HashSet<>();
+    /** A cancelled stop may still be in a check when the next one begins. */
+    private final ReentrantLock checking = new ReentrantLock();
+
+    private ConditionWait nextCheck = ConditionWait.of(BETWEEN_CHECKS);
+    private volatile Optional<ConditionWait> untilKill = Optional.empty();
+
+    ShutdownGuard(LinuxServerProcess process, Identity postmaster, Duration pgCtlTimeout) {
+        this.process = process;
+        this.postmaster = postmaster;
+        this.stalls = new ShutdownStalls(pgCtlTimeout.compareTo(SHORTEST_LIMIT) > 0 ? pgCtlTimeout : SHORTEST_LIMIT);
+    }
+
+    boolean guards(Identity other) {
+        return postmaster.equals(other);
+    }
+
+    /** Whether the shutdown was changed to an immediate one. */
+    boolean hasEscalated() {
+        return untilKill.isPresent();
+    }
+
+    /** May be called as often as the caller likes. */
+    void check(DataDirectory data) {
+        if (!checking.tryLock()) {
+            return;
+        }
+        try {
+            if (nextCheck.isOver() && process.postmaster().filter(this::guards).isPresent()) {
+                nextCheck = ConditionWait.of(BETWEEN_CHECKS);
+                unblock(data);
+            }
+        } finally {
+            checking.unlock();
+        }
+    }
+
+    private void unblock(DataDirectory data) {
+        if (hasEscalated()) {
+            untilKill.filter(ConditionWait::isOver).ifPresent(_ -> process.signal(Signal.KILL));
+            return;
+        }
+        State state = data.control().map(ControlFile::state).orElse(State.UNKNOWN);
+        for (Remedy remedy : stalls.remedies(System.nanoTime(), state, children(data))) {
+            switch (remedy) {
+                case Remedy.TerminateSender(Child sender, String reason) -> terminate(sender, reason);
+                case Remedy.StopImmediately(String reason) -> {
+                    escalate(state, reason);
+                    return;
+                }
+            }
+        }
+    }
+
+    /** The archiver's progress shows in its status files, also with {@code update_process_title = off}. */
+    private List<Child> children(DataDirectory data) {
+        String archived =
+                Long.toString(data.wal().resolve("archive_status").toFile().lastModified());
+        return process.childTitles().entrySet().stream()
+                .map(child -> new Child(
+                        child.getKey(), child.getValue(), ProcessTitle.isArchiver(child.getValue()) ? archived : ""))
+                .toList();
+    }
+
+    private void terminate(Child sender, String reason) {
+        if (reported.add(sender.pid())) {
+            LOG.warn(
+                    "Terminating WAL sender {}, which blocks the shutdown: {}. The client can resume from its replication slot, if it has one",
+                    ShutdownStalls.words(sender),
+                    reason);
+        }
+        Kernel.signal(sender.pid(), Kernel.TERM);
+    }
+
+    private void escalate(State state, String reason) {
+        LOG.error(
+                "Stopping PostgreSQL in immediate mode: {}. {}",
+                reason,
+                state == State.IN_PRODUCTION
+                        ? "Crash recovery follows: it empties unlogged tables, and can lose the last commits made with synchronous_commit = off"
+                        : "All WAL stays in the data directory");
+        untilKill = Optional.of(ConditionWait.of(BEFORE_KILL));
+        Kernel.signal(postmaster.pid(), Kernel.QUIT);
+    }
+}

@@ -35,6 +35,13 @@ public interface Postgres extends AutoCloseable {
     Optional<ServerFacts> presentFacts();
 
     /**
+     * Tries a new login of the role where this member needs it. Any thread may call it; it takes some ten seconds at most.
+     *
+     * @return the refusal with its consequence and remedy; empty if the login works, or the server gives no verdict
+     */
+    Optional<String> loginRefusal(LoginRole role);
+
+    /**
      * How far a copy, a rewind or the replay of a starting server has come; empty when nothing of that kind runs. Asks nobody, and may be
      * called while any other operation runs. A standby that runs replays all the time.
      */

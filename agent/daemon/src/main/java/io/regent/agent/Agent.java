@@ -35,6 +35,7 @@ import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.member.RequestInbox;
 import io.regent.agent.observation.ConnectionProbe;
 import io.regent.agent.observation.DiskProbe;
+import io.regent.agent.observation.LoginProbe;
 import io.regent.agent.observation.PostmasterWatch;
 import io.regent.agent.observation.PrimaryProbe;
 import io.regent.agent.observation.ReplacedDataProbe;
@@ -316,7 +317,11 @@ public class Agent implements AutoCloseable {
                 new SpaceProbe(
                         surroundings.disk(), clock, () -> settings.lease().loopWait(), turnTimer::wake),
                 new PrimaryProbe(clock, board, surroundings.members()::get, postgres::stateOf, turnTimer::wake),
-                new ReplacedDataProbe(clock, board, surroundings.members()::get, turnTimer::wake));
+                new ReplacedDataProbe(clock, board, surroundings.members()::get, turnTimer::wake),
+                new LoginProbe(
+                        clock,
+                        postgres::loginRefusal,
+                        () -> settings.forDecision().rewindAllowed()));
     }
 
     private void watch(ChangeSignal leadChanges, WakeupFilter wakeupFilter) {

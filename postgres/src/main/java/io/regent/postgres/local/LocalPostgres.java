@@ -7,6 +7,7 @@ import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.LogArchive;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
@@ -54,6 +55,7 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -79,6 +81,7 @@ public final class LocalPostgres implements Postgres {
     private final Monitor monitor = new Monitor(PostgresSettings::statementTimeout);
     private final EndOfLog endOfLog = new EndOfLog();
     private final PresentFacts presentFacts = new PresentFacts(endOfLog);
+    private final LoginTrials loginTrials = new LoginTrials();
     private final SyncStandbys standbys = new SyncStandbys();
     private final InstalledRelease installedRelease =
             new InstalledRelease(Optional.ofNullable(System.getenv("PATH")).orElse(""));
@@ -187,13 +190,15 @@ public final class LocalPostgres implements Postgres {
      * WAL, and restarts this primary instead of losing commits. If the recovery fails, the server is still stopped, as after any crash.
      */
     private Outcome recoverAfterEscalation() {
-        Outcome recovered =
-                control().filter(ControlData::isUncleanPrimary).isPresent() ? recoverInSingleUserMode() : new Outcome.Done();
+        Outcome recovered = control().filter(ControlData::isUncleanPrimary).isPresent()
+                ? recoverInSingleUserMode()
+                : new Outcome.Done();
         if (recovered instanceof Outcome.Cancelled) {
             return recovered;
         }
         if (!(recovered instanceof Outcome.Done)) {
-            LOG.warn("Crash recovery after the immediate shutdown failed, and is repeated at the next start. See the server log");
+            LOG.warn(
+                    "Crash recovery after the immediate shutdown failed, and is repeated at the next start. See the server log");
         }
         return new Outcome.Done();
     }
@@ -404,6 +409,17 @@ public final class LocalPostgres implements Postgres {
     @Override
     public Optional<String> refusal(Upstream upstream, WalPosition from) {
         return new LeaderProbe(settings).refusal(upstream, from);
+    }
+
+    @Override
+    public Optional<String> loginRefusal(LoginRole role) {
+        PostgresSettings given = settings;
+        try {
+            return loginTrials.refusal(role, given, roleConfiguration.upstream(given));
+        } catch (UncheckedIOException e) {
+            LOG.debug("Cannot read the data directory", e);
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -94,6 +94,7 @@ final class Observation {
             case Monitor.Answer.Known(ServerFacts facts) -> {
                 lastAnswer = Optional.of(new LastAnswer(pid, facts));
                 lastSilence = "";
+                monitor.offerSession();
                 yield new PostgresState.Running(withUnarchivedWal(endOfLog.addedTo(facts, settings), settings));
             }
             case Monitor.Answer.NotAccepting() when lastAnswer.isEmpty() -> starting(settings, data);

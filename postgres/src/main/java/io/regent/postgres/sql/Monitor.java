@@ -19,7 +19,7 @@ public final class Monitor {
     private static final String ROLE_CHANGED = "55000";
 
     private final Function<PostgresSettings, Duration> statementLimit;
-    private volatile Optional<SqlSession> session = Optional.empty();
+    private volatile Optional<KeptSession> session = Optional.empty();
     private volatile Optional<PostgresSettings> usedFor = Optional.empty();
 
     /** @param statementLimit how long the server may take to answer */
@@ -46,7 +46,9 @@ public final class Monitor {
         try {
             return new Answer.Known(query(settings, wanted));
         } catch (SQLException e) {
-            close();
+            if (!KeptSession.CANCELED.equals(e.getSQLState())) {
+                close();
+            }
             if (Sessions.isNotAccepting(e)) {
                 return new Answer.NotAccepting();
             }
@@ -60,32 +62,62 @@ public final class Monitor {
 
     /** Ends the session; the next question opens another one. */
     public void close() {
-        Optional<SqlSession> old = session;
+        Optional<KeptSession> old = session;
         session = Optional.empty();
-        old.ifPresent(SqlSession::close);
+        old.ifPresent(KeptSession::close);
+    }
+
+    /** Lets others borrow the present session while the server refuses new logins. */
+    public void offerSession() {
+        session.ifPresent(KeptSession::offer);
+    }
+
+    /** Asks in the session that another monitor has offered; empty if there is none, or it gives no answer. */
+    public Optional<ServerFacts> askInOfferedSession(PostgresSettings settings) {
+        Optional<SqlSession> borrowed = KeptSession.borrow(settings, statementLimit.apply(settings));
+        if (borrowed.isEmpty()) {
+            return Optional.empty();
+        }
+        try (SqlSession open = borrowed.get()) {
+            return Optional.of(query(open, Map.of()));
+        } catch (SQLException e) {
+            LOG.debug("the monitoring query failed", e);
+            return Optional.empty();
+        }
     }
 
     private ServerFacts query(PostgresSettings settings, Map<String, String> wanted) throws SQLException {
+        try (SqlSession open = session(settings).use(statementLimit.apply(settings))) {
+            return query(open, wanted);
+        }
+    }
+
+    private static ServerFacts query(SqlSession open, Map<String, String> wanted) throws SQLException {
         try {
-            return MonitoringQuery.ask(session(settings), wanted);
+            return MonitoringQuery.ask(open, wanted);
         } catch (SQLException e) {
             if (ROLE_CHANGED.equals(e.getSQLState())) {
-                return MonitoringQuery.ask(session(settings), wanted);
+                return MonitoringQuery.ask(open, wanted);
             }
             throw e;
         }
     }
 
-    private SqlSession session(PostgresSettings settings) throws SQLException {
-        if (!usedFor.equals(Optional.of(settings))) {
+    /** Changed settings get a new session. If that login is refused, the old session serves until the settings change again. */
+    private KeptSession session(PostgresSettings settings) throws SQLException {
+        Optional<KeptSession> old = session.filter(KeptSession::isOpen);
+        if (old.isPresent() && usedFor.equals(Optional.of(settings))) {
+            return old.get();
+        }
+        usedFor = Optional.of(settings);
+        try {
+            var opened =
+                    new KeptSession(Sessions.monitoring(settings, statementLimit.apply(settings)), settings.dataDir());
             close();
-            usedFor = Optional.of(settings);
+            session = Optional.of(opened);
+            return opened;
+        } catch (SQLException e) {
+            return old.filter(_ -> SessionFailure.of(e).login().isPresent()).orElseThrow(() -> e);
         }
-        SqlSession open = session.filter(SqlSession::isOpen).orElse(null);
-        if (open == null) {
-            open = Sessions.monitoring(settings, statementLimit.apply(settings));
-            session = Optional.of(open);
-        }
-        return open;
     }
 }

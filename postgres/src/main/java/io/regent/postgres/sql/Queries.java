@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Short questions to the local server, each in a session of its own. */
+/** Short questions to the local server, each in a session of its own if the server allows one. */
 public final class Queries {
 
     private static final Logger LOG = LoggerFactory.getLogger(Queries.class);
@@ -54,7 +54,7 @@ public final class Queries {
 
     /** How far a running standby has replayed; empty when it does not say, and on a primary. */
     public static Optional<Lsn> replayed(PostgresSettings settings) {
-        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT));
+        try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
                 var statement = sqlSession.createStatement();
                 var row = statement.executeQuery(sqlSession.inItsWords(REPLAYED))) {
             row.next();
@@ -71,7 +71,7 @@ public final class Queries {
      * @throws SQLException when it does not say
      */
     public static Optional<Upstream> upstream(PostgresSettings settings) throws SQLException {
-        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT));
+        try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
                 var statement = sqlSession.createStatement();
                 var row = statement.executeQuery(
                         "SELECT current_setting('primary_conninfo'), current_setting('primary_slot_name')")) {
@@ -126,12 +126,12 @@ public final class Queries {
     public record CommitsWait(String names, OffsetDateTime loaded, boolean standby) {}
 
     /**
-     * Asks in a new session, which uses the configuration as the postmaster has it.
+     * Asks in a new session, which uses the configuration as the postmaster has it. A kept session reloads it before its next query.
      *
      * @throws SQLException when the server does not say
      */
     public static CommitsWait commitsWaitFor(PostgresSettings settings) throws SQLException {
-        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT));
+        try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
                 var statement = sqlSession.createStatement();
                 var row = statement.executeQuery("""
                     SELECT current_setting('synchronous_standby_names'), pg_conf_load_time(), pg_is_in_recovery()
@@ -143,7 +143,7 @@ public final class Queries {
 
     /** Commits a transaction that changes nothing and leaves a record in the log. */
     public static void writeSomething(PostgresSettings settings) throws SQLException {
-        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT));
+        try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
                 var statement = sqlSession.createStatement()) {
             statement.execute("SELECT txid_current()");
         }

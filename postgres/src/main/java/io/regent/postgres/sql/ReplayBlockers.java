@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,7 +87,7 @@ public final class ReplayBlockers implements AutoCloseable {
     }
 
     private void endOnce() {
-        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT));
+        try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
                 var statement = sqlSession.createStatement()) {
             boolean older = sqlSession.majorVersion() < PROMOTION_RESUMES;
             if (older && purpose == Purpose.PROMOTION) {

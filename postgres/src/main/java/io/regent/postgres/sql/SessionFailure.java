@@ -1,8 +1,11 @@
 package io.regent.postgres.sql;
 
 import io.regent.postgres.LoginFailure;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.error.ErrorText;
+import java.io.EOFException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -27,10 +30,15 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
 
     private static final String NO_SUCH_DATABASE = "3D000";
     private static final String TOO_MANY_CONNECTIONS = "53300";
-    private static final String SUPERUSER = "postgresql.authentication.superuser";
 
     /** What the driver's exception means for a session of the superuser. */
     public static SessionFailure of(SQLException failure) {
+        return of(failure, LoginRole.SUPERUSER);
+    }
+
+    /** The same for a session of any role. */
+    public static SessionFailure of(SQLException failure, LoginRole role) {
+        String section = "postgresql.authentication." + role.word();
         if (cause(failure, SocketTimeoutException.class).isPresent()) {
             return new SessionFailure(Optional.empty(), "the connection or query timed out");
         }
@@ -39,11 +47,12 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
             return advised(
                     LoginFailure.TLS,
                     tls.get(),
-                    "sslmode, sslrootcert and sslcert in " + SUPERUSER + ", and the server's certificate");
+                    "sslmode, sslrootcert and sslcert in " + section + ", and the server's certificate");
         }
         String state = String.valueOf(failure.getSQLState());
         if (state.startsWith(NOT_AUTHORIZED) || NOT_ADMITTED.contains(state)) {
-            return advised(LoginFailure.REFUSED, failure, SUPERUSER + ", postgresql.use_unix_socket and pg_hba.conf");
+            String socket = role == LoginRole.SUPERUSER ? ", postgresql.use_unix_socket" : "";
+            return advised(LoginFailure.REFUSED, failure, section + socket + " and pg_hba.conf");
         }
         return switch (state) {
             case NO_SUCH_DATABASE -> advised(LoginFailure.REFUSED, failure, "postgresql.database");
@@ -65,6 +74,14 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
                             ? new SessionFailure(Optional.empty(), failure.reason())
                             : failure);
         }
+    }
+
+    /** Whether the login itself was refused. A server without a free connection has not judged it, and neither has a broken connection. */
+    public static boolean isVerdictOnLogin(SQLException failure) {
+        return of(failure).login().isPresent()
+                && !TOO_MANY_CONNECTIONS.equals(failure.getSQLState())
+                && cause(failure, EOFException.class).isEmpty()
+                && cause(failure, SocketException.class).isEmpty();
     }
 
     /** The kind of failure and its reason. */

@@ -88,6 +88,30 @@ public final class Sessions {
                 superuser -> local(settings, endpoint, database, properties(superuser, statementLimit)));
     }
 
+    /**
+     * A local superuser session for the short statements that a failover needs. If the server refuses the login, this is the HA cycle's
+     * {@link KeptSession}; the caller must not change its settings.
+     */
+    static SqlSession localOrKept(PostgresSettings settings, Duration limit) throws SQLException {
+        try {
+            return local(settings, Optional.of(limit));
+        } catch (SQLException e) {
+            if (SessionFailure.of(e).login().isEmpty()) {
+                throw e;
+            }
+            return KeptSession.borrow(settings, limit).orElseThrow(() -> e);
+        }
+    }
+
+    /** A session of the rewind role at the local server, over TCP as {@code pg_rewind} on another member would connect. */
+    public static SqlSession localRewind(PostgresSettings settings, Duration limit) throws SQLException {
+        LocalEndpoint endpoint = LocalEndpoint.of(settings);
+        return withEither(
+                settings.authentication().rewinder(),
+                List.of(endpoint.address(false)),
+                role -> open(endpoint, false, settings.database(), properties(role, Optional.of(limit))));
+    }
+
     /** A local session for the monitoring query, which has to see whether the server makes transactions read-only. */
     static SqlSession monitoring(PostgresSettings settings, Duration statementLimit) throws SQLException {
         LocalEndpoint endpoint = LocalEndpoint.of(settings);

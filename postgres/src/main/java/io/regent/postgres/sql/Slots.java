@@ -48,7 +48,7 @@ public final class Slots {
         var refusals = new ArrayList<String>();
         List<SlotChange.AdvanceLogical> slow = new ArrayList<>();
         List<ReplicationSlot> present;
-        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT))) {
+        try (var sqlSession = Sessions.localOrKept(settings, LIMIT)) {
             present = present(sqlSession);
             for (SlotChange change : SlotChange.between(present, wanted, foreign)) {
                 if (change instanceof SlotChange.AdvanceLogical advance) {

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,10 +14,16 @@ import org.slf4j.LoggerFactory;
  * the session is done all the same, so closing never fails.
  *
  * @param connection for what has no method here
+ * @param giveBack for a borrowed session: what closing does in place of ending the session
  */
-public record SqlSession(Connection connection) implements AutoCloseable {
+public record SqlSession(Connection connection, Optional<Runnable> giveBack) implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlSession.class);
+
+    /** A session that ends when it is closed. */
+    public SqlSession(Connection connection) {
+        this(connection, Optional.empty());
+    }
 
     /** The major version of the server; 9 stands for 9.6. */
     public int majorVersion() throws SQLException {
@@ -50,6 +57,10 @@ public record SqlSession(Connection connection) implements AutoCloseable {
 
     @Override
     public void close() {
+        giveBack.ifPresentOrElse(Runnable::run, this::end);
+    }
+
+    private void end() {
         try {
             connection.close();
         } catch (SQLException e) {

@@ -92,6 +92,12 @@ class LocalPostgresServerTest {
                 .containsPattern("immediate mode: process [0-9]+ \\(demo: archiver");
     }
 
+    @Test
+    void a_refused_login_is_reported_and_a_failover_needs_no_new_one() throws Exception {
+        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
+        lives(RefusedLogins.class, PostgresVersions.present().lastKey());
+    }
+
     /** The disk is mounted where nobody but the story sees it. */
     @Test
     @Spec("LES-105")

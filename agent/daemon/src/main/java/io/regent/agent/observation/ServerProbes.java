@@ -11,7 +11,8 @@ public record ServerProbes(
         StreamProbe stream,
         SpaceProbe space,
         PrimaryProbe leader,
-        ReplacedDataProbe system)
+        ReplacedDataProbe system,
+        LoginProbe logins)
         implements AutoCloseable {
 
     /** Begins to look. */
@@ -23,6 +24,7 @@ public record ServerProbes(
         space.start();
         leader.start();
         system.start();
+        logins.start();
     }
 
     /** What they tell of the server that was seen. A server that starts or stops owes nobody an answer. */
@@ -31,6 +33,7 @@ public record ServerProbes(
         disk.watch(running);
         connections.watch(running);
         stream.watch(seen);
+        logins.watch(seen);
         return new ServerHealth(
                 disk.silentFor(),
                 connections.failures(),
@@ -42,7 +45,8 @@ public record ServerProbes(
                 stream.receiverFault(),
                 space.space(),
                 leader.fault(),
-                system.replaced());
+                system.replaced(),
+                logins.refusals());
     }
 
     @Override
@@ -54,5 +58,6 @@ public record ServerProbes(
         space.close();
         leader.close();
         system.close();
+        logins.close();
     }
 }

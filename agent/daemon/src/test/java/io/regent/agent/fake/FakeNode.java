@@ -33,6 +33,7 @@ import io.regent.postgres.PostgresState;
 import io.regent.settings.LeaseTiming;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** A node with everything real but the server, the store, the fence and the clock. */
@@ -51,7 +52,8 @@ public final class FakeNode implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 
     public final ManualClock clock = new ManualClock();
     public final MemoryDcs dcs = new MemoryDcs(clock);

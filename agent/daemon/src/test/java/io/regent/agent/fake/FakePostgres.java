@@ -349,6 +349,11 @@ public final class FakePostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> loginRefusal(LoginRole role) {
+        return Optional.empty();
+    }
+
+    @Override
     public ServerPasswords passwords() {
         return new ServerPasswords() {
             @Override

@@ -2,6 +2,7 @@ package io.regent.agent.view;
 
 import io.regent.postgres.wal.SystemIdentifier;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param space on the volumes; empty before the first measurement
  * @param leaderFault what a probe of the leader has found that its member key does not show
  * @param replacedSystem the system identifier of a standby without the DCS, when the primary has answered with another one
+ * @param refusedLogins each new login of the agent's roles that is refused while its old session works, with cause and remedy
  */
 public record ServerHealth(
         Duration diskSilentFor,
@@ -31,7 +33,12 @@ public record ServerHealth(
         Optional<String> receiverFault,
         Optional<DiskSpace> space,
         Optional<LeaderFault> leaderFault,
-        Optional<SystemIdentifier> replacedSystem) {
+        Optional<SystemIdentifier> replacedSystem,
+        List<String> refusedLogins) {
+
+    public ServerHealth {
+        refusedLogins = List.copyOf(refusedLogins);
+    }
 
     /** Whether a data, WAL or tablespace volume is full. */
     public boolean isDiskFull() {

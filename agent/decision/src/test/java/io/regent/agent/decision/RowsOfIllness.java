@@ -165,7 +165,8 @@ final class RowsOfIllness {
                         Optional.empty(),
                         Optional.of(space),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        List.of()));
     }
 
     private static void crashed(Views views, int... secondsAgo) {

@@ -3,6 +3,7 @@ package io.regent.agent.decision;
 import io.regent.agent.view.ServerHealth;
 import io.regent.postgres.wal.SystemIdentifier;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Short ways to write a {@link ServerHealth}. */
@@ -31,7 +32,8 @@ public final class Vitals {
                 receiverFault,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** Of a server whose postmaster runs. */
@@ -71,6 +73,7 @@ public final class Vitals {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(system));
+                Optional.of(system),
+                List.of());
     }
 }

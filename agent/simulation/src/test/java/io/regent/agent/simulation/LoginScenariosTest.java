@@ -13,8 +13,11 @@ import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.dcs.ClusterKey;
 import io.regent.postgres.LoginFailure;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.Role;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +46,27 @@ class LoginScenariosTest {
             assertThat(becomesHealthy(stage)).isTrue();
             assertThat(primary.server().incarnation()).isEqualTo(postmaster);
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(LoginRole.class)
+    void a_refused_new_login_is_published_within_a_minute_while_the_old_session_works(LoginRole role) {
+        play(stage -> {
+            SimulatedNode node = standby(stage);
+
+            node.server().refuseNewLogins(Set.of(role));
+            stage.runFor(Duration.ofMinutes(1));
+
+            assertThat(problem(stage, node))
+                    .hasValueSatisfying(words -> assertThat(words).contains(LoginFailure.REFUSED.words(), role.word()));
+            node.server().refuseNewLogins(Set.of());
+            stage.runFor(Duration.ofMinutes(1));
+            assertThat(problem(stage, node)).isEmpty();
+        });
+    }
+
+    private static Optional<String> problem(Stage stage, SimulatedNode node) {
+        return stage.world().cluster().member(node.name()).orElseThrow().problem();
     }
 
     @Test

@@ -30,7 +30,9 @@ public final class MemberProblem {
      */
     public static Optional<String> of(View view) {
         Optional<String> store = Takeover.refusal(view).map(said -> "the DCS rejects writes: " + said);
-        return Stream.of(ofMember(view), store).flatMap(Optional::stream).reduce((one, other) -> one + "; " + other);
+        return Stream.of(ofMember(view).stream(), store.stream(), view.vitals().refusedLogins().stream())
+                .flatMap(problems -> problems)
+                .reduce((one, other) -> one + "; " + other);
     }
 
     private static Optional<String> ofMember(View view) {

@@ -148,7 +148,8 @@ class BlockedWritesTest {
                 Optional.empty(),
                 Optional.of(new DiskSpace(volumes, Optional.empty(), Optional.empty())),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     private static Views allowing(Views views, ClientAccess access) {
@@ -186,7 +187,8 @@ class BlockedWritesTest {
                 Optional.empty(),
                 Optional.of(space),
                 fault,
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     private static Optional<Cause> cause(Views views) {

@@ -6,6 +6,7 @@ import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.server.Tempo.Slowness;
 import io.regent.postgres.ControlData.State;
 import io.regent.postgres.LoginFailure;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.Role;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.Upstream;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -59,6 +61,7 @@ public final class Server {
     private boolean outdated;
     private boolean restartPending;
     private Optional<LoginFailure> loginFailure = Optional.empty();
+    private Set<LoginRole> refusedRoles = Set.of();
     private boolean streaming;
     private boolean promoting;
     private boolean atTheGate;
@@ -250,6 +253,15 @@ public final class Server {
 
     public void failLogins(Optional<LoginFailure> failure) {
         loginFailure = failure;
+    }
+
+    /** New logins of these roles fail, and open sessions go on, as after a change of their passwords. */
+    public void refuseNewLogins(Set<LoginRole> roles) {
+        refusedRoles = Set.copyOf(roles);
+    }
+
+    public boolean refusesNewLoginsOf(LoginRole role) {
+        return refusedRoles.contains(role);
     }
 
     public void hang(boolean hangs) {

@@ -18,6 +18,7 @@ import io.regent.postgres.ControlData.State;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.LogArchive;
+import io.regent.postgres.LoginFailure;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
@@ -337,6 +338,12 @@ final class SimulatedPostgres implements Postgres {
     public CommitQueue commitQueue() {
         throw new UnsupportedOperationException(
                 "simulated clients cancel no commit, so no cluster has commit_wait_timeout");
+    }
+
+    @Override
+    public Optional<String> loginRefusal(LoginRole role) {
+        return Optional.of("%s (%s)".formatted(LoginFailure.REFUSED.words(), role.word()))
+                .filter(_ -> server.refusesNewLoginsOf(role));
     }
 
     @Override

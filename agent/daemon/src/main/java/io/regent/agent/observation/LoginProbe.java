@@ -1,0 +1,76 @@
+package io.regent.agent.observation;
+
+import io.regent.agent.clock.MachineClock;
+import io.regent.postgres.LoginRole;
+import io.regent.postgres.PostgresState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tries new logins of the agent's roles periodically. Open sessions outlive a changed password or {@code pg_hba.conf}, so a refusal would
+ * otherwise show only at the next restart or failover.
+ */
+public final class LoginProbe implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoginProbe.class);
+
+    private static final Duration PAUSE = Duration.ofSeconds(30);
+
+    /** Shorter, so that an operator soon sees whether a fix has worked. */
+    private static final Duration PAUSE_WHILE_REFUSED = Duration.ofSeconds(10);
+
+    private final Function<LoginRole, Optional<String>> refusal;
+    private final BooleanSupplier usesRewind;
+    private final RepeatedProbe probe;
+    private volatile boolean serverAnswers;
+    private volatile List<String> refusals = List.of();
+
+    /** @param refusal tries a login; empty unless it is refused */
+    public LoginProbe(MachineClock clock, Function<LoginRole, Optional<String>> refusal, BooleanSupplier usesRewind) {
+        this.refusal = refusal;
+        this.usesRewind = usesRewind;
+        this.probe = new RepeatedProbe(
+                clock, "login probe", () -> refusals.isEmpty() ? PAUSE : PAUSE_WHILE_REFUSED, this::check);
+    }
+
+    void start() {
+        probe.start();
+    }
+
+    /** Without a session the HA cycle itself reports the refusal. */
+    void watch(PostgresState seen) {
+        serverAnswers = seen instanceof PostgresState.Running;
+    }
+
+    /** Each refused login, with its cause and remedy. */
+    List<String> refusals() {
+        return serverAnswers ? refusals : List.of();
+    }
+
+    @Override
+    public void close() {
+        probe.close();
+    }
+
+    private void check() {
+        if (!serverAnswers) {
+            refusals = List.of();
+            return;
+        }
+        List<String> found = Stream.of(LoginRole.values())
+                .filter(role -> role != LoginRole.REWIND || usesRewind.getAsBoolean())
+                .flatMap(role -> refusal.apply(role).stream())
+                .toList();
+        found.stream().filter(words -> !refusals.contains(words)).forEach(LOG::error);
+        if (found.isEmpty() && !refusals.isEmpty()) {
+            LOG.info("PostgreSQL no longer refuses a login of this member");
+        }
+        refusals = found;
+    }
+}

@@ -1,0 +1,76 @@
+package io.regent.postgres.sql;
+
+import io.regent.postgres.PostgresSettings;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * A monitoring session that stays open, and that others may borrow while the server refuses new logins. A changed password, a new {@code
+ * pg_hba.conf} or a lack of free connections does not end a session, so a member that looks healthy can also be promoted.
+ */
+final class KeptSession {
+
+    /** The SQLSTATE of a query that has timed out, which leaves its session usable. */
+    static final String CANCELED = "57014";
+
+    /** The session of the HA cycle, by data directory. */
+    private static final Map<Path, KeptSession> LENDERS = new ConcurrentHashMap<>();
+
+    private final SqlSession session;
+    private final Path dataDir;
+    private final ReentrantLock inUse = new ReentrantLock(true);
+
+    KeptSession(SqlSession session, Path dataDir) {
+        this.session = session;
+        this.dataDir = dataDir;
+    }
+
+    /** From now on {@link #borrow} finds this session. */
+    void offer() {
+        LENDERS.put(dataDir, this);
+    }
+
+    /** The session that is kept at the server of these settings; empty if there is none, or it stays in use for too long. */
+    static Optional<SqlSession> borrow(PostgresSettings settings, Duration wait) {
+        return Optional.ofNullable(LENDERS.get(settings.dataDir()))
+                .filter(KeptSession::isOpen)
+                .flatMap(kept -> kept.take(wait));
+    }
+
+    /**
+     * The session for its owner. Closing the result gives it back.
+     *
+     * @throws SQLException if a borrower keeps it for too long
+     */
+    SqlSession use(Duration wait) throws SQLException {
+        return take(wait)
+                .orElseThrow(() -> new SQLException("the monitoring session is busy with another query", CANCELED));
+    }
+
+    private Optional<SqlSession> take(Duration wait) {
+        try {
+            return inUse.tryLock(wait.toNanos(), TimeUnit.NANOSECONDS)
+                    ? Optional.of(new SqlSession(session.connection(), Optional.of(inUse::unlock)))
+                    : Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    boolean isOpen() {
+        return session.isOpen();
+    }
+
+    /** May be called from any thread. */
+    void close() {
+        LENDERS.remove(dataDir, this);
+        session.close();
+    }
+}

@@ -1,0 +1,141 @@
+package io.regent.postgres.local;
+
+import static io.regent.postgres.local.Watching.await;
+import static io.regent.postgres.local.Watching.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.postgres.BootstrapPlan;
+import io.regent.postgres.ClonePlan;
+import io.regent.postgres.Divergence;
+import io.regent.postgres.LoginRole;
+import io.regent.postgres.Outcome;
+import io.regent.postgres.Postgres;
+import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.ProgramOption;
+import io.regent.postgres.Role;
+import io.regent.postgres.ServerProcess.Signal;
+import io.regent.postgres.SlotPlan;
+import io.regent.postgres.StartAs;
+import io.regent.postgres.StopMode;
+import io.regent.postgres.SyncNames;
+import io.regent.postgres.Upstream;
+import io.regent.postgres.sql.Sessions;
+import io.regent.postgres.sql.SqlSession;
+import io.regent.postgres.wal.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Passwords change behind the agents' backs, and a failover follows. Started by {@code LocalPostgresServerTest}. */
+final class RefusedLogins {
+
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    private final PostgresSettings settings;
+    private final PostgresSettings standbySettings;
+    private final Postgres primary;
+    private final Postgres standby;
+    private final Upstream upstream;
+
+    private RefusedLogins(Path folder, Path programs) throws IOException {
+        this.settings = LocalServerSettings.of(folder, "first", programs);
+        this.standbySettings = LocalServerSettings.of(folder, "second", programs);
+        this.primary = LocalPostgres.of(settings);
+        this.standby = LocalPostgres.of(standbySettings);
+        this.upstream = new Upstream("first", "127.0.0.1", settings.listen().port(), Optional.empty());
+    }
+
+    /** Arguments: an empty folder that the process owns, and the directory of PostgreSQL's programs. */
+    public static void main(String[] arguments) throws Exception {
+        var story = new RefusedLogins(Path.of(arguments[0]), Path.of(arguments[1]));
+        try {
+            story.startBoth();
+            try (SqlSession dba = Sessions.local(story.settings, Optional.empty())) {
+                story.eachRefusedRoleIsReported(dba);
+                story.theStandbyServesInItsOldSession(dba);
+            }
+            story.theStandbyIsPromotedAndGetsItsStandbys();
+            System.out.println("ALL IS WELL");
+        } finally {
+            for (Postgres server : List.of(story.primary, story.standby)) {
+                server.process().signal(Signal.KILL);
+                server.close();
+            }
+        }
+    }
+
+    private void startBoth() {
+        done(primary.bootstrap(new BootstrapPlan(new BootstrapPlan.Initdb(List.of()), List.of(), Optional.empty())));
+        var basebackup = new ClonePlan.Basebackup(List.of(new ProgramOption("checkpoint", Optional.of("fast"))));
+        done(standby.cloneFrom(Optional.of(upstream), new ClonePlan(List.of(basebackup), false)));
+        done(standby.start(new StartAs.Standby(Optional.of(upstream))));
+        await(standby, facts -> facts.replay().orElseThrow().streaming());
+        await(primary, facts -> true);
+    }
+
+    private void eachRefusedRoleIsReported(SqlSession dba) throws SQLException {
+        for (LoginRole role : LoginRole.values()) {
+            String user = settings.authentication()
+                    .of(role)
+                    .flatMap(credentials -> credentials.username())
+                    .orElseThrow();
+            assertThat(primary.loginRefusal(role)).isEmpty();
+            assertThat(standby.loginRefusal(role)).isEmpty();
+
+            run(dba, "ALTER ROLE %s PASSWORD 'another'".formatted(user));
+
+            for (Postgres server : List.of(primary, standby)) {
+                until(() -> server.loginRefusal(role).isPresent());
+                assertThat(server.loginRefusal(role).orElseThrow())
+                        .contains("PostgreSQL refuses the login (" + role.word())
+                        .contains("password authentication failed for user \"%s\"".formatted(user))
+                        .contains("Check postgresql.authentication." + role.word());
+            }
+        }
+    }
+
+    private void theStandbyServesInItsOldSession(SqlSession dba) throws SQLException {
+        var parameters = new LinkedHashMap<>(standbySettings.parameters());
+        parameters.put("work_mem", "7MB");
+        done(standby.reload(standbySettings.withParameters(parameters)));
+        await(standby, facts -> facts.role() == Role.STANDBY);
+
+        assertThat(PresentServers.facts(standby).role()).isEqualTo(Role.STANDBY);
+
+        run(dba, "ALTER ROLE replicator PASSWORD $p$%s$p$".formatted(LocalServerSettings.CANARY));
+        assertThat(standby.loginRefusal(LoginRole.REPLICATION)).isEmpty();
+        assertThat(standby.examineDivergence(upstream)).isEqualTo(new Divergence.Follows());
+    }
+
+    private void theStandbyIsPromotedAndGetsItsStandbys() {
+        done(primary.stop(StopMode.IMMEDIATE, LIMIT, _ -> {}));
+        SyncNames names = SyncNames.allOf(List.of("third"));
+
+        done(standby.commitsWaitFor(Optional.of(SyncNames.allOf(List.of("first")))));
+        done(standby.promote(LIMIT));
+        done(standby.commitsWaitFor(Optional.of(names)));
+        done(standby.slots().keep(SlotPlan.physical(Map.of("third", Lsn.NONE)), List.of()));
+
+        await(
+                standby,
+                facts -> facts.role() == Role.PRIMARY
+                        && facts.sync().names().equals(names)
+                        && facts.slots().stream().anyMatch(slot -> slot.name().equals("third")));
+        assertThat(standby.loginRefusal(LoginRole.SUPERUSER)).isPresent();
+    }
+
+    private static void run(SqlSession session, String sql) throws SQLException {
+        try (var statement = session.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private static void done(Outcome outcome) {
+        assertThat(outcome).isEqualTo(new Outcome.Done());
+    }
+}

@@ -49,11 +49,14 @@ public record ServerSettings(
      * What to do with a data directory whose history has diverged.
      *
      * @param enabled whether {@code pg_rewind} may be used
+     * @param removeHalfRewoundData whether data that {@code pg_rewind} has left unusable may be replaced even without {@code
+     *     remove_data_directory_on_rewind_failure}; only as long as that is not set
      * @param options further arguments of {@code pg_rewind}, ready to use
      */
     public record Rewind(
             boolean enabled,
             boolean removeDataDirectoryOnFailure,
+            boolean removeHalfRewoundData,
             boolean removeDataDirectoryOnDivergedTimelines,
             List<String> options) {
 
@@ -136,6 +139,7 @@ public record ServerSettings(
                 new Rewind(
                         section.flag("use_pg_rewind", false),
                         section.flag("remove_data_directory_on_rewind_failure", false),
+                        !section.has("remove_data_directory_on_rewind_failure"),
                         section.flag("remove_data_directory_on_diverged_timelines", false),
                         CommandOptions.rewind(section)),
                 new ReplicaCreation(

@@ -70,7 +70,7 @@ class ClusterSettingsTest {
                                         false,
                                         false,
                                         Duration.ofSeconds(60),
-                                        new ServerSettings.Rewind(false, false, false, List.of()),
+                                        new ServerSettings.Rewind(false, false, true, false, List.of()),
                                         new ServerSettings.ReplicaCreation(List.of("basebackup"), List.of(), Map.of()),
                                         OperatorPrograms.NONE),
                                 false),
@@ -179,7 +179,8 @@ class ClusterSettingsTest {
                                 true,
                                 true,
                                 Duration.ofMinutes(2),
-                                new ServerSettings.Rewind(true, true, true, List.of("--debug", "--sync-method=fsync")),
+                                new ServerSettings.Rewind(
+                                        true, true, false, true, List.of("--debug", "--sync-method=fsync")),
                                 new ServerSettings.ReplicaCreation(
                                         List.of("basebackup"), List.of("--verbose", "--max-rate=100M"), Map.of()),
                                 OperatorPrograms.NONE),

@@ -76,6 +76,16 @@ public record Cluster(
         return leader.filter(name::equals).isPresent();
     }
 
+    /** Why planned work must not stop that member's server now: an interrupted {@code pg_rewind} can leave its target unusable. */
+    public Optional<String> rewindInProgressFrom(MemberName source) {
+        return members.stream()
+                .filter(member -> member.rewindsFrom(source))
+                .findFirst()
+                .map(member ->
+                        "%s is running pg_rewind from %s. Try again when regentctl list shows that it has finished"
+                                .formatted(member.name(), source));
+    }
+
     /** The same cluster with another identity. */
     public Cluster with(Initialization other) {
         return new Cluster(other, config, leader, members, status, failover, sync, history, failsafe, others, revision);

@@ -118,6 +118,12 @@ public record Member(MemberName name, Map<String, Object> data) {
                 : Map.of();
     }
 
+    /** Whether it runs {@code pg_rewind} with that member as the source. */
+    public boolean rewindsFrom(MemberName source) {
+        Map<String, Object> progress = progress();
+        return "rewind".equals(progress.get("work")) && source.value().equals(progress.get("source"));
+    }
+
     /** Why its server, a standby that runs, does not get on by itself; empty when it does. */
     public Optional<String> stuck() {
         return text("stuck");

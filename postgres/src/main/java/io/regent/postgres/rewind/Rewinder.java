@@ -67,7 +67,8 @@ public record Rewinder(
      * @throws IOException if the marker or a configuration file cannot be written
      */
     public Outcome run(Upstream leader, List<String> extraArguments) throws IOException, InterruptedException {
-        if (marker.work().isEmpty()) {
+        boolean retry = marker.work().isPresent();
+        if (!retry) {
             Program.Result dryRun = rewind(
                     leader,
                     Stream.concat(extraArguments.stream(), Stream.of("--dry-run"))
@@ -86,6 +87,13 @@ public record Rewinder(
         Program.Result result = rewind(leader, extraArguments);
         if (!result.succeeded()) {
             return failed(leader, result);
+        }
+        if (retry && !files.data().hasBackupLabel()) {
+            // Only a run that has rewound writes the label. The interrupted one may have copied the source's control
+            // file.
+            return new Outcome.Impossible(
+                    "pg_rewind from %s found nothing to do, although its previous run did not finish; the data directory may be inconsistent"
+                            .formatted(leader.name()));
         }
         for (var file : configuration.entrySet()) {
             AtomicFile.write(file.getKey(), file.getValue(), files.data().allowsGroup());

@@ -98,6 +98,7 @@ final class RewoundServers {
         theOldOneCrashesWithALogOfItsOwn();
         aSourceThatLetsNobodyInIsNotItsOwnFault();
         aRewindThatDiesHalfWayLeavesWhatIsNeverStarted();
+        aRetryThatFindsNothingToDoProvesNothing();
         theRewindTakesWhatItMissesFromTheArchive();
         whatOnlyTheOldOneHadIsKept();
         itStreamsPastTheFork();
@@ -210,6 +211,15 @@ final class RewoundServers {
         Files.delete(folder.resolve("rewind_dies"));
     }
 
+    private void aRetryThatFindsNothingToDoProvesNothing() throws Exception {
+        Files.createFile(folder.resolve("rewind_is_idle"));
+
+        assertThat(a.rewind(to(settingsOfB), List.of())).isInstanceOf(Outcome.Impossible.class);
+
+        assertThat(a.observe()).isEqualTo(new PostgresState.HalfDone(PostgresState.HalfDone.Work.REWIND));
+        Files.delete(folder.resolve("rewind_is_idle"));
+    }
+
     private void theRewindTakesWhatItMissesFromTheArchive() throws Exception {
         for (Path segment : segments(settingsOfA.dataDir().resolve("pg_wal"))) {
             if (Files.exists(archive.resolve(segment.getFileName()))) {
@@ -272,12 +282,13 @@ final class RewoundServers {
         return folder.resolve("etc");
     }
 
-    /** The real program, which kills itself in the middle as long as a file says so. */
+    /** The real program, which kills itself in the middle, or does nothing, as long as a file says so. */
     private String fragileRewind() throws IOException {
         Path script = folder.resolve("pg_rewind");
         String text = """
             #!/bin/sh
             case "$*" in *--dry-run*) exec %1$s/pg_rewind "$@" ;; esac
+            [ -e %2$s/rewind_is_idle ] && exit 0
             if [ -e %2$s/rewind_dies ]; then
                 rm %2$s/a/base/1/1259
                 kill -9 $$

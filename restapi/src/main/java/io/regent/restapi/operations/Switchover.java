@@ -262,7 +262,12 @@ public final class Switchover {
                 .flatMap(candidate -> now.member(candidate.name()).stream())
                 .flatMap(member -> replayLag(member).map(lag -> member.name() + ": " + lag.words()).stream())
                 .collect(Collectors.joining("; "));
-        return lagging.isEmpty() || rules.action() != FailoverAction.SWITCHOVER ? failed : failed.because(lagging);
+        return now.leader()
+                .flatMap(now::rewindInProgressFrom)
+                .or(() -> Optional.of(lagging).filter(words -> !words.isEmpty()))
+                .filter(_ -> rules.action() == FailoverAction.SWITCHOVER)
+                .map(failed::because)
+                .orElse(failed);
     }
 
     private static Optional<TakeoverObstacle> replayLag(Member member) {

@@ -219,6 +219,19 @@ class SwitchoverTest {
     }
 
     @Test
+    void a_switchover_that_was_dropped_names_the_member_that_rewinds() {
+        Member rewinding = member("pg-3", Map.of("progress", Map.of("work", "rewind", "source", "pg-1")));
+        agent.laterReadings.add(new Seen(TestNode.cluster(
+                Map.of(), Optional.of(ME), Optional.empty(), Optional.empty(), MEMBERS[0], rewinding)));
+
+        assertThat(switchover.switchover(Map.of("leader", "pg-1", "candidate", "pg-2")))
+                .isEqualTo(
+                        new Sentence(503, "Switchover failed")
+                                .because(
+                                        "pg-3 is running pg_rewind from pg-1. Try again when regentctl list shows that it has finished"));
+    }
+
+    @Test
     void a_switchover_that_was_dropped_names_the_replay_lag_of_the_candidate() {
         Member lagging = member("pg-2", Map.of("receive_lsn", 80L << 20, "replay_lsn", 40L << 20));
         agent.laterReadings.add(new Seen(

@@ -56,7 +56,8 @@ final class DecisionSettings {
                 new Settings.Rejoining(
                         rewind.enabled(),
                         rewind.removeDataDirectoryOnDivergedTimelines(),
-                        rewind.removeDataDirectoryOnFailure()),
+                        rewind.removeDataDirectoryOnFailure(),
+                        rewind.removeHalfRewoundData()),
                 tags,
                 file.site(),
                 file.bootstrap().isThere(),

@@ -2,7 +2,10 @@ package io.regent.agent.execution;
 
 import io.regent.agent.member.MemberRecord;
 import io.regent.agent.member.PublishedTags;
+import io.regent.agent.view.BackgroundWork;
+import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.WorkProgress;
@@ -61,8 +64,25 @@ final class OwnRecord {
         return record;
     }
 
-    /** A standby that runs replays all the time, whether or not it can be asked, and that is nothing to wait for. */
+    /** A rewind is published from the cycle that starts it, because the leader postpones planned stops for it. */
     Optional<WorkProgress> progress(View view) {
+        if (!(view.work() instanceof BackgroundWork.Running running && running.task() == Task.REWIND)) {
+            return progressOfServer(view);
+        }
+        Optional<String> source = view.cluster()
+                .leader()
+                .filter(leader -> !leader.equals(view.me()))
+                .map(MemberName::value);
+        return agentComponents
+                .postgres()
+                .progress()
+                .filter(progress -> progress.work() == WorkProgress.Work.REWIND)
+                .or(() ->
+                        Optional.of(new WorkProgress(WorkProgress.Work.REWIND, source, "preparing", Optional.empty())));
+    }
+
+    /** A standby that runs replays all the time, whether or not it can be asked, and that is nothing to wait for. */
+    private Optional<WorkProgress> progressOfServer(View view) {
         return switch (view.postgres()) {
             case PostgresState.Running _, PostgresState.Unresponsive _, PostgresState.UnreadableData _ ->
                 Optional.empty();

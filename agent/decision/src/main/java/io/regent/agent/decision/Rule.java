@@ -323,6 +323,8 @@ public enum Rule {
             "cleaning up the failover key, no candidate streams from me. Check replication with regentctl list"),
     AWAIT_REPLAY("HA-073", "switchover: waiting for the candidate to replay its WAL before the primary is stopped"),
     REQUEST_UNREPLAYED("HA-073", "cleaning up the failover key, no candidate has replayed its WAL in time"),
+    AWAIT_REWIND("HA-073", "switchover: waiting for a member's pg_rewind before the primary is stopped"),
+    REQUEST_DURING_REWIND("HA-073", "cleaning up the failover key, stopping the primary would interrupt a pg_rewind"),
     STEP_DOWN("D-125", "manual failover: demoting myself"),
     STEP_DOWN_STANDBY_LEADER("D-125", "manual failover: released the leader lease of the standby cluster"),
     COMPARE("D-104", "comparing my timeline history with the leader's"),

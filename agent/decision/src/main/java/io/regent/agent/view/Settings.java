@@ -109,8 +109,10 @@ public record Settings(
      * @param rewind {@code use_pg_rewind}
      * @param removeDivergedData {@code remove_data_directory_on_diverged_timelines}
      * @param removeAfterFailedRewind {@code remove_data_directory_on_rewind_failure}
+     * @param removeHalfRewound that setting is absent, which permits replacing only data that pg_rewind has left unusable
      */
-    public record Rejoining(boolean rewind, boolean removeDivergedData, boolean removeAfterFailedRewind) {}
+    public record Rejoining(
+            boolean rewind, boolean removeDivergedData, boolean removeAfterFailedRewind, boolean removeHalfRewound) {}
 
     public Duration ttl() {
         return timing.ttl();

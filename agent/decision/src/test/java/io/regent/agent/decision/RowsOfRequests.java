@@ -62,6 +62,14 @@ final class RowsOfRequests {
                 streams(),
                 third());
         table.add(
+                "The leader is asked to step down, and pg-3 rewinds from it: request, for how long",
+                views -> views.asPrimary()
+                        .whileLeaseIsMine()
+                        .withPeer("pg-1", 3, "0/3000000")
+                        .withMember("pg-3", Map.of("progress", Map.of("work", "rewind", "source", "pg-2"))),
+                Situations.some(Situations.requests(), "anybody", "to pg-1", "failover to pg-1"),
+                streams());
+        table.add(
                 "Nobody leads, this standby has a large replay lag and pg-1 has none: request, peers",
                 views -> views.with(Servers.withReplayLag("0/3000000", "0/1000000"))
                         .whileLeaseIsVacant()

@@ -38,6 +38,7 @@ public final class SettingsOfTest {
     public boolean rewindAllowed;
     public boolean removeDivergedData;
     public boolean removeDataAfterFailedRewind;
+    public boolean removeHalfRewound;
     public Optional<Duration> primaryStopTimeout = Optional.empty();
     public Duration raceBackoff = Duration.ZERO;
     public Optional<Duration> despiteLagAfter = Optional.empty();
@@ -73,7 +74,8 @@ public final class SettingsOfTest {
                 writeHold,
                 0,
                 new Settings.Slots(useSlots, memberSlotsTtl, permanentSlots, logicalSlots),
-                new Settings.Rejoining(rewindAllowed, removeDivergedData, removeDataAfterFailedRewind),
+                new Settings.Rejoining(
+                        rewindAllowed, removeDivergedData, removeDataAfterFailedRewind, removeHalfRewound),
                 new Tags(tags),
                 site,
                 mayBootstrap,

@@ -108,6 +108,10 @@ final class SilentRules {
                 Rule.AWAIT_REPLAY,
                 Rule.PEER_REPLAYED,
                 Rule.REQUEST_UNREPLAYED);
+        because(
+                "a switchover seldom meets a rewind (RewindScenariosTest)",
+                Rule.AWAIT_REWIND,
+                Rule.REQUEST_DURING_REWIND);
         because("all hosts have the same libraries (FitnessScenariosTest)", Rule.PEER_FITTER);
         because("nobody keeps a backup", Rule.CLONE_WITHOUT_LEADER);
         because("servers are killed here, and not told to stop (AilingTest)", Rule.FINISH_STOP);

@@ -167,7 +167,7 @@ public final class DataDirectoryRules {
      */
     private static Optional<Decision> finish(View view, HalfDone.Work work) {
         boolean canRewind = view.settings().rewindAllowed();
-        boolean giveUpRewind = view.settings().removeDataAfterFailedRewind()
+        boolean giveUpRewind = mayReplaceHalfRewound(view)
                 && view.memory().log().rewind().failed().isPresent();
         return switch (work) {
             case UPGRADE -> Decisions.waits(Rule.UPGRADE_STOPPED);
@@ -182,6 +182,15 @@ public final class DataDirectoryRules {
                         .or(() -> Decisions.waits(Rule.HALF_DONE));
             }
         };
+    }
+
+    /**
+     * A half-rewound data directory can never be started, and its diverged WAL was saved before the first change. So a clone destroys
+     * nothing that a successful rewind would have kept.
+     */
+    private static boolean mayReplaceHalfRewound(View view) {
+        return view.settings().removeDataAfterFailedRewind()
+                || (view.settings().rejoining().removeHalfRewound() && !view.isStandbyCluster());
     }
 
     private static Optional<Decision> known(View view, SystemIdentifier theirs) {

@@ -84,6 +84,8 @@ final class RuleDetails {
             case REQUEST_IMPOSSIBLE -> unfit(view, peer -> Takeover.obstacles(view, peer));
             case AWAIT_REPLAY, REQUEST_UNREPLAYED ->
                 unfit(view, peer -> Stream.concat(Takeover.obstacles(view, peer), peer.replayLag().stream()));
+            case AWAIT_REWIND, REQUEST_DURING_REWIND ->
+                view.cluster().rewindInProgressFrom(view.me()).orElse("");
             case REQUEST_REFUSED, SUCCESSOR_KEPT -> Takeover.refusal(view).orElse("");
             case STEPPING_DOWN, STOPPING ->
                 shutDownAt(view)

@@ -44,7 +44,11 @@ public final class OperatorRequests {
 
     private static Optional<Decision> restart(View view, OperatorRequest.Restart restart) {
         return view.postgres() instanceof PostgresState.Running
-                ? SyncRelease.decide(view).or(() -> Decisions.does(new Action.Restart(restart), Rule.RESTART))
+                ? view.cluster()
+                        .rewindInProgressFrom(view.me())
+                        .flatMap(OperatorRequests::refuse)
+                        .or(() -> SyncRelease.decide(view))
+                        .or(() -> Decisions.does(new Action.Restart(restart), Rule.RESTART))
                 : StartOnRequest.decide(view).or(() -> refuse(whyNotRestarted(view)));
     }
 

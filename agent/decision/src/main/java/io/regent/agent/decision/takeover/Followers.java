@@ -31,14 +31,18 @@ final class Followers {
     private Followers() {}
 
     /**
-     * Keeps the primary running until a candidate streams and has no large replay lag; drops the request after a
-     * timeout. Empty if there is such a candidate. Also empty if PostgreSQL cannot be queried: the check after the
+     * Keeps the primary running until a candidate streams and has no large replay lag, and no member rewinds from it; drops
+     * the request after a timeout. A full disk does not wait for a rewind. Empty if the primary may stop. Also empty if PostgreSQL cannot be queried: the check after the
      * shutdown then decides.
      */
     static Optional<Decision> await(View view, FailoverRequest request) {
         if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))
                 || !(view.peers() instanceof Peers.Asked asked)) {
             return Decisions.nothing();
+        }
+        if (view.cluster().rewindInProgressFrom(view.me()).isPresent()
+                && !view.vitals().isDiskFull()) {
+            return waitOrRefuse(view, Rule.AWAIT_REWIND, Rule.REQUEST_DURING_REWIND);
         }
         List<MemberName> streaming = Takeover.fit(view, asked, Optional.of(request)).stream()
                 .filter(member -> SyncEntitlement.mayBeNext(view, member))

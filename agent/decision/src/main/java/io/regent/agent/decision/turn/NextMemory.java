@@ -285,6 +285,7 @@ public final class NextMemory {
         return decision.rule() == Rule.AWAIT_SUCCESSOR
                         || decision.rule() == Rule.AWAIT_FOLLOWER
                         || decision.rule() == Rule.AWAIT_REPLAY
+                        || decision.rule() == Rule.AWAIT_REWIND
                 ? Optional.of(view.memory().leadership().successorAwaitedSince().orElse(view.now()))
                 : Optional.empty();
     }

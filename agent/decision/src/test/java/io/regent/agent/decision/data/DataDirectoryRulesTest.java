@@ -202,6 +202,19 @@ class DataDirectoryRulesTest {
                 Rule.CLONE_AFTER_REWIND);
     }
 
+    @Test
+    void a_half_rewound_directory_is_replaced_after_a_failed_retry_unless_the_operator_forbids_it() {
+        Views byDefault = halfRewound().with(with -> {
+            with.rewindAllowed = true;
+            with.removeHalfRewound = true;
+        });
+        is(byDefault, new Action.Rewind(member("pg-1")), Rule.FINISH_REWIND);
+
+        Views failed = byDefault.remembering(past -> past.rewind = RewindMemory.failed("could not open file"));
+        is(failed, new Action.Clone(member("pg-1")), Rule.CLONE_AFTER_REWIND);
+        is(failed.with(with -> with.removeHalfRewound = false), new Action.Rewind(member("pg-1")), Rule.FINISH_REWIND);
+    }
+
     @Spec({"D-070", "HA-101", "HA-167", "LES-106"})
     @Test
     void data_of_another_cluster_ends_the_agent() {

@@ -40,6 +40,21 @@ class OperatorRequestsTest {
     }
 
     @Test
+    void the_source_of_a_running_rewind_is_not_restarted() {
+        Views leader = restart().asPrimary().whileLeaseIsMine();
+
+        is(
+                leader.withMember("pg-3", Map.of("progress", Map.of("work", "rewind", "source", "pg-2"))),
+                new Action.RefuseRequest(
+                        "pg-3 is running pg_rewind from pg-2. Try again when regentctl list shows that it has finished"),
+                Rule.REFUSE_REQUEST);
+        is(
+                leader.withMember("pg-3", Map.of("progress", Map.of("work", "clone", "source", "pg-2"))),
+                new Action.Restart(ANYHOW),
+                Rule.RESTART);
+    }
+
+    @Test
     void a_refused_restart_does_not_call_a_running_server_stopped() {
         is(
                 restart().unresponsive(Role.STANDBY).whileLeaseIsHeldBy("pg-1"),

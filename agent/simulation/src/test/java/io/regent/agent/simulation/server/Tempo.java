@@ -26,7 +26,9 @@ public final class Tempo {
         HOOK,
         REPLICATION,
         /** A standby that was started replays nothing. */
-        REPLAY
+        REPLAY,
+        /** A rewind or a clone needs half an hour. */
+        TOOL
     }
 
     private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);
@@ -93,6 +95,6 @@ public final class Tempo {
     }
 
     public Duration tool() {
-        return chance.millis(1_000, 8_000, 5, 45_000);
+        return isSlow(Slowness.TOOL) ? HALF_AN_HOUR : chance.millis(1_000, 8_000, 5, 45_000);
     }
 }

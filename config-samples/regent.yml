@@ -32,7 +32,6 @@ bootstrap:
     ttl: 30                           # 5 gives a faster failover if all members run Regent: docs/failover.md
     loop_wait: 10
     retry_timeout: 10
-    maximum_lag_on_failover: 1048576
     failsafe_mode: true               # during a DCS outage, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true

@@ -34,7 +34,6 @@ bootstrap:
     ttl: 30
     loop_wait: 10
     retry_timeout: 10
-    maximum_lag_on_failover: 1048576
     failsafe_mode: true               # during a DCS outage, stay primary while all members are reachable
     postgresql:
       use_pg_rewind: true

@@ -79,7 +79,7 @@ final class FailoverRules {
                 continue;
             }
             Optional<TakeoverObstacle> obstacle = TakeoverObstacle.inRecord(
-                            member, led.get().status().optime(), limit)
+                            member, led.get().failoverReference(), limit)
                     .findFirst();
             if (obstacle.isEmpty()) {
                 return Optional.empty();
@@ -212,11 +212,27 @@ final class FailoverRules {
         return Optional.of(new Finding(FAILSAFE_OFF, found, remedy));
     }
 
-    /** A synchronous standby is level whatever the limit says. */
     private static Optional<Finding> lagLimit(Observations seen) {
+        return seen.settings().synchronous().mode() == SynchronousMode.OFF ? lowLagLimit(seen) : writtenLagLimit(seen);
+    }
+
+    private static Optional<Finding> writtenLagLimit(Observations seen) {
+        return seen.cluster()
+                .seen()
+                .flatMap(Cluster::config)
+                .filter(config ->
+                        config.value().limitsLagOnFailover() && !config.value().isStandbyCluster())
+                .map(_ -> new Finding(
+                        LAG_LIMIT,
+                        ("maximum_lag_on_failover is set to %s: after a stall of replication, standbys that have every acknowledged commit"
+                                        + " can exceed it, and none is promoted. Without the setting, unacknowledged WAL does not count as lag")
+                                .formatted(ByteCount.words(seen.settings().maximumLagOnFailover())),
+                        new Remedies(seen).share(new SuggestedSetting("maximum_lag_on_failover", "null"))));
+    }
+
+    private static Optional<Finding> lowLagLimit(Observations seen) {
         long limit = seen.settings().maximumLagOnFailover();
         return limit < DEFAULT_MAXIMUM_LAG_ON_FAILOVER
-                        && seen.settings().synchronous().mode() == SynchronousMode.OFF
                 ? Optional.of(new Finding(
                         LAG_LIMIT,
                         "maximum_lag_on_failover is %s: a busy primary writes more WAL than that in one HA cycle"

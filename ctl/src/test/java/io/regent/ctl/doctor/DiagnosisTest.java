@@ -275,6 +275,11 @@ class DiagnosisTest {
                         "maximum_lag_on_failover is 0 bytes",
                         "-s maximum_lag_on_failover=1048576"),
                 new Ill(
+                        Check.LAG_LIMIT,
+                        ill -> ill.shared("maximum_lag_on_failover", 1 << 20).shared("synchronous_mode", "quorum"),
+                        "standbys that have every acknowledged commit can exceed it",
+                        "-s maximum_lag_on_failover=null"),
+                new Ill(
                         Check.LEASE_TIMING,
                         ill -> ill.shared("retry_timeout", 15),
                         "with loop_wait 10 s and retry_timeout 15 s it must be at least 40 s",
@@ -678,8 +683,8 @@ class DiagnosisTest {
     }
 
     @Test
-    void quorum_commit_is_synchronous_replication_as_it_is_to_the_agent() {
-        var patient = new Patient().shared("maximum_lag_on_failover", 0).shared("synchronous_mode", "quorum");
+    void quorum_commit_with_the_default_lag_limit_is_no_finding() {
+        var patient = new Patient().shared("synchronous_mode", "quorum");
 
         assertThat(Diagnosis.of(patient.seen())).isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.regent.dcs;
 
+import io.regent.postgres.wal.Lsn;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -84,6 +85,16 @@ public record Cluster(
                 .map(member ->
                         "%s is running pg_rewind from %s. Try again when regentctl list shows that it has finished"
                                 .formatted(member.name(), source));
+    }
+
+    /**
+     * The LSN from which {@code maximum_lag_on_failover} is measured in a failover. The default limit protects acknowledged commits only, so it
+     * disregards WAL for which no synchronous standby has answered. A limit that the user has written applies to all WAL, as in Patroni.
+     */
+    public Lsn failoverReference() {
+        boolean byDefault =
+                config.filter(stored -> !stored.value().limitsLagOnFailover()).isPresent();
+        return status.acknowledged().filter(_ -> byDefault).orElse(status.optime());
     }
 
     /** The same cluster with another identity. */

@@ -57,4 +57,9 @@ public record DynamicConfig(Map<String, Object> document, Optional<String> exces
                 ? Optional.ofNullable(section.get(key)).map(Object::toString).filter(text -> !text.isBlank())
                 : Optional.empty();
     }
+
+    /** Whether the user has written a {@code maximum_lag_on_failover}. */
+    public boolean limitsLagOnFailover() {
+        return document.get("maximum_lag_on_failover") != null;
+    }
 }

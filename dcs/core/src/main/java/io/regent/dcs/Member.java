@@ -171,6 +171,11 @@ public record Member(MemberName name, Map<String, Object> data) {
         return text("unreachable_leader").filter(leader.value()::equals).isPresent();
     }
 
+    /** Whether it reaches the REST API of that leader, but cannot connect to its PostgreSQL port. Published only while commits wait there. */
+    public boolean findsPortBlocked(MemberName leader) {
+        return text("blocked_port_of").filter(leader.value()::equals).isPresent();
+    }
+
     /** The free bytes on its fullest volume, which a standby publishes only while the leader's disk is full. */
     public Optional<Long> spareBytes() {
         return number("spare_bytes");

@@ -15,28 +15,40 @@ import java.util.TreeMap;
  * @param slots positions by slot name
  * @param retainSlots names of member slots to keep for members that are away, sorted
  * @param currentSite the leader's site
+ * @param acknowledged the LSN that the synchronous standbys had confirmed, if that is before {@code optime}; no client had been told of a later commit
  */
-public record Status(Lsn optime, SortedMap<String, Lsn> slots, List<String> retainSlots, Optional<String> currentSite) {
+public record Status(
+        Lsn optime,
+        SortedMap<String, Lsn> slots,
+        List<String> retainSlots,
+        Optional<String> currentSite,
+        Optional<Lsn> acknowledged) {
 
     public static final Status NONE = new Status(Lsn.NONE, new TreeMap<>(Map.of()), List.of());
 
     public Status {
         slots = Collections.unmodifiableSortedMap(new TreeMap<>(slots));
         retainSlots = retainSlots.stream().sorted().toList();
+        acknowledged = acknowledged.filter(optime::isAfter);
     }
 
     /** The status of a leader without a site. */
     public Status(Lsn optime, SortedMap<String, Lsn> slots, List<String> retainSlots) {
-        this(optime, slots, retainSlots, Optional.empty());
+        this(optime, slots, retainSlots, Optional.empty(), Optional.empty());
     }
 
     /** The same status of a leader in this site. */
     public Status in(Optional<String> site) {
-        return new Status(optime, slots, retainSlots, site);
+        return new Status(optime, slots, retainSlots, site, acknowledged);
     }
 
     /** The same slots with a new position of the leader. */
     public Status at(Lsn position) {
-        return new Status(position, slots, retainSlots, currentSite);
+        return new Status(position, slots, retainSlots, currentSite, acknowledged);
+    }
+
+    /** The same status of a leader whose synchronous standbys have confirmed WAL up to this LSN. */
+    public Status acknowledgedUpTo(Optional<Lsn> lsn) {
+        return new Status(optime, slots, retainSlots, currentSite, lsn);
     }
 }

@@ -80,8 +80,18 @@ public sealed interface PeerStatus {
         }
     }
 
-    /** It did not answer in time, or its server told no position. */
-    record Silent(String cause) implements PeerStatus {}
+    /**
+     * It did not answer in time, or its server told no position.
+     *
+     * @param agentAnswered whether only the position is missing
+     */
+    record Silent(String cause, boolean agentAnswered) implements PeerStatus {
+
+        /** No answer of an agent. */
+        public Silent(String cause) {
+            this(cause, false);
+        }
+    }
 
     /** Reads an answer; its HTTP status does not count, the positions in it do. */
     static PeerStatus of(RestAnswer answer) {
@@ -92,7 +102,7 @@ public sealed interface PeerStatus {
                 Json.parseObject(body)
                         .map(document -> positions(document).isPresent()
                                 ? (PeerStatus) new Told(document)
-                                : new Silent(withoutServer(document)))
+                                : new Silent(withoutServer(document), true))
                         .orElseGet(() -> new Silent("its response is not a JSON object"));
         };
     }

@@ -334,7 +334,7 @@ public final class Troubles {
 
     /** All that keeps a member from leading, as its record tells; empty when it may. */
     public Optional<String> obstacle(Member member) {
-        String words = TakeoverObstacle.inRecord(member, cluster.status().optime(), lagLimit)
+        String words = TakeoverObstacle.inRecord(member, cluster.failoverReference(), lagLimit)
                 .map(TakeoverObstacle::words)
                 .collect(Collectors.joining("; "));
         return Optional.of(words).filter(text -> !text.isEmpty());

@@ -67,7 +67,7 @@ public final class PeerPoll {
                         switch (status) {
                             case PeerStatus.Told told ->
                                 new CandidateAnswer.Answered(told.tags(), told.watchdogFailed());
-                            case PeerStatus.Silent(String cause) -> new CandidateAnswer.Silent(cause);
+                            case PeerStatus.Silent(String cause, boolean _) -> new CandidateAnswer.Silent(cause);
                         }));
         return answers;
     }
@@ -119,7 +119,7 @@ public final class PeerPoll {
                                         told.watchdogFailed(),
                                         told.replayed(),
                                         told.dcsStable());
-                            case PeerStatus.Silent(String cause) -> unreached(name, cause);
+                            case PeerStatus.Silent silent -> unreached(view, name, silent);
                         }));
         return Peers.asked(answers);
     }
@@ -153,13 +153,18 @@ public final class PeerPoll {
                 .orElse(LIMIT);
     }
 
-    /** Logs the member, so that the agent log shows whose LSN a leader race could not compare. */
-    private static PeerAnswer unreached(MemberName name, String cause) {
-        LOG.warn(
-                "Request to the REST API of {} failed: {}. This HA cycle treats that member as unreachable",
-                name,
-                cause);
-        return new PeerAnswer.Unreached(cause);
+    /**
+     * Logs the member, so that the agent log shows whose LSN a leader race could not compare. For a primary, a standby that is restarting is nothing
+     * unusual.
+     */
+    private static PeerAnswer unreached(View view, MemberName name, PeerStatus.Silent silent) {
+        if (!(silent.agentAnswered() && view.isPrimary())) {
+            LOG.warn(
+                    "Request to the REST API of {} failed: {}. This HA cycle treats that member as unreachable",
+                    name,
+                    silent.cause());
+        }
+        return new PeerAnswer.Unreached(silent.cause(), silent.agentAnswered());
     }
 
     /**

@@ -97,6 +97,8 @@ public final class MemberRecord {
                         Map.of(fault.name().value(), fault.blocked().fields())));
         ClientLimits.connectionsProblem(view).ifPresent(problem -> record.put("connections_problem", problem));
         FullDiskSwitchover.spareBytes(view).ifPresent(bytes -> record.put("spare_bytes", bytes));
+        ReachableStandbys.blockedPort(view)
+                .ifPresent(port -> record.put("blocked_port_of", port.leader().value()));
         if (!ReachableStandbys.toTell(view).isEmpty()) {
             record.put(
                     "reaches",

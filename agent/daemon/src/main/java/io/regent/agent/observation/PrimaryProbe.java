@@ -1,10 +1,12 @@
 package io.regent.agent.observation;
 
 import io.regent.agent.clock.MachineClock;
+import io.regent.agent.view.BlockedPort;
 import io.regent.agent.view.LeaderFault;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
@@ -26,7 +28,8 @@ import java.util.function.Supplier;
 
 /**
  * Finds the outages of the primary that its member key does not show: its host is lost or frozen, its agent hangs, or it cannot write to the DCS.
- * The result is only reported.
+ * The result is only reported. While commits wait on the leader, it also checks whether the leader's PostgreSQL port is blocked, which makes the
+ * leader yield.
  *
  * <p>Once per HA cycle it reads {@code GET /health} of the leader, which is answered from memory. It connects to the leader's PostgreSQL only when
  * that shows no running primary. A Patroni leader is probed only in failsafe mode, because it queries PostgreSQL for each request.
@@ -52,6 +55,7 @@ public final class PrimaryProbe implements AutoCloseable {
     private final Runnable wakeLoop;
     private final RepeatedProbe probe;
     private volatile Optional<LeaderFault> fault = Optional.empty();
+    private volatile Optional<BlockedPort> blockedPort = Optional.empty();
     private int wakeups;
 
     /**
@@ -82,18 +86,58 @@ public final class PrimaryProbe implements AutoCloseable {
         return fault;
     }
 
+    /** The result of the latest check of the leader's PostgreSQL port. */
+    Optional<BlockedPort> blockedPort() {
+        return blockedPort;
+    }
+
     @Override
     public void close() {
         probe.close();
     }
 
     private Duration pause() {
-        return fault.isPresent()
+        return fault.isPresent() || blockedPort.isPresent()
                 ? PAUSE_DURING_FAULT
                 : Collections.max(List.of(status.snapshot().settings().loopWait(), SHORTEST_PAUSE));
     }
 
     private void check() {
+        checkWrites();
+        checkPort();
+    }
+
+    private void checkPort() {
+        Optional<BlockedPort> before = blockedPort;
+        blockedPort = leader().filter(leader -> leader.commitsWait() && isPrimary(leader))
+                .filter(leader ->
+                        askAgent(leader).filter(PrimaryProbe::isPrimary).isPresent() && !isOpen(leader))
+                .map(leader -> new BlockedPort(leader.name(), openBesides(leader)));
+        if (!blockedPort.equals(before)) {
+            wakeLoop.run();
+        }
+    }
+
+    private List<MemberName> openBesides(Member leader) {
+        StatusSnapshot known = status.snapshot();
+        return known.dcs().lastRead().stream()
+                .flatMap(cluster -> cluster.members().stream())
+                .filter(member -> !member.name().equals(leader.name())
+                        && !member.name().equals(known.node().name()))
+                .filter(member -> member.isRunning() && isOpen(member))
+                .map(Member::name)
+                .toList();
+    }
+
+    /** A refused login counts as open: a failover would not fix it. */
+    private boolean isOpen(Member member) {
+        return switch (askServer(member)) {
+            case UP, IN_RECOVERY -> true;
+            case DOWN, UNREACHABLE -> false;
+        };
+    }
+
+    private void checkWrites() {
         Optional<LeaderFault> before = fault;
         fault = leader().flatMap(leader -> blockedWrites(leader).map(blocked -> new LeaderFault(leader, blocked)))
                 .filter(LeaderFault::isMissingFromMemberKey);
@@ -165,9 +209,9 @@ public final class PrimaryProbe implements AutoCloseable {
                 .map(document -> new Member(leader.name(), document));
     }
 
-    private RemoteState askServer(Member leader) {
-        return leader.address()
-                .map(address -> new Upstream(leader.name().value(), address.host(), address.port(), Optional.empty()))
+    private RemoteState askServer(Member member) {
+        return member.address()
+                .map(address -> new Upstream(member.name().value(), address.host(), address.port(), Optional.empty()))
                 .map(server -> TimeLimitedCall.ask(clock, () -> servers.apply(server))
                         .within(POSTGRES_TIMEOUT, RemoteState.UNREACHABLE))
                 .orElse(RemoteState.UNREACHABLE);

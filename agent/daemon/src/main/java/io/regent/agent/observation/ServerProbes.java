@@ -45,6 +45,7 @@ public record ServerProbes(
                 stream.receiverFault(),
                 space.space(),
                 leader.fault(),
+                leader.blockedPort(),
                 system.replaced(),
                 logins.refusals());
     }

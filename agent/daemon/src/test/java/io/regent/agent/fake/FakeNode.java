@@ -53,6 +53,7 @@ public final class FakeNode implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             List.of());
 
     public final ManualClock clock = new ManualClock();

@@ -276,6 +276,8 @@ public enum Rule {
     SET_SYNC_NAMES("D-193", "setting synchronous_standby_names"),
     AWAIT_STANDBYS(
             "D-193", "no action. I am ({me}), the leader with the lock, waiting for synchronous standbys to catch up"),
+    ASK_RECONNECTING("D-193", "checking whether the disconnected standbys are alive"),
+    AWAIT_RECONNECT("D-193", "no action. I am ({me}), the leader with the lock, waiting for standbys to reconnect"),
     LEAD_BLOCKED(
             "D-193",
             "no action. I am ({me}), the leader with the lock, but commits wait: synchronous_mode_strict is on and no synchronous standby is available"),

@@ -63,6 +63,7 @@ public record FailsafeNotice(FailsafeLeader leader, Deadline until) {
                         known.optime().max(leader.position()),
                         leader.slots(),
                         known.retainSlots(),
-                        known.currentSite()));
+                        known.currentSite(),
+                        known.acknowledged()));
     }
 }

@@ -76,5 +76,16 @@ public sealed interface PeerAnswer {
     }
 
     /** It did not answer in time, or without a position. */
-    record Unreached(String cause) implements PeerAnswer {}
+    record Unreached(String cause, boolean agentAnswered) implements PeerAnswer {
+
+        /** No answer of an agent. */
+        public Unreached(String cause) {
+            this(cause, false);
+        }
+    }
+
+    /** Whether the member's agent has answered, even if its PostgreSQL is not running. */
+    default boolean isAlive() {
+        return !(this instanceof Unreached unreached) || unreached.agentAnswered();
+    }
 }

@@ -1,9 +1,13 @@
 package io.regent.agent.view;
 
+import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.wal.Lsn;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The state of synchronous replication kept between HA cycles.
@@ -13,11 +17,21 @@ import java.util.Optional;
  *     not make asynchronous standbys eligible for promotion
  * @param releaseAskedAt when this member asked to be removed from the synchronous standbys, in nanoseconds of the
  *     monotonic clock
+ * @param missingSince since when this primary has missed each standby that does not stream, on the same clock
  */
-public record SyncMemory(Optional<Change> change, Optional<SyncState> promise, Optional<Long> releaseAskedAt) {
+public record SyncMemory(
+        Optional<Change> change,
+        Optional<SyncState> promise,
+        Optional<Long> releaseAskedAt,
+        SortedMap<MemberName, Long> missingSince) {
 
     /** Nothing is known. */
-    public static final SyncMemory NONE = new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final SyncMemory NONE =
+            new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>());
+
+    public SyncMemory {
+        missingSince = Collections.unmodifiableSortedMap(new TreeMap<>(missingSince));
+    }
 
     /**
      * A change of {@code synchronous_standby_names}.

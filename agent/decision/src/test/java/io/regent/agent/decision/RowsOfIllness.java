@@ -166,6 +166,7 @@ final class RowsOfIllness {
                         Optional.of(space),
                         Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         List.of()));
     }
 

@@ -70,6 +70,16 @@ final class RowsOfSynchronous {
         duties.put("caught up", views -> views.promising("pg-2", 0).waitingFor("\"pg-1\"", "pg-1/sync/" + HERE));
         duties.put("settled", views -> views.promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"", "pg-1/sync/" + HERE));
         duties.put("standby gone", views -> views.promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\""));
+        duties.put(
+                "standby gone, its agent too",
+                views -> views.promising("pg-2", 0, "pg-1")
+                        .waitingFor("\"pg-1\"")
+                        .withoutAnswers());
+        duties.put(
+                "standby reconnects",
+                views -> views.promising("pg-2", 0, "pg-1")
+                        .waitingFor("\"pg-1\"")
+                        .withPeer("pg-1", 3, HERE));
         duties.put("not kept", views -> views.promising("pg-2", 0, "pg-1").waitingFor("", "pg-1/async/" + HERE));
         duties.put("unconfirmed", RowsOfSynchronous::unconfirmed);
         return duties;

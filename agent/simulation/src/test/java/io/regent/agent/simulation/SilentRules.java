@@ -83,6 +83,8 @@ final class SilentRules {
                 Rule.WRITE_SYNC,
                 Rule.SET_SYNC_NAMES,
                 Rule.AWAIT_STANDBYS,
+                Rule.ASK_RECONNECTING,
+                Rule.AWAIT_RECONNECT,
                 Rule.LEAD_BLOCKED,
                 Rule.LEAD_UNCONFIRMED,
                 Rule.YIELD_CUT_OFF,

@@ -112,11 +112,21 @@ public final class ClusterReader {
     }
 
     private static Status statusOfObject(Map<String, Object> object) {
+        Lsn optime = Fields.lsn(object.get("optime")).orElse(Lsn.NONE);
         return new Status(
-                Fields.lsn(object.get("optime")).orElse(Lsn.NONE),
+                optime,
                 slots(object.get("slots")),
                 slotNames(object.get("retain_slots")),
-                Fields.text(object.get("current_site")));
+                Fields.text(object.get("current_site")),
+                acknowledged(object.get("acknowledged"), optime));
+    }
+
+    /** On Kubernetes a Patroni leader leaves the field of its predecessor in place, so it counts only beside the optime that it was written with. */
+    private static Optional<Lsn> acknowledged(@Nullable Object value, Lsn optime) {
+        return value instanceof Map<?, ?> field
+                        && Fields.lsn(field.get("optime")).equals(Optional.of(optime))
+                ? Fields.lsn(field.get("lsn"))
+                : Optional.empty();
     }
 
     private static Status statusOfNumber(String text) {

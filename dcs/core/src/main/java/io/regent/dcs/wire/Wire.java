@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ public final class Wire {
             object.put("retain_slots", status.retainSlots());
         }
         status.currentSite().ifPresent(site -> object.put("current_site", site));
+        status.acknowledged()
+                .ifPresent(lsn -> object.put(
+                        "acknowledged",
+                        new TreeMap<>(Map.of(
+                                "lsn", lsn.position(), "optime", status.optime().position()))));
         return Json.compact(object);
     }
 

@@ -138,6 +138,16 @@ class ClusterReaderTest {
     }
 
     @Test
+    void the_acknowledged_lsn_counts_only_beside_its_own_optime() {
+        Status stalled = Status.NONE.at(new Lsn(9)).acknowledgedUpTo(Optional.of(new Lsn(5)));
+
+        assertThat(status(Wire.status(stalled))).isEqualTo(stalled);
+        assertThat(status("{\"optime\":12,\"acknowledged\":{\"lsn\":5,\"optime\":9}}")
+                        .acknowledged())
+                .isEmpty();
+    }
+
+    @Test
     void a_status_hides_the_legacy_key() {
         var entries = Map.of(ClusterKey.STATUS, entry("{\"optime\":9}"), ClusterKey.LEGACY_OPTIME, entry("5"));
 

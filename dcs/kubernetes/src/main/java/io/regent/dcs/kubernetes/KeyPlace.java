@@ -38,7 +38,7 @@ record KeyPlace(ClusterKey key, ClusterObject part, List<String> fields) {
             new KeyPlace(
                     ClusterKey.STATUS,
                     ClusterObject.LEADER,
-                    List.of("optime", "slots", "retain_slots", "current_site")),
+                    List.of("optime", "slots", "retain_slots", "current_site", "acknowledged")),
             new KeyPlace(ClusterKey.FAILSAFE, ClusterObject.LEADER, List.of()));
 
     /** Empty for a key that is not kept in Kubernetes. */

@@ -145,7 +145,7 @@ public final class Explainer {
             PeerAnswer answer,
             Function<PeerAnswer.Reached, Stream<TakeoverObstacle>> obstacles) {
         return switch (answer) {
-            case PeerAnswer.Unreached(String cause) ->
+            case PeerAnswer.Unreached(String cause, boolean _) ->
                 Stream.of(MemberFinding.unknown(member, "unreachable: " + cause));
             case PeerAnswer.Reached reached -> {
                 List<TakeoverObstacle> found = obstacles.apply(reached).toList();

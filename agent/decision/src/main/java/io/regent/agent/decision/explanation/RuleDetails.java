@@ -119,7 +119,7 @@ final class RuleDetails {
         return facts(view)
                 .flatMap(facts -> Candidacy.lag(view, facts))
                 .map(lag -> "%s; the last leader published %s"
-                        .formatted(lag.words(), view.cluster().status().optime()))
+                        .formatted(lag.words(), view.cluster().failoverReference()))
                 .orElse("");
     }
 
@@ -284,7 +284,7 @@ final class RuleDetails {
                 .flatMap(asked -> asked.answers().entrySet().stream())
                 .map(entry -> entry.getKey()
                         + switch (entry.getValue()) {
-                            case PeerAnswer.Unreached(String cause) -> " is unreachable (" + cause + ")";
+                            case PeerAnswer.Unreached(String cause, boolean _) -> " is unreachable (" + cause + ")";
                             case PeerAnswer.Reached reached ->
                                 ": "
                                         + obstacles

@@ -69,10 +69,10 @@ public final class NewerHistory {
         return current && view.cluster().status().optime().isAfter(end.lsn());
     }
 
-    /** Whether {@code end} is more than {@code maximum_lag_on_failover} behind the leader's published LSN. */
+    /** Whether {@code end} is more than {@code maximum_lag_on_failover} behind the LSN that counts in a failover. */
     public static boolean isLeftBehind(View view, Lsn end) {
         return TakeoverObstacle.lag(
-                        end, view.cluster().status().optime(), view.settings().maximumLagOnFailover())
+                        end, view.cluster().failoverReference(), view.settings().maximumLagOnFailover())
                 .isPresent();
     }
 

@@ -218,7 +218,7 @@ public final class Candidacy {
     public static Optional<TakeoverObstacle> lag(View view, ServerFacts facts) {
         return TakeoverObstacle.lag(
                 facts.position().lsn(),
-                view.cluster().status().optime(),
+                view.cluster().failoverReference(),
                 view.settings().maximumLagOnFailover());
     }
 

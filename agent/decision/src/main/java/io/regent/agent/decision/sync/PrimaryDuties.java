@@ -4,22 +4,32 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
+import io.regent.agent.view.Peers;
 import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.View;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
 import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Maintains {@code synchronous_standby_names} and the sync key on a primary with a confirmed lease (T12a). This
  * continues while the cluster is paused, because commits would otherwise wait for a standby that is gone.
  */
 public final class PrimaryDuties {
+
+    /** Most standbys reconnect within a second. */
+    private static final Duration SOON = Duration.ofMillis(250);
+
+    private static final Duration LATER = Duration.ofSeconds(1);
 
     private PrimaryDuties() {}
 
@@ -45,6 +55,13 @@ public final class PrimaryDuties {
                 Synchronous.wanted(view),
                 syncState.filter(stored -> SyncSites.mayKeep(view, stored)),
                 SyncSites.choose(view, standbys));
+        SortedSet<MemberName> reconnecting = ReconnectingStandbys.of(view, facts);
+        if (!reconnecting.isEmpty() && wouldGiveUpCopies(view, facts, syncTarget)) {
+            return awaitReconnect(view, reconnecting);
+        }
+        if (wouldShrinkQuorum(view, facts, syncTarget, reconnecting)) {
+            return Decisions.nothing();
+        }
         Lsn since = Synchronous.change(view).map(SyncMemory.Change::end).orElse(facts.flushed());
         var change = new SyncChange(
                 view.me(), facts.sync().names(), syncState, StreamingStandby.confirmed(facts, since), syncTarget);
@@ -56,6 +73,45 @@ public final class PrimaryDuties {
             case SyncStep.AwaitStandbys _ -> Decisions.waits(Rule.AWAIT_STANDBYS);
             case SyncStep.Settled _ -> syncTarget.blocked() ? Decisions.waits(Rule.LEAD_BLOCKED) : Decisions.nothing();
         };
+    }
+
+    /** Whether commits would wait for fewer standbys than they do now, and than {@code synchronous_node_count}. */
+    private static boolean wouldGiveUpCopies(View view, ServerFacts facts, SyncTarget target) {
+        int now = CommitGuarantee.of(facts.sync().names()).acknowledgements();
+        return isKeyUpheld(view, facts)
+                && CommitGuarantee.of(target.names()).acknowledgements()
+                        < Math.min(now, Synchronous.wanted(view).count());
+    }
+
+    /** Whether the change would only shrink the quorum, and remove a standby that will be added again in a moment. */
+    private static boolean wouldShrinkQuorum(
+            View view, ServerFacts facts, SyncTarget target, SortedSet<MemberName> reconnecting) {
+        CommitGuarantee now = CommitGuarantee.of(facts.sync().names());
+        CommitGuarantee then = CommitGuarantee.of(target.names());
+        Set<String> dropped = CommitGuarantee.without(now.names(), then.names());
+        return isKeyUpheld(view, facts)
+                && now.acknowledgements() == then.acknowledgements()
+                && now.names().containsAll(then.names())
+                && CommitGuarantee.folded(reconnecting).stream().anyMatch(dropped::contains);
+    }
+
+    /** A sync key that is missing or wrong is corrected without delay. */
+    private static boolean isKeyUpheld(View view, ServerFacts facts) {
+        return Synchronous.recorded(view)
+                .filter(stored -> SyncTarget.isBy(stored, view.me()))
+                .filter(CommitGuarantee.of(facts.sync().names())::backs)
+                .isPresent();
+    }
+
+    /** A member key outlives its host, so the standbys are asked whether they are alive. */
+    private static Optional<Decision> awaitReconnect(View view, SortedSet<MemberName> reconnecting) {
+        var registered = new TreeSet<>(reconnecting);
+        registered.removeIf(name -> view.cluster().member(name).isEmpty());
+        if (view.peers() instanceof Peers.NotAsked && !registered.isEmpty()) {
+            return Decisions.does(new Action.AskPeers(registered), Rule.ASK_RECONNECTING);
+        }
+        boolean justBegun = ReconnectingStandbys.waited(view, reconnecting).compareTo(LATER) < 0;
+        return Decisions.looksAgain(justBegun ? SOON : LATER, Rule.AWAIT_RECONNECT);
     }
 
     /** If the sync key cannot be written, only takes steps that uphold its current value. */

@@ -67,6 +67,11 @@ public record StreamingStandby(
 
     /** Whether the member may appear in {@code synchronous_standby_names}, regardless of its current upstream. */
     public static boolean mayBeNamed(Member member, MemberName me, List<Member> members) {
+        return member.isRunning() && mayBeNamedOnceRunning(member, me, members);
+    }
+
+    /** The same, regardless of the member's state. */
+    static boolean mayBeNamedOnceRunning(Member member, MemberName me, List<Member> members) {
         return !isSame(member.name(), me)
                 && isWilling(member)
                 && namesakes(member.name(), me, members).isEmpty();
@@ -113,8 +118,7 @@ public record StreamingStandby(
 
     /** A member named "*" is excluded, because that name matches any standby in {@code synchronous_standby_names}. */
     private static boolean isWilling(Member member) {
-        return member.isRunning()
-                && !member.tags().nosync()
+        return !member.tags().nosync()
                 && !member.tags().nostream()
                 && !member.name().value().equals("*");
     }

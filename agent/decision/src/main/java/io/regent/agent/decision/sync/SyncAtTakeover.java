@@ -17,9 +17,8 @@ public record SyncAtTakeover(SyncState syncState, SyncNames names) {
     /**
      * Computes both values for the winner of the leader race.
      *
-     * <p>In plain synchronous mode the list starts empty, because no standby follows the new leader yet. In strict mode
-     * and in quorum mode it keeps the other standbys and adds the former leader. In quorum mode it is unknown which of
-     * them have a given commit, so the quorum is not lowered.
+     * <p>The list keeps the other standbys and adds the former leader, so that the first commits wait for a standby, too.
+     * In quorum mode it is unknown which of them have a given commit, so the quorum is not lowered.
      *
      * @param before the sync state under which the member won, if any
      * @param allowed whether a member's site lets it be a synchronous standby of the winner
@@ -47,9 +46,6 @@ public record SyncAtTakeover(SyncState syncState, SyncNames names) {
     private static SyncState syncState(
             MemberName me, WantedSync wantedSync, SyncState before, Predicate<MemberName> allowed) {
         boolean anybody = wantedSync.quorum() || before.quorum() > 0;
-        if (!anybody && !wantedSync.strict()) {
-            return SyncTarget.nobody(me);
-        }
         if (SyncTarget.isBy(before, me)) {
             return new SyncState(me, before.standbys(), before.quorum());
         }

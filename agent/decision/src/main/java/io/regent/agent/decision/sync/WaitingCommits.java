@@ -3,6 +3,8 @@ package io.regent.agent.decision.sync;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.UnconfirmedLog;
 import io.regent.agent.view.View;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Status;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
@@ -53,7 +55,7 @@ public final class WaitingCommits {
      * up.
      */
     static List<StreamingStandby> withUnresponsiveLast(View view, List<StreamingStandby> standbys) {
-        Optional<Lsn> awaited = forLong(view).map(UnconfirmedLog::end);
+        Optional<Lsn> awaited = awaited(view);
         return standbys.stream()
                 .sorted(Comparator.comparing(streamingStandby -> (streamingStandby.isInSyncKey()
                                 ? awaited
@@ -63,9 +65,46 @@ public final class WaitingCommits {
                 .toList();
     }
 
+    /**
+     * The WAL that a responsive synchronous standby has: what commits have long waited for, or else what others have confirmed in its place. Without
+     * the latter, a lost standby would count as responsive again as soon as its replacement lets commits through.
+     */
+    private static Optional<Lsn> awaited(View view) {
+        return forLong(view)
+                .map(UnconfirmedLog::end)
+                .or(() -> primary(view)
+                        .flatMap(facts ->
+                                view.memory().log().lastPosition().filter(position -> isConfirmed(facts, position))));
+    }
+
+    /** Whether nothing suggests that this connected standby is lost. */
+    static boolean hasConfirmedLately(View view, ServerFacts facts, MemberName standby) {
+        return awaited(view)
+                .map(position -> facts.senders().stream()
+                        .anyMatch(sender -> sender.isTo(standby.value()) && has(facts, sender, position)))
+                .orElse(true);
+    }
+
     /** Whether commits on this leader are blocked by a synchronous standby; published in the member key. */
     public static boolean areStuck(View view) {
         return view.lease() instanceof Lease.Mine && forLong(view).isPresent();
+    }
+
+    /**
+     * The LSN up to which this primary has acknowledged commits in synchronous mode; empty if commits wait for nobody. Without enough standbys it has not
+     * advanced since it was last published.
+     */
+    public static Optional<Lsn> acknowledged(View view, ServerFacts facts) {
+        if (!Synchronous.isOn(view) || needed(facts) == 0) {
+            return Optional.empty();
+        }
+        Status published = view.cluster().status();
+        return facts.senders().stream()
+                .flatMap(sender -> sender.reached(facts.sync().level()).stream())
+                .filter(position -> isConfirmed(facts, position))
+                .max(Comparator.naturalOrder())
+                .or(published::acknowledged)
+                .or(() -> Optional.of(published.optime()));
     }
 
     /** Describes the standbys that commits wait for. */

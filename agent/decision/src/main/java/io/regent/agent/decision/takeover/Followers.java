@@ -4,6 +4,7 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
+import io.regent.agent.decision.sync.ReconnectingStandbys;
 import io.regent.agent.decision.sync.SyncEntitlement;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
@@ -22,9 +23,6 @@ import java.util.Optional;
  * every {@code wal_retrieve_retry_interval}.
  */
 final class Followers {
-
-    /** Twice the usual {@code wal_retrieve_retry_interval}. */
-    private static final Duration COMING_BACK = Duration.ofSeconds(10);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
@@ -60,7 +58,7 @@ final class Followers {
         boolean over = view.memory()
                 .leadership()
                 .successorAwaitedSince()
-                .filter(since -> view.now() - since >= COMING_BACK.toNanos())
+                .filter(since -> view.now() - since >= ReconnectingStandbys.RECONNECT.toNanos())
                 .isPresent();
         return over
                 ? Decisions.does(new Action.ClearFailover(), refusal)

@@ -8,6 +8,7 @@ import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.decision.sync.SyncEntitlement;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
+import io.regent.agent.view.BlockedPort;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
@@ -23,7 +24,7 @@ import java.util.Optional;
  * Handles a network partition in which the leader reaches the DCS but not its synchronous standbys. The leader reports
  * blocked commits in its member key, and the standbys publish in theirs which members they reach. The leader demotes
  * itself if an eligible standby reaches more members than it does. A reachable standby is merely slow, which a failover
- * would not fix.
+ * would not fix. A standby that cannot connect to a member's PostgreSQL port does not reach that member, even if both REST APIs answer.
  *
  * <p>This applies in synchronous mode only. An asynchronous primary is not blocked, and a failover would lose
  * acknowledged commits.
@@ -47,16 +48,21 @@ public final class ReachableStandbys {
             case Peers.NotAsked _ ->
                 Decisions.does(new Action.AskPeers(KnownMembers.others(view)), Rule.ASK_WHETHER_ISOLATED);
             case Peers.Asked asked ->
-                successors.stream().anyMatch(member -> reachesMore(member, asked))
+                successors.stream().anyMatch(member -> reachesMore(view, member, asked))
                         ? Takeover.onceWritable(
                                 view, new Decision(new Action.Demote(Demotion.IMMEDIATE), Rule.YIELD_CUT_OFF))
                         : Decisions.nothing();
         };
     }
 
-    private static boolean reachesMore(Member member, Peers.Asked asked) {
-        return asked.of(member.name()).isEmpty()
-                && member.reaches().size() > asked.reached().count();
+    private static boolean reachesMore(View view, Member member, Peers.Asked asked) {
+        List<MemberName> reached = asked.those(_ -> true).stream()
+                .filter(name -> view.cluster()
+                        .member(name)
+                        .filter(other -> other.findsPortBlocked(view.me()))
+                        .isEmpty())
+                .toList();
+        return !reached.contains(member.name()) && member.reaches().size() > reached.size();
     }
 
     /** Whether the member can be promoted without losing a commit. */
@@ -71,7 +77,7 @@ public final class ReachableStandbys {
                 && member.walPosition()
                         .filter(position -> TakeoverObstacle.lag(
                                         position,
-                                        view.cluster().status().optime(),
+                                        view.cluster().failoverReference(),
                                         view.settings().maximumLagOnFailover())
                                 .isEmpty())
                         .isPresent();
@@ -89,8 +95,18 @@ public final class ReachableStandbys {
         return isWanted(view) && view.peers() instanceof Peers.Asked asked
                 ? asked.those(peer -> !peer.accepting()).stream()
                         .filter(member -> !view.cluster().isLedBy(member))
+                        .filter(member -> blockedPort(view)
+                                .map(port -> port.open().contains(member))
+                                .orElse(true))
                         .toList()
                 : List.of();
+    }
+
+    /** The leader's blocked PostgreSQL port, for this standby's member key; empty unless the leader reports blocked commits. */
+    public static Optional<BlockedPort> blockedPort(View view) {
+        return view.vitals()
+                .blockedPort()
+                .filter(port -> isWanted(view) && view.cluster().isLedBy(port.leader()));
     }
 
     private static boolean isWanted(View view) {

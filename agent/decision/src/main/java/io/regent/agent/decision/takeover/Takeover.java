@@ -7,15 +7,19 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.members.CrossSiteHold;
 import io.regent.agent.decision.members.Sites;
 import io.regent.agent.decision.sync.SyncEntitlement;
+import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.agent.view.WriteTrial;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.Status;
 import io.regent.dcs.TakeoverObstacle;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
 import java.util.List;
@@ -46,12 +50,15 @@ public enum Takeover {
         };
     }
 
-    /** A member that is passed over for its site or the virtual IP still counts for the quorum. */
+    /** A member that is passed over for its site or the virtual IP still counts for the quorum. In a failover, so does one that lags. */
     private static boolean hasSuccessor(View view, Peers.Asked asked, Optional<FailoverRequest> request) {
         List<MemberName> healthy = healthy(view, asked, request);
         List<MemberName> fit = fit(view, asked, request);
-        return SyncEntitlement.letsTakeOver(view, healthy, request)
-                && (fit.equals(healthy) || fit.stream().anyMatch(member -> SyncEntitlement.mayBeNext(view, member)));
+        List<MemberName> voters = request.isPresent()
+                ? healthy
+                : asked.those(peer -> toSucceeding(view, peer).findAny().isEmpty());
+        return SyncEntitlement.letsTakeOver(view, voters, request)
+                && (fit.equals(voters) || fit.stream().anyMatch(member -> SyncEntitlement.mayBeNext(view, member)));
     }
 
     /** For a leader on which no client can commit: a member that it cannot reach counts too, by its member key. */
@@ -72,7 +79,9 @@ public enum Takeover {
                 .filter(member -> asked.answers().get(member.name()) instanceof PeerAnswer.Unreached)
                 .filter(member -> member.walPosition().isPresent())
                 .filter(member -> TakeoverObstacle.inRecord(
-                                member, reference(view), view.settings().maximumLagOnFailover())
+                                member,
+                                reference(view, Optional.empty()),
+                                view.settings().maximumLagOnFailover())
                         .allMatch(TakeoverObstacle.Stuck.class::isInstance))
                 .toList();
         return SyncEntitlement.letsOneOf(view, fit.stream().map(Member::name).toList())
@@ -125,7 +134,7 @@ public enum Takeover {
 
     private static List<MemberName> healthy(View view, Peers.Asked asked, Optional<FailoverRequest> request) {
         Optional<MemberName> candidate = request.flatMap(FailoverRequest::candidate);
-        return asked.those(peer -> isFit(view, peer)).stream()
+        return asked.those(peer -> obstacles(view, peer, request).findAny().isEmpty()).stream()
                 .filter(member -> candidate.map(member::equals).orElse(true))
                 .toList();
     }
@@ -144,16 +153,19 @@ public enum Takeover {
         return view.cluster().member(member).flatMap(Member::leaderVipProblem).isEmpty();
     }
 
-    private static boolean isFit(View view, PeerAnswer.Reached peer) {
-        return obstacles(view, peer).findAny().isEmpty();
-    }
-
     /** All reasons why a reachable member cannot be promoted. */
     public static Stream<TakeoverObstacle> obstacles(View view, PeerAnswer.Reached peer) {
+        return obstacles(view, peer, view.failover());
+    }
+
+    private static Stream<TakeoverObstacle> obstacles(
+            View view, PeerAnswer.Reached peer, Optional<FailoverRequest> request) {
         return Stream.concat(
                 toSucceeding(view, peer),
                 TakeoverObstacle.lag(
-                        peer.position(), reference(view), view.settings().maximumLagOnFailover())
+                        peer.position(),
+                        reference(view, request),
+                        view.settings().maximumLagOnFailover())
                         .stream());
     }
 
@@ -171,11 +183,20 @@ public enum Takeover {
                         new TakeoverObstacle.OlderTimeline(peer.timeline().orElse(wanted), wanted));
     }
 
-    /** The LSN against which lag is measured: the last published one, or the local one if that is known and higher. */
-    private static Lsn reference(View view) {
-        Lsn published = view.cluster().status().optime();
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                ? facts.position().lsn().max(published)
-                : published;
+    /**
+     * The LSN against which lag is measured: the last published one, or the local one if that is known and higher. A request concerns all WAL, because
+     * the shutdown waits until the candidate has it.
+     */
+    private static Lsn reference(View view, Optional<FailoverRequest> request) {
+        Cluster cluster = view.cluster();
+        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
+            Status now = cluster.status()
+                    .at(facts.position().lsn().max(cluster.status().optime()));
+            cluster = cluster.with(
+                    facts.role() == Role.PRIMARY
+                            ? now.acknowledgedUpTo(WaitingCommits.acknowledged(view, facts))
+                            : now);
+        }
+        return request.isPresent() ? cluster.status().optime() : cluster.failoverReference();
     }
 }

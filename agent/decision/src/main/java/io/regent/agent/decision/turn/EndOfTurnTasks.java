@@ -7,6 +7,7 @@ import io.regent.agent.decision.failsafe.FailsafeMembers;
 import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.decision.slots.SlotUse;
 import io.regent.agent.decision.slots.WantedSlots;
+import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
@@ -66,7 +67,11 @@ public record EndOfTurnTasks(
         }
         boolean leads = view.lease() instanceof Lease.Mine && (facts.role() == Role.PRIMARY || !view.wantsPrimary());
         return new EndOfTurnTasks(
-                leads ? Optional.of(status(view, facts).in(view.settings().site())) : Optional.empty(),
+                leads
+                        ? Optional.of(status(view, facts)
+                                .in(view.settings().site())
+                                .acknowledgedUpTo(WaitingCommits.acknowledged(view, facts)))
+                        : Optional.empty(),
                 slots(view, facts),
                 FailsafeMembers.toPublish(view),
                 leads ? historyOf(view, facts) : Optional.empty(),

@@ -12,6 +12,7 @@ import io.regent.agent.decision.server.RunningStandby;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.server.UnusedLease;
 import io.regent.agent.decision.slots.SlotUse;
+import io.regent.agent.decision.sync.ReconnectingStandbys;
 import io.regent.agent.decision.sync.SyncRelease;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
@@ -94,7 +95,8 @@ public final class NextMemory {
                 new SyncMemory(
                         Synchronous.change(view),
                         Synchronous.isOn(view) ? Synchronous.syncState(view) : Optional.empty(),
-                        SyncRelease.askedAt(view, decision)));
+                        SyncRelease.askedAt(view, decision),
+                        ReconnectingStandbys.missingSince(view)));
     }
 
     private static boolean leaseWon(View view) {

@@ -149,6 +149,7 @@ class BlockedWritesTest {
                 Optional.of(new DiskSpace(volumes, Optional.empty(), Optional.empty())),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 List.of());
     }
 
@@ -187,6 +188,7 @@ class BlockedWritesTest {
                 Optional.empty(),
                 Optional.of(space),
                 fault,
+                Optional.empty(),
                 Optional.empty(),
                 List.of());
     }

@@ -12,6 +12,9 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.members.KnownMembers;
+import io.regent.agent.decision.turn.Decider;
+import io.regent.agent.decision.turn.EndOfTurnTasks;
+import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Settings;
 import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.SyncProgress;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -78,8 +82,8 @@ class PrimaryDutiesTest {
         var later = leader(ON)
                 .promising("pg-2", 0)
                 .waitingFor("\"pg-1\"", "pg-1/sync/0/2800000")
-                .remembering(
-                        past -> past.sync = new SyncMemory(Optional.of(since), Optional.empty(), Optional.empty()));
+                .remembering(past -> past.sync =
+                        new SyncMemory(Optional.of(since), Optional.empty(), Optional.empty(), new TreeMap<>()));
 
         writes(later, 0, "pg-1");
     }
@@ -92,8 +96,63 @@ class PrimaryDutiesTest {
     @Test
     @Spec("HA-137")
     void without_a_standby_nobody_is_promised_and_then_nobody_is_waited_for() {
-        writes(leader(ON).promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\""), 0);
-        sets(leader(ON).promising("pg-2", 0).waitingFor("\"pg-1\""), "");
+        writes(leader(ON).promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"").withoutAnswers(), 0);
+        sets(leader(ON).promising("pg-2", 0).waitingFor("\"pg-1\"").withoutAnswers(), "");
+    }
+
+    @Test
+    @Spec("HA-137")
+    void a_disconnected_standby_that_is_alive_is_waited_for_until_the_limit() {
+        Views running = disconnected().withPeer("pg-1", 3, "0/3000000");
+
+        assertThat(Decider.decide(disconnected().view()).rule()).isEqualTo(Rule.ASK_RECONNECTING);
+        is(missedFor(running, 29), new Action.LookAgain(Duration.ofSeconds(1)), Rule.AWAIT_RECONNECT);
+        writes(missedFor(running, 30), 0);
+    }
+
+    @Test
+    void a_restarting_standby_is_waited_for_unless_its_agent_is_gone_or_it_has_a_problem() {
+        var restarting = new PeerAnswer.Unreached("its PostgreSQL is down", true);
+        Map<String, Object> stopped = Map.of("state", "stopped");
+
+        is(
+                missedFor(disconnected().withMember("pg-1", stopped).withPeer("pg-1", restarting), 9),
+                new Action.LookAgain(Duration.ofSeconds(1)),
+                Rule.AWAIT_RECONNECT);
+        writes(missedFor(disconnected().withMember("pg-1", stopped).withPeer("pg-1", restarting), 10), 0);
+        writes(disconnected().withMember("pg-1", stopped).withPeer("pg-1", new PeerAnswer.Unreached("refused")), 0);
+        writes(disconnected().withMember("pg-1", Map.of("state", "stopped", "problem", "disk full")), 0);
+    }
+
+    @Test
+    void a_standby_that_asks_to_be_released_is_not_waited_for() {
+        writes(disconnected().withMember("pg-1", Map.of("tags", Map.of("nosync", true))), 0);
+    }
+
+    @Test
+    void a_connected_standby_replaces_a_disconnected_one_at_once() {
+        sets(
+                leader(ON).promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"", "pg-3/async/0/3000000"),
+                "2 (\"pg-1\",\"pg-3\")");
+    }
+
+    @Test
+    void the_leader_publishes_up_to_where_commits_are_acknowledged() {
+        Views stalled = leader(QUORUM)
+                .promising("pg-2", 1, "pg-1", "pg-3")
+                .waitingFor(
+                        "ANY 1 (\"pg-1\",\"pg-3\")",
+                        "pg-1/quorum/0/1000000",
+                        "pg-3/quorum/0/2000000",
+                        "pg-4/async/0/2800000");
+
+        assertThat(EndOfTurnTasks.of(stalled.view()).status().orElseThrow().acknowledged())
+                .contains(Lsn.parse("0/2000000"));
+        assertThat(EndOfTurnTasks.of(leader(QUORUM).waitingFor("").view())
+                        .status()
+                        .orElseThrow()
+                        .acknowledged())
+                .isEmpty();
     }
 
     @Test
@@ -270,7 +329,7 @@ class PrimaryDutiesTest {
         Views gone = leader(ON).promising("pg-2", 0, "pg-1");
         Views off = leader(SynchronousSettings.NONE).promising("pg-2", 0, "pg-1");
 
-        isAfterRefusal(gone.waitingFor("\"pg-1\""), new Action.Wait(), Rule.LEAD);
+        isAfterRefusal(gone.waitingFor("\"pg-1\"").withoutAnswers(), new Action.Wait(), Rule.LEAD);
         isAfterRefusal(gone.waitingFor(""), waitFor("\"pg-1\""), Rule.SET_SYNC_NAMES);
         isAfterRefusal(off.waitingFor("\"pg-1\""), new Action.Wait(), Rule.LEAD);
     }
@@ -290,6 +349,17 @@ class PrimaryDutiesTest {
 
     private static Views leader(SynchronousSettings sync) {
         return seenBy("pg-2").asPrimary().whileLeaseIsMine().synchronous(sync);
+    }
+
+    private static Views disconnected() {
+        return leader(ON).withoutMember("pg-3").promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"");
+    }
+
+    private static Views missedFor(Views views, int seconds) {
+        var since = new TreeMap<>(Map.of(
+                new MemberName("pg-1"), Views.NOW - Duration.ofSeconds(seconds).toNanos()));
+        return views.remembering(
+                past -> past.sync = new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty(), since));
     }
 
     private static void sets(Views views, String names) {

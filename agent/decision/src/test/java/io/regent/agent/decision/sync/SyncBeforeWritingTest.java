@@ -31,8 +31,8 @@ class SyncBeforeWritingTest {
 
     @Test
     @Spec("HA-146")
-    void the_winner_writes_itself_without_standbys() {
-        writes(winner(ON).promising("pg-1", 0, "pg-2"), 0);
+    void the_winner_lists_the_former_leader_so_that_its_first_commits_wait() {
+        writes(winner(ON).promising("pg-1", 0, "pg-2"), 0, "pg-1");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.regent.settings.SynchronousSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -115,8 +116,8 @@ class SyncEntitlementTest {
         isWait(
                 standby(ON)
                         .withoutAnswers()
-                        .remembering(past ->
-                                past.sync = new SyncMemory(Optional.empty(), Optional.of(made), Optional.empty())),
+                        .remembering(past -> past.sync =
+                                new SyncMemory(Optional.empty(), Optional.of(made), Optional.empty(), new TreeMap<>())),
                 Rule.NOT_SYNC);
     }
 

@@ -19,6 +19,7 @@ import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A synchronous standby asks to be released before it stops. */
@@ -54,7 +55,8 @@ class SyncReleaseTest {
                         .remembering(past -> past.sync = new SyncMemory(
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.of(Views.NOW - Duration.ofSeconds(20).toNanos()))),
+                                Optional.of(Views.NOW - Duration.ofSeconds(20).toNanos()),
+                                new TreeMap<>())),
                 new Action.Restart(RESTART),
                 Rule.RESTART);
     }

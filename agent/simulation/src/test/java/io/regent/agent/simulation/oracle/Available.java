@@ -241,7 +241,7 @@ final class Available implements Oracle {
                         .current()
                         .filter(position.timeline()::isBefore)
                         .isEmpty()
-                && position.lsn().bytesBehind(cluster.status().optime()) <= settings.maximumLagOnFailover()
+                && position.lsn().bytesBehind(cluster.failoverReference()) <= settings.maximumLagOnFailover()
                 && (!settings.failsafe()
                         || cluster.failsafe().containsKey(node.name().value()));
     }

@@ -48,8 +48,7 @@ public final class BoundedLoss implements Oracle {
     }
 
     private static boolean lags(Promotion promotion) {
-        long behind =
-                promotion.own().lsn().bytesBehind(promotion.known().status().optime());
+        long behind = promotion.own().lsn().bytesBehind(promotion.known().failoverReference());
         return behind > Configuration.MAXIMUM_LAG;
     }
 }

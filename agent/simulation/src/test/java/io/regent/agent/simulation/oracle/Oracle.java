@@ -16,7 +16,11 @@ public interface Oracle {
         var faults = new FaultLog();
         return Stream.concat(
                         safety().stream(),
-                        Stream.of(new Available(faults), new NoNeedlessOutage(faults), new Truthful(faults)))
+                        Stream.of(
+                                new Available(faults),
+                                new NoNeedlessOutage(faults),
+                                new Truthful(faults),
+                                new EnoughCopies(faults)))
                 .toList();
     }
 

@@ -24,7 +24,7 @@ public final class Configuration {
     /** The document of a cluster that nobody asked anything of: the timing of the manual. */
     public static final DynamicConfig FIRST = document(30, SynchronousSettings.NONE, false);
 
-    /** {@code maximum_lag_on_failover}, in bytes. */
+    /** The default of {@code maximum_lag_on_failover}, in bytes. */
     public static final long MAXIMUM_LAG = 1 << 20;
 
     /** Files that were read once; every cluster has the same few. */
@@ -38,7 +38,6 @@ public final class Configuration {
         document.put("ttl", ttl);
         document.put("loop_wait", 10);
         document.put("retry_timeout", 10);
-        document.put("maximum_lag_on_failover", MAXIMUM_LAG);
         document.put("primary_start_timeout", 60);
         document.put("pause", paused);
         if (!synchronous.equals(SynchronousSettings.NONE)) {

@@ -72,7 +72,7 @@ public enum Impairment {
                 return true;
             }
         }
-        return false;
+        return !world.network().isHealthy(node.name().value(), SimulatedNetwork.POSTGRES_PORT);
     }
 
     private static boolean isRequested(World world, SimulatedNode node) {

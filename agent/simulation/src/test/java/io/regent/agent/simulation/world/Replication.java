@@ -128,10 +128,10 @@ public final class Replication {
 
     /** A stream that is open goes on being one while the other end is only silent. */
     private boolean isConnected(SimulatedNode sender) {
-        boolean open =
-                simulatedNode.server().isStreaming() && world.network().isHung(sender.name(), simulatedNode.name());
+        boolean open = simulatedNode.server().isStreaming()
+                && world.network().isPostgresHung(sender.name(), simulatedNode.name());
         return sender != simulatedNode
-                && (open || world.network().connects(sender.name(), simulatedNode.name()))
+                && (open || world.network().connectsToPostgres(sender.name(), simulatedNode.name()))
                 && !sender.isFrozen()
                 && (simulatedNode.server().isStreaming()
                         ? sender.server().phase() == Phase.UP
@@ -146,7 +146,7 @@ public final class Replication {
                 || slow
                 || simulatedNode.disk().isStalled()
                 || sender.disk().isStalled()
-                || world.network().isHung(sender.name(), simulatedNode.name());
+                || world.network().isPostgresHung(sender.name(), simulatedNode.name());
     }
 
     private boolean isConnected(DataSource sender) {

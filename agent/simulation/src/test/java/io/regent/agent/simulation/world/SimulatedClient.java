@@ -5,6 +5,7 @@ import io.regent.agent.simulation.engine.Order;
 import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.server.Wal;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Writes to whichever primary it finds, one after the other, and remembers what was acknowledged. */
 public final class SimulatedClient {
@@ -35,6 +36,10 @@ public final class SimulatedClient {
     private void told(SimulatedNode simulatedNode, Wal log) {
         if (simulatedNode.canCommit() && world.network().reachableForClients(simulatedNode.name())) {
             world.ledger().acknowledged(log, world.isSynchronous() && !isLeftOver(simulatedNode));
+            if (world.isSynchronous() && !isLeftOver(simulatedNode)) {
+                world.ledger()
+                        .acknowledgedOn((int) standbysWith(simulatedNode, log).count());
+            }
             if (world.isSynchronous()
                     && simulatedNode.file().site().isPresent()
                     && !isInAnotherSite(simulatedNode, log)) {
@@ -59,9 +64,16 @@ public final class SimulatedClient {
     }
 
     private boolean isInAnotherSite(SimulatedNode primary, Wal log) {
+        return standbysWith(primary, log)
+                .anyMatch(node -> !node.file().site().equals(primary.file().site()));
+    }
+
+    private Stream<SimulatedNode> standbysWith(SimulatedNode primary, Wal log) {
         return world.nodes().stream()
-                .filter(node -> !node.file().site().equals(primary.file().site()))
-                .flatMap(node -> node.server().data().stream())
-                .anyMatch(data -> data.wal().holds(log.writer(), log.end()));
+                .filter(node -> !node.equals(primary))
+                .filter(node -> node.server()
+                        .data()
+                        .filter(data -> data.wal().holds(log.writer(), log.end()))
+                        .isPresent());
     }
 }

@@ -51,6 +51,7 @@ public final class SimulatedLedger {
     private final Map<Long, Wal> lastByOrigin = new HashMap<>();
     private long commits;
     private long commitsInOneSite;
+    private int fewestCopies = Integer.MAX_VALUE;
     private final List<Removal> removals = new ArrayList<>();
 
     /**
@@ -68,6 +69,18 @@ public final class SimulatedLedger {
             guarded.removeLast();
         }
         guarded.add(new Acknowledged(log.writer(), log.end()));
+    }
+
+    /** A commit was acknowledged while so many standbys had it. */
+    void acknowledgedOn(int standbys) {
+        fewestCopies = Math.min(fewestCopies, standbys);
+    }
+
+    /** The fewest standbys that had a commit when it was acknowledged, since the last call; the largest number if there was no commit. */
+    public int takeFewestCopies() {
+        int fewest = fewestCopies;
+        fewestCopies = Integer.MAX_VALUE;
+        return fewest;
     }
 
     void acknowledgedInOneSite() {

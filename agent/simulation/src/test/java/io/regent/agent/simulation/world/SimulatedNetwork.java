@@ -16,6 +16,9 @@ public final class SimulatedNetwork {
     /** The programs that use the database, as one end of a line. */
     public static final String CLIENTS = "clients";
 
+    /** The other end of every connection to a node's PostgreSQL port, for a firewall that blocks only this port. */
+    public static final String POSTGRES_PORT = "postgres port";
+
     /** What can be wrong with one way. */
     public enum Trouble {
         /** Nothing arrives. */
@@ -36,6 +39,16 @@ public final class SimulatedNetwork {
                 || troubles.isEmpty()
                 || (isFree(one.value(), other.value(), Trouble.CUT)
                         && isFree(one.value(), other.value(), Trouble.HUNG));
+    }
+
+    /** Whether the client can open a connection to the server's PostgreSQL port. */
+    public boolean connectsToPostgres(MemberName server, MemberName client) {
+        return connects(server, client) && isHealthy(server.value(), POSTGRES_PORT);
+    }
+
+    /** Whether an open connection to the server's PostgreSQL port is mute. */
+    public boolean isPostgresHung(MemberName server, MemberName client) {
+        return isHung(server, client) || !isFree(server.value(), POSTGRES_PORT, Trouble.HUNG);
     }
 
     /** Whether what one sends arrives at the other now. */

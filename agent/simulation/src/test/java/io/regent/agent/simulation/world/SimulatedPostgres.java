@@ -170,7 +170,9 @@ final class SimulatedPostgres implements Postgres {
     public RemoteState stateOf(Upstream upstream) {
         DataSource source = origin(upstream);
         Server other = world.server(source);
-        boolean answers = world.closesConnections(source, node.name()) && !other.isPostmasterFrozen();
+        boolean answers = world.closesConnections(source, node.name())
+                && world.network().isHealthy(upstream.name(), SimulatedNetwork.POSTGRES_PORT)
+                && !other.isPostmasterFrozen();
         process.sleep(answers ? BETWEEN_LOOKS : SESSION_TIMEOUT);
         if (!answers) {
             return RemoteState.UNREACHABLE;

@@ -399,7 +399,7 @@ public final class World {
             case DataSource.Peer(MemberName member) -> {
                 SimulatedNode simulatedNode = node(member);
                 yield !member.equals(forWhom)
-                        && simulatedNetwork.connects(member, forWhom)
+                        && simulatedNetwork.connectsToPostgres(member, forWhom)
                         && !simulatedNode.isFrozen()
                         && simulatedNode.server().letsIn();
             }

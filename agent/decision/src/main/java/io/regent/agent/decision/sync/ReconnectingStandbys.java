@@ -1,0 +1,121 @@
+package io.regent.agent.decision.sync;
+
+import io.regent.agent.view.PeerAnswer;
+import io.regent.agent.view.Peers;
+import io.regent.agent.view.View;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberState;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.Role;
+import io.regent.postgres.ServerFacts;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds the standbys that are alive and only have to reconnect, as all have to after a promotion, a restart or a crash of the primary. For a bounded
+ * time, the primary does not weaken synchronous replication for their absence.
+ */
+public final class ReconnectingStandbys {
+
+    /** Twice the usual {@code wal_retrieve_retry_interval}, after which any standby has tried to connect. */
+    public static final Duration RECONNECT = Duration.ofSeconds(10);
+
+    private ReconnectingStandbys() {}
+
+    /** Since when this primary has missed each standby. The times begin again with each start and promotion. */
+    public static SortedMap<MemberName, Long> missingSince(View view) {
+        SortedMap<MemberName, Long> before = view.memory().sync().missingSince();
+        if (view.postgres() instanceof PostgresState.Unresponsive) {
+            return before;
+        }
+        var missing = new TreeMap<MemberName, Long>();
+        if (Synchronous.isOn(view)
+                && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                && facts.role() == Role.PRIMARY) {
+            Stream.concat(
+                            view.cluster().members().stream().map(Member::name),
+                            Synchronous.syncState(view).stream().flatMap(stored -> stored.standbys().stream()))
+                    .filter(name -> !name.equals(view.me()) && !(isRunning(view, name) && streams(facts, name)))
+                    .forEach(name -> missing.put(name, before.getOrDefault(name, view.now())));
+        }
+        return missing;
+    }
+
+    /** The missing standbys that are still waited for. */
+    static SortedSet<MemberName> of(View view, ServerFacts facts) {
+        var awaited = new TreeSet<MemberName>();
+        missingSince(view).forEach((name, since) -> {
+            if (view.now() - since < patience(view, facts, name).toNanos() && !isFoundUnreachable(view, name)) {
+                awaited.add(name);
+            }
+        });
+        return awaited;
+    }
+
+    /** For how long the most recently missed of these standbys has been waited for. */
+    static Duration waited(View view, SortedSet<MemberName> standbys) {
+        SortedMap<MemberName, Long> missing = missingSince(view);
+        return Duration.ofNanos(standbys.stream()
+                .mapToLong(name -> view.now() - missing.getOrDefault(name, view.now()))
+                .min()
+                .orElse(0));
+    }
+
+    /**
+     * A running standby gets two HA cycles more: one to follow a new leader or to renew its member key after a DCS outage, and one to report that it
+     * cannot connect to this primary, which then yields.
+     */
+    private static Duration patience(View view, ServerFacts facts, MemberName name) {
+        Duration whenRunning = RECONNECT.plus(view.settings().loopWait().multipliedBy(2));
+        Optional<Member> member = view.cluster().member(name);
+        if (member.isEmpty()) {
+            // PostgreSQL lists a lost host as streaming until wal_sender_timeout.
+            return streams(facts, name) && WaitingCommits.hasConfirmedLately(view, facts, name)
+                    ? whenRunning
+                    : Duration.ZERO;
+        }
+        if (!isWanted(view, member.orElseThrow())) {
+            return Duration.ZERO;
+        }
+        if (isRunning(view, name)) {
+            return whenRunning;
+        }
+        return isRestarting(member.orElseThrow()) ? RECONNECT : Duration.ZERO;
+    }
+
+    private static boolean isWanted(View view, Member member) {
+        return StreamingStandby.mayBeNamedOnceRunning(
+                        member, view.me(), view.cluster().members())
+                && SyncSites.allows(view, member.name())
+                && !member.replacesData();
+    }
+
+    /** As the former primary does after a switchover. */
+    private static boolean isRestarting(Member member) {
+        return member.problem().isEmpty()
+                && Stream.of(MemberState.STOPPING, MemberState.STOPPED, MemberState.STARTING, MemberState.RESTARTING)
+                        .anyMatch(state -> member.state().equals(Optional.of(state.words())));
+    }
+
+    private static boolean isFoundUnreachable(View view, MemberName name) {
+        return view.cluster().member(name).isPresent()
+                && view.peers() instanceof Peers.Asked asked
+                && Optional.ofNullable(asked.answers().get(name))
+                        .filter(PeerAnswer::isAlive)
+                        .isEmpty();
+    }
+
+    private static boolean isRunning(View view, MemberName name) {
+        return view.cluster().member(name).filter(Member::isRunning).isPresent();
+    }
+
+    private static boolean streams(ServerFacts facts, MemberName name) {
+        return facts.senders().stream().anyMatch(sender -> sender.isStreaming() && sender.isTo(name.value()));
+    }
+}

@@ -1,0 +1,267 @@
+package io.regent.agent.simulation;
+
+import static io.regent.agent.simulation.Play.MINUTES;
+import static io.regent.agent.simulation.Play.TTL;
+import static io.regent.agent.simulation.Play.leader;
+import static io.regent.agent.simulation.Play.writer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.agent.decision.Rule;
+import io.regent.agent.decision.sync.ReconnectingStandbys;
+import io.regent.agent.simulation.fault.Kind;
+import io.regent.agent.simulation.world.SimulatedNetwork;
+import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
+import io.regent.agent.simulation.world.SimulatedNode;
+import io.regent.agent.simulation.world.SiteWiring;
+import io.regent.agent.simulation.world.Wiring;
+import io.regent.agent.view.Peers;
+import io.regent.agent.view.View;
+import io.regent.dcs.SynchronousMode;
+import io.regent.settings.SynchronousSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a cluster with the settings of {@code regent init} keeps its synchronous standbys while they are healthy, and fails over to them. */
+class QuorumCommitScenariosTest {
+
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Duration LONG = Duration.ofHours(1);
+    private static final Wiring DEFAULT = like(SynchronousMode.QUORUM, false, Map.of());
+
+    @ParameterizedTest
+    @CsvSource({"2, QUORUM", "3, QUORUM", "5, QUORUM", "2, ON", "3, ON"})
+    void no_commit_lacks_a_copy_in_switchovers_restarts_and_crashes(int members, SynchronousMode mode) {
+        play(members, like(mode, false, Map.of()), stage -> {
+            for (int round = 0; round < 3; round++) {
+                for (Kind kind : List.of(Kind.SWITCHOVER, Kind.RESTART_SERVER, Kind.KILL_SERVER)) {
+                    long before = stage.world().ledger().commits();
+                    stage.happen(kind, leader(stage).name(), TTL.plusMillis(1));
+
+                    boolean unprotected = stage.runUntil(
+                            () -> writer(stage)
+                                    .filter(node -> synchronousStandbys(stage) == 0)
+                                    .isPresent(),
+                            MINUTES.multipliedBy(2));
+
+                    assertThat(unprotected).as(stage::story).isFalse();
+                    assertThat(stage.world().ledger().commits()).isGreaterThan(before);
+                }
+            }
+            assertThat(stage.world().rulesFired()).containsKeys(Rule.HAND_OVER, Rule.AWAIT_RECONNECT);
+        });
+    }
+
+    @Test
+    void the_oracle_notices_a_primary_that_does_not_wait_for_its_standbys() {
+        var impatient = new Wiring() {
+            @Override
+            public SynchronousSettings synchronous() {
+                return DEFAULT.synchronous();
+            }
+
+            @Override
+            public UnaryOperator<View> distortion() {
+                return view -> view.isPrimary() ? view.with(Peers.asked(Map.of())) : view;
+            }
+        };
+        try (var stage = new Stage(4711, 3, impatient)) {
+            for (int round = 0; round < 10 && stage.runFor(MINUTES); round++) {
+                stage.happen(Kind.RESTART_SERVER, leader(stage).name(), TTL);
+            }
+
+            assertThat(stage.complaint()).get().asString().startsWith("O20");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void a_switchover_does_not_shrink_the_quorum(int members) {
+        play(members, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            stage.happen(Kind.SWITCHOVER, first.name(), TTL.plusMillis(1));
+
+            BooleanSupplier shrunk = () -> synchronousStandbys(stage) < members - 1;
+
+            stage.runUntil(
+                    () -> shrunk.getAsBoolean()
+                            || writer(stage).filter(node -> !node.equals(first)).isPresent(),
+                    MINUTE);
+
+            assertThat(stage.runUntil(shrunk, ReconnectingStandbys.RECONNECT.minusSeconds(1)))
+                    .as(stage::story)
+                    .isFalse();
+            assertThat(leader(stage)).isNotEqualTo(first);
+        });
+    }
+
+    @Test
+    void the_standbys_stay_synchronous_when_their_member_keys_have_expired_in_a_dcs_outage() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            stage.world().nodes().stream()
+                    .filter(node -> !node.equals(first))
+                    .forEach(node -> stage.happen(Kind.CUT_FROM_STORE, node.name(), Duration.ofSeconds(10)));
+
+            assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, MINUTE))
+                    .as(stage::story)
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void a_lost_standby_is_not_waited_for() {
+        play(2, DEFAULT, stage -> {
+            stage.happen(Kind.POWER_CUT, Play.standby(stage).name(), LONG);
+
+            assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, Duration.ofSeconds(5)))
+                    .as(stage::story)
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void the_wait_for_a_standby_that_cannot_reconnect_ends() {
+        play(2, DEFAULT, stage -> {
+            block(stage, leader(stage), Trouble.CUT);
+
+            assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, Duration.ofSeconds(10)))
+                    .as(stage::story)
+                    .isFalse();
+            assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, Duration.ofSeconds(6)))
+                    .as(stage::story)
+                    .isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unacknowledged_wal_counts_as_lag_only_against_a_limit_that_the_user_wrote(boolean written) {
+        Map<String, Object> limit = written ? Map.of("maximum_lag_on_failover", 1 << 20) : Map.of();
+        play(3, like(SynchronousMode.QUORUM, false, limit), stage -> {
+            SimulatedNode first = leader(stage);
+            block(stage, first, Trouble.HUNG);
+            first.server().commit(4 << 20, _ -> {});
+            stage.runFor(Duration.ofMillis(2_500));
+            stage.happen(Kind.POWER_CUT, first.name(), LONG);
+
+            boolean promoted = stage.runUntil(() -> writer(stage).isPresent(), MINUTE);
+
+            assertThat(promoted).as(stage::story).isEqualTo(!written);
+            assertThat(stage.world().rulesFired().containsKey(Rule.LAGGING)).isEqualTo(written);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"QUORUM, false, HUNG", "QUORUM, false, CUT", "QUORUM, true, HUNG", "QUORUM, true, CUT", "ON, false, CUT"
+    })
+    void a_primary_whose_postgres_port_is_blocked_yields(SynchronousMode mode, boolean strict, Trouble firewall) {
+        play(3, like(mode, strict, Map.of()), stage -> {
+            SimulatedNode first = leader(stage);
+            block(stage, first, firewall);
+
+            boolean moved = stage.runUntil(
+                    () -> writer(stage).filter(node -> !node.equals(first)).isPresent(), TTL);
+            stage.runFor(MINUTES);
+
+            assertThat(moved).as(stage::story).isTrue();
+            assertThat(stage.world().rulesFired()).containsEntry(Rule.YIELD_CUT_OFF, 1);
+        });
+    }
+
+    @Test
+    void nobody_yields_when_the_port_is_blocked_on_every_host() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            stage.world().nodes().forEach(node -> block(stage, node, Trouble.CUT));
+
+            assertThat(stage.runUntil(() -> !first.canCommit(), MINUTES))
+                    .as(stage::story)
+                    .isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = SynchronousMode.class,
+            names = {"ON", "QUORUM"})
+    void the_replacement_of_an_unreachable_site_stays(SynchronousMode mode) {
+        Map<String, Object> config = Map.of(
+                "ttl",
+                5,
+                "synchronous_mode",
+                mode.name().toLowerCase(Locale.ROOT),
+                "survive",
+                "site",
+                "regent",
+                Map.of("survive_strict", false));
+        play(4, new SiteWiring(List.of("a", "a", "b", "b"), config), stage -> {
+            List<SimulatedNode> local = stage.world().siteOf(leader(stage));
+            stage.world().nodes().stream()
+                    .filter(node -> !local.contains(node))
+                    .forEach(remote ->
+                            local.forEach(node -> stage.happen(Kind.HANG_NODES, node.name(), remote.name(), LONG)));
+            stage.runFor(Duration.ofSeconds(15));
+            int changes = stage.world().rulesFired().getOrDefault(Rule.SET_SYNC_NAMES, 0);
+            long commits = stage.world().ledger().commits();
+
+            stage.runFor(TTL);
+
+            assertThat(stage.world().rulesFired()).as(stage::story).containsEntry(Rule.SET_SYNC_NAMES, changes);
+            assertThat(stage.world().ledger().commits()).as(stage::story).isGreaterThan(commits);
+        });
+    }
+
+    private static void play(int members, Wiring wiring, Consumer<Stage> story) {
+        Play.play(members, wiring, stage -> {
+            stage.runFor(MINUTE);
+            story.accept(stage);
+        });
+    }
+
+    private static void block(Stage stage, SimulatedNode node, Trouble firewall) {
+        stage.world().network().trouble(node.name().value(), SimulatedNetwork.POSTGRES_PORT, firewall);
+    }
+
+    private static int synchronousStandbys(Stage stage) {
+        return stage.world()
+                .cluster()
+                .sync()
+                .map(stored -> stored.value().standbys().size())
+                .orElse(0);
+    }
+
+    /** The default cluster, with these changes. */
+    private static Wiring like(SynchronousMode mode, boolean strict, Map<String, Object> config) {
+        return new Wiring() {
+            @Override
+            public int ttl() {
+                return 5;
+            }
+
+            @Override
+            public boolean failsafeMode() {
+                return true;
+            }
+
+            @Override
+            public SynchronousSettings synchronous() {
+                return new SynchronousSettings(mode, strict, 1, -1);
+            }
+
+            @Override
+            public Map<String, Object> cluster() {
+                return config;
+            }
+        };
+    }
+}

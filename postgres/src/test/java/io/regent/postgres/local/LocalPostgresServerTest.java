@@ -80,11 +80,12 @@ class LocalPostgresServerTest {
                 .doesNotContain("their postmaster has exited");
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("versions")
     @Spec("LES-043")
-    void a_fast_shutdown_ends_whatever_blocks_it_and_loses_no_commit() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
-        assertThat(lives(BlockedShutdowns.class, PostgresVersions.present().lastKey()))
+    void a_fast_shutdown_ends_whatever_blocks_it_and_loses_no_commit(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
+        assertThat(lives(BlockedShutdowns.class, version))
                 .contains("its consumer has not confirmed all WAL")
                 .contains("its client has read no WAL")
                 .contains("Crash recovery follows")
@@ -92,10 +93,11 @@ class LocalPostgresServerTest {
                 .containsPattern("immediate mode: process [0-9]+ \\(demo: archiver");
     }
 
-    @Test
-    void a_refused_login_is_reported_and_a_failover_needs_no_new_one() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
-        lives(RefusedLogins.class, PostgresVersions.present().lastKey());
+    @ParameterizedTest
+    @MethodSource("versions")
+    void a_refused_login_is_reported_and_a_failover_needs_no_new_one(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
+        lives(RefusedLogins.class, version);
     }
 
     /** The disk is mounted where nobody but the story sees it. */

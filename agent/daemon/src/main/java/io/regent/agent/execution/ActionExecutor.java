@@ -175,7 +175,10 @@ public final class ActionExecutor implements Performer {
     public void carryOut(Action.Command command, View view) {
         switch (command) {
             case Action.Wait _ -> {}
-            case Action.Exit _ -> endOfTurnWrites.saveDynamicFileBeforeExit(view);
+            case Action.Exit _ -> {
+                leadership.agentExits(view);
+                endOfTurnWrites.saveDynamicFileBeforeExit(view);
+            }
             case Action.LookAgain(Duration within) -> wakeIn(within);
             case Action.StandBack(Duration atMost) -> wakeIn(atMost);
             case Action.Bootstrap _ -> server.bootstrap();

@@ -261,6 +261,16 @@ public final class Leadership {
         watchdog.serverIsDown();
     }
 
+    /**
+     * Removes the VIP even if the lease could not be released. The supervisor exits with the agent, and the kernel's timer stands still while
+     * the host is suspended. In a pause PostgreSQL keeps running, and so keeps the VIP.
+     */
+    void agentExits(View view) {
+        if (!view.paused()) {
+            address.lower();
+        }
+    }
+
     /** Extends the lease without the DCS, because all members have accepted this leader in a failsafe round. */
     void extendByFailsafe(Deadline until, View view, long roundStart) {
         lease.consented(until);

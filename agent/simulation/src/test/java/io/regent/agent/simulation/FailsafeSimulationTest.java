@@ -67,7 +67,7 @@ class FailsafeSimulationTest {
     void fresh_seeds_make_no_second_writer() {
         List<Long> fresh = new Random().longs(10).boxed().toList();
         System.out.println("fresh seeds: " + fresh);
-        assertSound(THREE.judgedForSafety(), fresh);
+        assertSound(THREE, fresh);
     }
 
     @Test

@@ -32,7 +32,7 @@ record Histories(int members, Duration length, Set<Kind> kinds, Wiring wiring, S
         this(members, length, kinds, wiring, Oracle::always);
     }
 
-    /** The same histories without the oracles of outages, which still complain about one random history in a hundred. */
+    /** The same histories without the oracles of outages, which know nothing of poolers and base backups. */
     Histories judgedForSafety() {
         return new Histories(members, length, kinds, wiring, Oracle::safety);
     }

@@ -91,7 +91,10 @@ final class Available implements Oracle {
 
     /** The time that a healthy PostgreSQL needs to stop, recover and promote is added to every bound. */
     private boolean waitsForPostgres(SimulatedNode holder) {
-        return holder.isBusy() && HARMLESS_FOR_A_STANDBY.containsAll(faults.of(holder));
+        return holder.isBusy()
+                && faults.of(holder).stream()
+                        .allMatch(impairment -> HARMLESS_FOR_A_STANDBY.contains(impairment)
+                                || (impairment == Impairment.AGENT_DOWN && holder.awaitsStopToExit()));
     }
 
     private void extend(World world, SimulatedNode holder) {

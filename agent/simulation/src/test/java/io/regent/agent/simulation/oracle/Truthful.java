@@ -19,6 +19,7 @@ import io.regent.dcs.WritesBlocked.Cause;
 import io.regent.postgres.Role;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.settings.ClusterSettings;
+import io.regent.settings.LeaseTiming;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -42,6 +43,9 @@ final class Truthful implements Oracle {
     /** An HA cycle takes some time itself, and this oracle samples once a second. */
     private static final Duration CYCLE_WORK = Duration.ofSeconds(2);
 
+    /** An HA cycle that finds the postmaster hung asks the other members before it writes the member key. */
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
+
     /** With these a member can neither observe the cluster nor publish what it sees. */
     private static final Set<Impairment> BLIND = EnumSet.of(HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE);
 
@@ -49,6 +53,11 @@ final class Truthful implements Oracle {
     private final Map<Cause, Long> lastTrue = new EnumMap<>(Cause.class);
     private Set<Impairment> ofLeader = Set.of();
     private long checkedAt;
+
+    // The leader's timing, and the one before the latest change.
+    private Optional<LeaseTiming> timing = Optional.empty();
+    private Optional<LeaseTiming> formerTiming = Optional.empty();
+    private long timingChangedAt;
 
     // When each of the three was last as it should be, or could not be asked for.
     private long listAt;
@@ -89,23 +98,46 @@ final class Truthful implements Oracle {
             return Optional.empty();
         }
         checkedAt = now;
-        long since = now - deadline(cycle(world, leader)).toNanos();
+        long since = now - deadline(world, leader).toNanos();
         return faults.outage().isZero() ? falseAlarm(world, since) : unreported(world, leader, since);
     }
 
+    /** Cycles and probes that were under way when the settings changed end by the former ones. */
+    private Duration deadline(World world, SimulatedNode leader) {
+        if (!timing.equals(Optional.of(leader.timing()))) {
+            formerTiming = timing;
+            timing = Optional.of(leader.timing());
+            timingChangedAt = world.now();
+        }
+        Duration present = deadline(world, leader, leader.timing());
+        return formerTiming
+                .map(former -> deadline(world, leader, former))
+                .filter(former -> former.compareTo(present) > 0 && world.now() - timingChangedAt < former.toNanos())
+                .orElse(present);
+    }
+
     /** Two HA cycles. Short ones end before the timeouts that tell a fault from high load. */
-    private static Duration deadline(Duration cycle) {
-        return cycle.multipliedBy(2).plus(cycle.compareTo(DETECTION) < 0 ? DETECTION : CYCLE_WORK);
+    private Duration deadline(World world, SimulatedNode leader, LeaseTiming inForce) {
+        Duration cycle = cycle(world, leader, inForce);
+        Duration usual = cycle.multipliedBy(2).plus(cycle.compareTo(DETECTION) < 0 ? DETECTION : CYCLE_WORK);
+        return faults.of(leader).contains(POSTMASTER_HUNG)
+                ? Collections.max(List.of(usual, hungPostmaster(inForce)))
+                : usual;
+    }
+
+    /** The agent connects every third of {@code ttl}, and then watches the postmaster for as long, in ten steps. */
+    private static Duration hungPostmaster(LeaseTiming inForce) {
+        Duration third = Collections.min(List.of(inForce.ttl().dividedBy(3), DETECTION));
+        return third.multipliedBy(2)
+                .plus(third.dividedBy(10))
+                .plus(PEER_TIMEOUT)
+                .plus(CYCLE_WORK);
     }
 
     /** A cycle waits for a DCS that is slow. After a change of the settings, members may go by either {@code loop_wait}. */
-    private Duration cycle(World world, SimulatedNode leader) {
-        Duration ofLease = leader.timing()
-                .loopWait()
-                .plus(
-                        faults.of(leader).contains(DCS_UNREACHABLE)
-                                ? leader.timing().retryTimeout()
-                                : Duration.ZERO);
+    private Duration cycle(World world, SimulatedNode leader, LeaseTiming inForce) {
+        Duration ofLease = inForce.loopWait()
+                .plus(faults.of(leader).contains(DCS_UNREACHABLE) ? inForce.retryTimeout() : Duration.ZERO);
         return world.settings()
                 .map(settings -> settings.timing().loopWait())
                 .filter(wanted -> wanted.compareTo(ofLease) > 0)

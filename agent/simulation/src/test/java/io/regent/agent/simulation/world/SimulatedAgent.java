@@ -321,6 +321,11 @@ public final class SimulatedAgent {
         return api.isPresent() && !process.hasHungThread() && !toldToStop;
     }
 
+    /** Whether it was told to stop, and does not hang. */
+    boolean isShuttingDown() {
+        return toldToStop && !process.hasHungThread();
+    }
+
     boolean isToldToStop() {
         return toldToStop;
     }

@@ -289,6 +289,11 @@ public final class SimulatedNode {
                 || busyUntil > world.now();
     }
 
+    /** Whether its agent shuts down in order, and waits for PostgreSQL to stop. */
+    public boolean awaitsStopToExit() {
+        return agentAnswers() && agent.orElseThrow().isShuttingDown() && server.isShuttingDown();
+    }
+
     void leasedWith(LeaseTiming granted) {
         timing = granted;
     }

@@ -1,0 +1,111 @@
+package io.regent.agent.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.agent.simulation.fault.SimulatedFault;
+import io.regent.agent.simulation.fault.SimulatedPlan;
+import io.regent.agent.simulation.oracle.Oracle;
+import io.regent.agent.simulation.world.Wiring;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: what a fresh seed has once found stays fixed. Method: the seed with the faults that were enough for its complaint, as a failing test
+ * prints them, so that a new kind of fault does not change the plan.
+ */
+class FoundHistoriesTest {
+
+    @Test
+    void an_agent_that_exits_without_the_dcs_leaves_no_virtual_ip_on_a_host_that_is_then_suspended() {
+        assertSound(1000101, """
+                ISOLATE the leader (pg-1) after PT4M55.942276101S for PT1M13.807234478S
+                STOP_AGENT the leader (pg-1) after PT5M0.623348618S for PT1M5.538064549S
+                FREEZE_MACHINE the leader (pg-1) after PT5M15.688837302S for PT35.497765972S""");
+        assertSound(1002173, """
+                CUT_WAY_TO_STORE the leader (pg-1) after PT1M22.02983681S for PT1M30.416849422S
+                POWER_CUT the leader (pg-1) after PT1M28.520008056S for PT10.519440357S
+                RESTART_SERVER pg-3 (pg-1) after PT1M43.866527755S for PT39.420652809S
+                CUT_WAY_FROM_STORE the leader (pg-2) after PT3M34.837231551S for PT1M18.237090525S
+                RESTART_AND_SWITCHOVER pg-2 (pg-3) after PT10M33.609531015S for PT51.374644422S
+                STORE_DOWN pg-2 (pg-1) after PT11M59.710928321S for PT25.830225097S
+                STOP_AGENT pg-3 (pg-1) after PT12M0.713118974S for PT1M18.103781016S
+                FREEZE_MACHINE the leader (pg-2) after PT12M16.808361013S for PT21.15155228S
+                HANG_STORE pg-3 (pg-1) after PT12M27.474541621S for PT14.655514495S""");
+    }
+
+    @Test
+    void a_hung_postmaster_is_listed_after_its_detection_and_a_request_to_the_members() {
+        assertSound(1001064, """
+                RESTART_SERVER the leader (pg-3) after PT1M5.559684672S for PT29.096442335S
+                ISOLATE_SITE the leader (pg-2) after PT1M14.479108558S for PT1M13.645624556S
+                FULL_DISK the leader (pg-1) after PT2M40.274759409S for PT1M17.885413081S
+                SWITCHOVER the leader (pg-1) after PT8M0.229264445S for PT1M9.349576812S
+                CUT_FROM_ALL_BUT_STORE pg-3 (pg-1) after PT10M34.454515877S for PT1M30.041221615S
+                FREEZE_MACHINE the leader (pg-2) after PT11M5.538521584S for PT26.546284882S
+                FREEZE_POSTMASTER the leader (pg-3) after PT12M21.414172113S for PT1M26.792977728S""");
+    }
+
+    @Test
+    void a_shorter_ttl_does_not_shorten_a_detection_that_is_under_way() {
+        assertSound(1001324, """
+                FREEZE_POSTMASTER the leader (pg-3) after PT2M43.483127325S for PT1M21.636215464S
+                CHANGE_TTL pg-1 (pg-2) after PT2M56.348871667S for PT33.20471458S""");
+        assertSound(1002031, """
+                STOP_AGENT the leader (pg-1) after PT1M47.360658981S for PT1M0.781651116S
+                STORE_DOWN pg-3 (pg-1) after PT1M49.686425068S for PT1M11.239517138S
+                RESTART_SERVER pg-2 (pg-1) after PT3M6.540716725S for PT1M2.17133042S
+                RESTART_SERVER the leader (pg-2) after PT3M8.463312095S for PT26.817921905S
+                DISK_FILLS pg-3 (pg-2) after PT3M12.669829735S for PT38.551837217S
+                KILL_SERVER pg-2 (pg-3) after PT3M32.94836987S for PT12.237737758S
+                WATCH_CANCELLED pg-3 (pg-1) after PT3M33.532791374S for PT1M10.038493127S
+                STORE_DOWN the leader (pg-3) after PT3M44.85358547S for PT1M23.928309853S
+                REINITIALIZE the leader (pg-2) after PT4M10.212254234S for PT39.372652947S
+                CUT_FROM_ALL_BUT_STORE pg-2 (pg-3) after PT4M34.080665741S for PT9.121183731S
+                FULL_DISK the leader (pg-2) after PT5M50.092964608S for PT20.661552683S
+                RESTART_AND_SWITCHOVER pg-1 (pg-2) after PT6M25.655703389S for PT17.109475197S
+                SLOW_STOP_WORKER the leader (pg-3) after PT6M53.647867636S for PT39.926097025S
+                FAILOVER pg-1 (pg-2) after PT7M6.094772913S for PT10.859497696S
+                LOSE_SITE pg-1 (pg-2) after PT7M48.616522224S for PT32.07096942S
+                DISK_FILLS the leader (pg-3) after PT8M38.349549156S for PT1M15.168578781S
+                KILL_AGENT pg-1 (pg-2) after PT9M28.030400155S for PT2.862093243S
+                KILL_AGENT pg-3 (pg-2) after PT9M33.906099522S for PT47.799448886S
+                FAILOVER pg-3 (pg-2) after PT10M18.038763245S for PT24.713587797S
+                HANG_LOOP the leader (pg-2) after PT10M56.509004739S for PT1M24.00629488S
+                KILL_AGENT the leader (pg-3) after PT12M17.659523153S for PT21.992980411S
+                KILL_SERVER the leader (pg-3) after PT12M30.456824873S for PT23.583397873S
+                SWITCHOVER the leader (pg-3) after PT12M46.156934023S for PT16.183690022S
+                HANG_STORE the leader (pg-2) after PT12M51.177519691S for PT1M16.603206611S
+                CUT_WAY_FROM_STORE the leader (pg-1) after PT13M25.984509666S for PT20.738852973S
+                FREEZE_POSTMASTER pg-3 (pg-1) after PT14M19.180489752S for PT21.826346199S
+                CHANGE_TTL pg-1 (pg-3) after PT14M35.953474782S for PT16.214648828S""");
+        assertSound(1002288, """
+                ISOLATE_SITE the leader (pg-1) after PT2M51.860208746S for PT1.381808012S
+                HANG_NODES pg-1 (pg-3) after PT4M5.381623096S for PT36.523628418S
+                SLOW_REPLICATION the leader (pg-2) after PT4M16.734491511S for PT33.929798597S
+                STOP_AGENT_PROCESS the leader (pg-2) after PT5M7.488586445S for PT37.13362781S
+                CHANGE_TTL the leader (pg-3) after PT6M4.222869621S for PT3.221074455S
+                SCHEDULED_SWITCHOVER pg-3 (pg-1) after PT6M51.483230054S for PT15.877860938S
+                DISK_FILLS the leader (pg-1) after PT6M52.892741853S for PT33.278816851S
+                FREEZE_POSTMASTER the leader (pg-2) after PT11M2.825860101S for PT33.754581604S
+                CHANGE_TTL pg-3 (pg-1) after PT11M15.896067311S for PT1M5.776370868S""");
+    }
+
+    @Test
+    void the_shutdown_checkpoint_adds_to_the_bound_when_the_agent_is_stopped() {
+        assertSound(1002438, """
+                STOP_AGENT the leader (pg-2) after PT5M22.785351189S for PT39.869868124S
+                DELAYED_REPLAY pg-2 (pg-1) after PT12M11.223158338S for PT3.317804983S
+                HANG_NODES pg-3 (pg-1) after PT12M39.457392784S for PT37.738390658S
+                SLOW_STOP_WORKER the leader (pg-1) after PT15M25.94955229S for PT1M33.243977622S
+                STOP_AGENT the leader (pg-2) after PT15M43.477127005S for PT34.485324201S""");
+    }
+
+    private static void assertSound(long seed, String faults) {
+        var plan = new SimulatedPlan(
+                Duration.ofMinutes(16),
+                faults.lines().map(SimulatedFault::parse).toList());
+        var simulation = new Simulation(seed, 3, plan, Wiring.whole(), Oracle.always());
+
+        assertThat(simulation.run().complaint()).describedAs(simulation::story).isEmpty();
+    }
+}

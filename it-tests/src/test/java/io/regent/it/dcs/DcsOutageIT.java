@@ -9,48 +9,76 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class DcsOutageIT {
 
-    private static final Duration LEASE = Duration.ofSeconds(20);
+    private static final Duration LEASE = Duration.ofSeconds(SettingsOfCluster.QUICK.ttl());
     /** What a turn says at its end. */
     private static final String WITHOUT_STORE = "DCS is not accessible";
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
+    /**
+     * Goal: no commit and no positive health check after the lease has ended. Method: a frozen etcd renews nothing, so the lease ends at most
+     * {@code ttl} later. Only the time at which a successful request was sent counts, so a slow request cannot fail the test.
+     */
     @Test
     @Spec("HA-070")
-    @FullRun.Only
-    void a_primary_that_cannot_renew_its_lease_stops_writing_before_the_lease_ends() {
+    void a_primary_that_cannot_renew_its_lease_stops_writing_before_the_lease_ends() throws SQLException {
         var processCluster = clusters.prepared(2);
         agents_that_start_without_the_dcs_wait_for_it(processCluster);
         processCluster.startAgents();
         var former = processCluster.awaitLeader();
-        var replica = processCluster.replicas().getFirst();
+        commit(former);
 
         processCluster.etcd().pause();
-        a_standby_whose_server_was_killed_says_so_before_its_turn_is_over(replica);
-        WaitFor.until("no primary answer", LEASE, () -> !former.answersPrimary());
-        WaitFor.until(
-                "a server that accepts no writes",
-                PATIENCE,
-                () -> Sql.query(former, "SHOW transaction_read_only").equals(List.of("on")));
-        processCluster.etcd().resume();
+        long frozen = System.nanoTime();
+        var lastSuccess = new AtomicLong(frozen);
+        WaitFor.until("the primary to run as a standby", PATIENCE, () -> {
+            long sent = System.nanoTime();
+            if (former.answersPrimary()) {
+                lastSuccess.set(sent);
+            }
+            if (Sql.query(former, "SELECT pg_is_in_recovery()").equals(List.of("t"))) {
+                return true;
+            }
+            commit(former);
+            lastSuccess.set(sent);
+            return false;
+        });
 
+        assertThat(Duration.ofNanos(lastSuccess.get() - frozen))
+                .as("the last commit or positive health check, after etcd was frozen")
+                .isLessThan(LEASE);
+        assertThat(former.answersPrimary()).isFalse();
+        processCluster.etcd().resume();
         processCluster.awaitSettled();
+        commit(processCluster.awaitLeader());
     }
 
-    /** A turn of the loop takes long while the store is silent; the next one begins with the death of the server. */
-    private static void a_standby_whose_server_was_killed_says_so_before_its_turn_is_over(Node replica) {
+    private static void commit(Node node) throws SQLException {
+        Sql.query(node, "SELECT txid_current()");
+    }
+
+    /** An HA cycle takes long while the DCS is unreachable; the next one begins with the death of the server. */
+    @Test
+    @FullRun.Only
+    void a_standby_whose_server_was_killed_says_so_before_its_cycle_is_over() {
+        var processCluster = clusters.of(2);
+        var replica = processCluster.replicas().getFirst();
+        processCluster.etcd().pause();
         int before = replica.logText().length();
         WaitFor.until(
                 "a turn without the store to be over",
@@ -63,6 +91,8 @@ class DcsOutageIT {
 
         WaitFor.until("the standby to send clients away", PATIENCE, () -> replica.status("/replica") == 503);
         assertThat(replica.logText(then)).as("the turns since").doesNotContain(WITHOUT_STORE);
+        processCluster.etcd().resume();
+        processCluster.awaitSettled();
     }
 
     /** The lease of the leader goes on in such an etcd, and nobody else would get it. */

@@ -1,6 +1,5 @@
 package io.regent.it.torture;
 
-import io.regent.it.harness.Rest;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -8,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Whether the metrics and the command line say that an address is where clients find it, and nowhere else. */
-record AddressReports(List<Host> hosts, Operator operator) {
+record AddressReports(List<Host> hosts, Operator operator, Endpoints endpoints) {
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -29,7 +28,9 @@ record AddressReports(List<Host> hosts, Operator operator) {
         String found = ServerConnections.dataDirectory(address);
         for (Host host : hosts) {
             boolean has = host.dataDirectory().toString().equals(found);
-            boolean measured = Rest.get("http://%s:8008/metrics".formatted(host.address()))
+            boolean measured = endpoints
+                    .agent(host, "/metrics")
+                    .orElseThrow(() -> new IOException(host + " is unreachable"))
                     .body()
                     .contains("address=\"%s/24\",role=\"%s\"} 1".formatted(address, role));
             boolean listed = list.lines()

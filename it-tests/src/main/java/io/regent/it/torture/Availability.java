@@ -64,7 +64,7 @@ record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, bo
         double lease = setup.ttl() + setup.cycle();
         // with a short lease, a full disk and a synchronous standby count as with the shortest ordinary one
         double ttl = Math.max(setup.ttl(), Setup.ORDINARY_TTL);
-        double synchronousStandby = setup.mode() == Mode.ASYNC ? 0 : 2 * ttl + 2 * Setup.LOOP_WAIT;
+        double synchronousStandby = setup.mode() == Mode.ASYNC ? 0 : 2 * ttl + 2 * setup.loopWait();
         if (!hit.disrupts() || hit.role() == Role.WITNESS) {
             return 0;
         }
@@ -77,7 +77,7 @@ record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, bo
         return switch (hit.fault()) {
             case KILL_POSTMASTER -> circumstances.primaryStartTimeout() + lease + setup.cycle();
             case DISK_HANGS -> DISK_PROBE_TIMEOUT + lease + setup.cycle();
-            case DISK_FULL -> FULL_DISK_DELAY + ttl + 2 * Setup.LOOP_WAIT;
+            case DISK_FULL -> FULL_DISK_DELAY + ttl + 2 * setup.loopWait();
             case CUT_SERVERS -> synchronousStandby;
             case SWITCHOVER, RESTART, REINIT, CHANGE_PARAMETER -> lease;
             case KILL_AGENT, KILL_AGENT_AND_POSTMASTER, FREEZE_AGENT, FREEZE_POSTMASTER -> lease;

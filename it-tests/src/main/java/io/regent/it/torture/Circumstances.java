@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Settings under which every promise must hold alike; the seed chooses them.
+ * Settings under which every promise must hold alike.
  *
  * @param raftOnDataDisk whether the embedded store shares the disk, and its troubles, with PostgreSQL
  * @param walSegment in MB
@@ -26,6 +26,28 @@ record Circumstances(
         boolean walVolume,
         Topology topology,
         Set<Route> routes) {
+
+    private static final int PRIMARY_START_TIMEOUT = 300;
+    private static final int WAL_SEGMENT = 16;
+
+    /** Three members with every route, unless the options or the profile say otherwise. */
+    static Circumstances of(Setup setup, Random chance, Optional<Topology> topology, List<Route> routes) {
+        if (setup.profile() == Profile.DRAWN) {
+            return chosenBy(chance, setup.product(), topology, routes);
+        }
+        return new Circumstances(
+                setup.profile() == Profile.DEFAULT,
+                PRIMARY_START_TIMEOUT,
+                1,
+                false,
+                false,
+                WAL_SEGMENT,
+                false,
+                topology.orElse(Topology.THREE),
+                (routes.isEmpty() ? Stream.of(Route.values()) : routes.stream())
+                        .filter(route -> route.worksWith(setup.product()))
+                        .collect(Collectors.toUnmodifiableSet()));
+    }
 
     /** What the options fix is drawn all the same, so that the rest and the faults stay those of the seed. */
     static Circumstances chosenBy(Random chance, Product product, Optional<Topology> topology, List<Route> routes) {

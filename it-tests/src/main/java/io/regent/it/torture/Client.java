@@ -25,7 +25,8 @@ final class Client {
             INSERT INTO told (client, number, pad) VALUES (?, ?, repeat('x', 400))
             RETURNING host(inet_server_addr()),
                 ('x' || left(pg_walfile_name(pg_current_wal_insert_lsn()), 8))::bit(32)::int,
-                (pg_current_wal_insert_lsn() - '0/0')::bigint""";
+                (pg_current_wal_insert_lsn() - '0/0')::bigint,
+                current_setting('synchronous_standby_names')""";
 
     static final String TABLE = "CREATE TABLE told (client int, number int, pad text, PRIMARY KEY (client, number))";
 
@@ -103,7 +104,13 @@ final class Client {
                 var reign = new Reign(answer.getInt(2), answer.getString(1));
                 // a warning says that the wait for a standby was broken off, and so promises nothing
                 if (insert.getWarnings() == null) {
-                    ledger.add(new Commit(new Row(name, number), reign, begun, log.now(), answer.getLong(3)));
+                    ledger.add(new Commit(
+                            new Row(name, number),
+                            reign,
+                            begun,
+                            log.now(),
+                            answer.getLong(3),
+                            Redundancy.awaited(answer.getString(4))));
                 }
             }
             connection.clearWarnings();

@@ -4,14 +4,14 @@ import io.regent.it.harness.WaitFor;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Observes one round from its creation on, and has <i>Available</i>, <i>No needless outage</i> and <i>Truthful</i> judged. */
+/** Observes one round from its creation on, and has <i>Available</i>, <i>No needless outage</i>, <i>Truthful</i> and <i>Enough copies</i> judged. */
 final class Invariants {
-
-    /** A standby that has just come back becomes a synchronous one within two HA cycles, and a member shows that a cycle later. */
-    private static final Duration TO_BE_CHOSEN = Duration.ofSeconds(3L * Setup.LOOP_WAIT);
 
     private final Setup setup;
     private final Circumstances circumstances;
@@ -20,6 +20,8 @@ final class Invariants {
     private final RunLog log;
     private final boolean hadCandidate;
     private final Optional<String> primary;
+    private final Map<String, String> postmasters;
+    private final double begun;
     private final ReportWatch reports;
 
     Invariants(
@@ -36,6 +38,9 @@ final class Invariants {
         this.routes = routes;
         this.log = log;
         hadCandidate = setup.mode() == Mode.ASYNC || awaitSynchronousCandidate();
+        awaitConfiguredCopies();
+        postmasters = postmasters();
+        begun = log.now();
         primary = incarnationOf(scene.leader());
         reports = new ReportWatch(
                 setup, scene, gateway, () -> Math.max(scene.ledger().lastTold(), routes.lastCommit()), changes, log);
@@ -58,7 +63,51 @@ final class Invariants {
         if (availability.isUndisturbed()) {
             violations.addAll(unseen);
         }
+        violations.addAll(new Redundancy(
+                        Redundancy.configured(setup, circumstances), circumstances.topology(), hits, steadyMembers())
+                .violations(scene.ledger().since(begun)));
         return violations;
+    }
+
+    /** Standbys that have just come back get their time. If that is not enough, the commits of the round show it. */
+    private void awaitConfiguredCopies() {
+        double since = log.now();
+        int configured = Redundancy.configured(setup, circumstances);
+        try {
+            WaitFor.until(
+                    "a commit with all its copies",
+                    toBeChosen(),
+                    () -> scene.ledger().since(since).stream().anyMatch(commit -> commit.standbys() >= configured));
+        } catch (AssertionError none) {
+            log.detail("no commit waits for %d standbys before the round".formatted(configured));
+        }
+    }
+
+    /** A standby that has just come back becomes a synchronous one within two HA cycles, and a member shows that a cycle later. */
+    private Duration toBeChosen() {
+        return Duration.ofSeconds(3L * setup.loopWait());
+    }
+
+    private Set<String> steadyMembers() {
+        var steady = postmasters();
+        steady.entrySet().retainAll(postmasters.entrySet());
+        return steady.keySet();
+    }
+
+    /** When the postmaster of each reachable member was started. */
+    private Map<String, String> postmasters() {
+        var started = new HashMap<String, String>();
+        for (Host member : scene.members()) {
+            try {
+                started.put(
+                        member.toString(),
+                        ServerConnections.query(member, "SELECT pg_postmaster_start_time()")
+                                .getFirst());
+            } catch (SQLException e) {
+                log.detail("%s is unreachable: %s".formatted(member, e.getMessage()));
+            }
+        }
+        return started;
     }
 
     /** So as not to go in circles, a primary whose disk is full does not switch over to a member whose own disk was full lately. */
@@ -74,8 +123,8 @@ final class Invariants {
         try {
             WaitFor.until(
                     "a synchronous standby that may be promoted",
-                    TO_BE_CHOSEN,
-                    () -> ReportWatch.get(scene.leader(), "8008/cluster").stream()
+                    toBeChosen(),
+                    () -> ReportWatch.document(scene.endpoints().agent(scene.leader(), "/cluster")).stream()
                             .flatMap(cluster -> cluster.path("members").valueStream())
                             .anyMatch(member -> member.path("role").asText().matches("(sync|quorum)_standby")
                                     && !member.at("/tags/nofailover").asBoolean()));

@@ -76,6 +76,11 @@ final class Ledger {
         return Map.copyOf(commits);
     }
 
+    /** The commits that were asked for after the given second of the run. */
+    synchronized List<Commit> since(double time) {
+        return commits.values().stream().filter(commit -> commit.begun() > time).toList();
+    }
+
     /**
      * Timelines only grow: who commits on one after another server has committed on a later one, or on the same, was a second primary.
      *

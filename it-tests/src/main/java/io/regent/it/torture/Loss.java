@@ -14,14 +14,14 @@ final class Loss {
     /** The log between a row and the record of its commit, to which others may have added meanwhile. */
     private static final long BEFORE_THE_COMMIT = 65_536;
 
-    private final Mode mode;
+    private final Setup setup;
 
     /** In seconds: a lease and one HA cycle, in which the DCS hears nothing new. */
     private final int silence;
 
-    Loss(Mode mode, int ttl) {
-        this.mode = mode;
-        silence = Math.max(ttl, Setup.ORDINARY_TTL) + Setup.LOOP_WAIT;
+    Loss(Setup setup) {
+        this.setup = setup;
+        silence = Math.max(setup.ttl(), Setup.ORDINARY_TTL) + setup.loopWait();
     }
 
     /**
@@ -31,7 +31,7 @@ final class Loss {
      */
     boolean isAllowed(Reign reign, List<Commit> gone, Collection<Commit> all, Map<Integer, Long> ends) {
         Long end = ends.get(reign.timeline());
-        if (!mode.mayLose() || end == null) {
+        if (!setup.mode().mayLose() || end == null) {
             return false;
         }
         long first = gone.stream().mapToLong(Commit::position).min().orElseThrow();
@@ -41,7 +41,7 @@ final class Loss {
                 .filter(commit -> commit.reign().equals(reign) && commit.told() < lastTold - silence)
                 .mapToLong(Commit::position)
                 .max();
-        long allowed = MemberFile.MAXIMUM_LAG + last - known.orElse(end);
+        long allowed = setup.maximumLag() + last - known.orElse(end);
         return first > end - BEFORE_THE_COMMIT && last - end <= allowed;
     }
 }

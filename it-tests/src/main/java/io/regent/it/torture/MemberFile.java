@@ -2,32 +2,43 @@ package io.regent.it.torture;
 
 import io.regent.it.harness.PostgresBinaries;
 import java.util.List;
+import java.util.Optional;
 
 /** The configuration of one member, which either product reads. */
 final class MemberFile {
 
     static final String SCOPE = "torture";
-    /** What an asynchronous cluster may lose beyond what the store last knew, in bytes of the log. */
-    static final long MAXIMUM_LAG = 200_000;
+    /** Of the superuser and the replication user. */
+    static final String PASSWORD = "torture";
 
-    static final int MAX_CONNECTIONS = 150;
     /** The file in a host's folder by which the agent tells its PgBouncer where the primary is. */
     static final String POOLER_DATABASES = "primary.ini";
 
     private MemberFile() {}
 
-    static String yaml(Host host, List<Host> hosts, Setup setup, Circumstances circumstances) {
+    static String yaml(
+            Host host, List<Host> hosts, Setup setup, Circumstances circumstances, Optional<Certificates> tls) {
         return """
                 scope: %s
                 name: %s
-                restapi: {listen: '0.0.0.0:8008', connect_address: '%s:8008'}
+                restapi: {listen: '0.0.0.0:8008', connect_address: '%s:8008'%s}
                 watchdog: {mode: 'off'}
                 vip: {interface: eth0, address: [%s/24, '%s/64'], replica: {address: %s/24}}
-                """.formatted(SCOPE, host, host.address(), Network.LEADER, Network.LEADER_IPV6, Network.STANDBY)
-                + setup.store().section(host, hosts, circumstances)
+                """.formatted(
+                                SCOPE,
+                                host,
+                                host.address(),
+                                tls.map(files -> ", certfile: %s, keyfile: %s"
+                                                .formatted(files.certificate(host), files.key(host)))
+                                        .orElse(""),
+                                Network.LEADER,
+                                Network.LEADER_IPV6,
+                                Network.STANDBY)
+                + tls.map(Certificates::ctlSection).orElse("")
+                + setup.store().section(host, hosts, circumstances, tls)
                 + (circumstances.topology() == Topology.SITES ? "site: %s\n".formatted(host.site()) : "")
                 + bootstrap(host, setup, circumstances)
-                + postgresql(host, circumstances)
+                + postgresql(host, circumstances, tls)
                 + (circumstances.routes().contains(Route.PGBOUNCER) ? pgbouncer(host) : "")
                 + (circumstances.topology() == Topology.NOFAILOVER && host == hosts.getLast()
                         ? "tags: {nofailover: true}\n"
@@ -47,43 +58,13 @@ final class MemberFile {
     private static String bootstrap(Host host, Setup setup, Circumstances circumstances) {
         return """
                 bootstrap:
-                  dcs:
-                    ttl: %d
-                    loop_wait: %d
-                    retry_timeout: 5
-                    maximum_lag_on_failover: %d
-                    synchronous_mode: %s
-                    synchronous_mode_strict: %s
-                    synchronous_node_count: %d
-                    failsafe_mode: %s
-                    primary_start_timeout: %d%s
-                    postgresql:
-                      use_pg_rewind: true
-                      remove_data_directory_on_rewind_failure: true
-                      remove_data_directory_on_diverged_timelines: true
-                      parameters:
-                        max_connections: %d
-                        shared_buffers: 32MB
-                        max_wal_size: 64MB
-                        min_wal_size: 32MB
-                        max_standby_streaming_delay: -1
+                  dcs: %s
                   initdb: [encoding: UTF8, data-checksums, wal-segsize: '%d'%s]
                 """.formatted(
-                setup.ttl(),
-                Setup.LOOP_WAIT,
-                MAXIMUM_LAG,
-                setup.mode().setting(),
-                circumstances.strict(),
-                circumstances.synchronousNodes(),
-                circumstances.failsafeMode(),
-                circumstances.primaryStartTimeout(),
-                circumstances.topology() == Topology.SITES && setup.mode() != Mode.ASYNC ? "\n    survive: site" : "",
-                MAX_CONNECTIONS,
-                circumstances.walSegment(),
-                waldir(host, circumstances));
+                DynamicConfiguration.of(setup, circumstances), circumstances.walSegment(), waldir(host, circumstances));
     }
 
-    private static String postgresql(Host host, Circumstances circumstances) {
+    private static String postgresql(Host host, Circumstances circumstances, Optional<Certificates> tls) {
         return """
                 postgresql:
                   listen: '*:5432'
@@ -92,29 +73,28 @@ final class MemberFile {
                   bin_dir: %3$s
                   pgpass: %4$s/pgpass
                   basebackup: [checkpoint: fast%7$s]
-                  pg_hba:
-                  - local all all trust
-                  - host all all 127.0.0.1/32 trust
-                  - host all all %5$s trust
-                  - host replication all 127.0.0.1/32 trust
-                  - host replication all %5$s trust
                   parameters:
                     unix_socket_directories: %4$s
                     logging_collector: 'on'
                     log_directory: %6$s
                     log_filename: postgresql.log
                     log_line_prefix: '%%m [%%p] %%a '
-                    log_checkpoints: 'off'
+                    log_checkpoints: 'off'%8$s
                   authentication:
-                    superuser: {username: postgres, password: torture}
-                    replication: {username: replicator, password: torture}
+                    superuser: {username: postgres, password: %5$s%9$s}
+                    replication: {username: replicator, password: %5$s%9$s}
                 """.formatted(
                         host.address(),
                         host.dataDirectory(),
                         PostgresBinaries.folder(),
                         host.folder(),
-                        Network.ALL,
+                        PASSWORD,
                         host.logs(),
-                        waldir(host, circumstances));
+                        waldir(host, circumstances),
+                        tls.map(files -> "\n    ssl: 'on'\n    ssl_cert_file: %s\n    ssl_key_file: %s"
+                                        .formatted(files.certificate(host), files.key(host)))
+                                .orElse(""),
+                        tls.map(files -> ", sslmode: verify-full, sslrootcert: " + files.ca())
+                                .orElse(""));
     }
 }

@@ -2,18 +2,19 @@ package io.regent.it.torture;
 
 /** What a commit waits for, and so what may be lost. */
 enum Mode {
-    SYNC("true"),
+    SYNC(true),
     QUORUM("quorum"),
-    ASYNC("false");
+    ASYNC(false);
 
-    private final String setting;
+    @SuppressWarnings("ImmutableEnumChecker") // a boolean or a text
+    private final Object setting;
 
-    Mode(String setting) {
+    Mode(Object setting) {
         this.setting = setting;
     }
 
     /** The value of {@code synchronous_mode}. */
-    String setting() {
+    Object setting() {
         return setting;
     }
 

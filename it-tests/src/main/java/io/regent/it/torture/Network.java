@@ -43,6 +43,11 @@ final class Network {
         return PREFIX + (10 + host);
     }
 
+    /** The name of the host that has this address. */
+    static String host(String address) {
+        return "h" + (Integer.parseInt(address.substring(PREFIX.length())) - 10);
+    }
+
     /** Hosts that are plugged in from now on are behind the link of their site. */
     void openSites(Path folder) {
         SITES.forEach(site -> links.put(site, new SiteLink(site, folder)));

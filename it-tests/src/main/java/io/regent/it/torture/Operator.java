@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -38,12 +39,12 @@ final class Operator {
     private final RunLog log;
     private final List<Thread> jobs = new ArrayList<>();
     private Mode mode;
-    private int connections = MemberFile.MAX_CONNECTIONS;
+    private int connections = DynamicConfiguration.MAX_CONNECTIONS;
     private int ttl;
     private boolean paused;
 
     /** @param folder gets the configuration file */
-    Operator(Setup setup, List<Host> hosts, Path folder, RunLog log) {
+    Operator(Setup setup, List<Host> hosts, Optional<Certificates> tls, Path folder, RunLog log) {
         this.product = setup.product();
         this.hosts = hosts;
         this.usualTtl = setup.ttl();
@@ -53,8 +54,11 @@ final class Operator {
         try {
             file = Files.writeString(
                     folder.resolve("operator.yml"),
-                    "scope: %s\nname: operator\n%s"
-                            .formatted(MemberFile.SCOPE, setup.store().section(hosts)));
+                    "scope: %s\nname: operator\n%s%s"
+                            .formatted(
+                                    MemberFile.SCOPE,
+                                    setup.store().section(hosts.getFirst(), hosts, tls),
+                                    tls.map(Certificates::ctlSection).orElse("")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -82,7 +86,7 @@ final class Operator {
 
     /** Changes a parameter that takes effect with a restart, and restarts who needs it. */
     void changeParameter() {
-        connections = 2 * MemberFile.MAX_CONNECTIONS + 10 - connections;
+        connections = 2 * DynamicConfiguration.MAX_CONNECTIONS + 10 - connections;
         inBackground(() -> {
             run("edit-config", "--force", "--pg", "max_connections=" + connections);
             LockSupport.parkNanos(TO_BE_READ.toNanos());

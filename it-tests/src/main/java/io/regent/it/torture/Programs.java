@@ -10,10 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What runs on each host, with its configuration. */
-record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, RunLog log) {
+record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, Optional<Certificates> tls, RunLog log) {
 
     private static final Duration RESTART = Duration.ofSeconds(5);
 
@@ -28,10 +29,10 @@ record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, RunL
             if (circumstances.routes().contains(Route.PGBOUNCER)) {
                 services.add(pgbouncer(host));
             }
-            var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup, circumstances));
+            var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup, circumstances, tls));
             services.add(service(host, "agent", List.of(agent, file.toString())));
         } else if (setup.store() == TortureStore.RAFT) {
-            var file = host.write("witness.yml", setup.store().section(host, hosts, circumstances));
+            var file = host.write("witness.yml", setup.store().section(host, hosts, circumstances, tls));
             services.add(service(host, "witness", List.of(agent, "raft-witness", file.toString())));
         }
         return services;
@@ -63,17 +64,21 @@ record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, RunL
                 pool_mode = transaction
                 admin_users = regent
                 server_login_retry = 1
+                server_tls_sslmode = prefer
                 """.formatted(
-                        host.write(MemberFile.POOLER_DATABASES, ""),
-                        host.write("users.txt", "\"postgres\" \"\"\n\"regent\" \"\"\n")));
+                host.write(MemberFile.POOLER_DATABASES, ""),
+                host.write("users.txt", "\"postgres\" \"%s\"\n\"regent\" \"\"\n".formatted(MemberFile.PASSWORD))));
         return service(host, "pgbouncer", List.of("pgbouncer", file.toString()));
     }
 
     /** The sample's section for writes, with the members of this cluster. */
     private Service haproxy(Host gateway) {
         String sample = read(Distribution.top().resolve("config-samples/haproxy.cfg"));
+        String https = tls.map(files -> " check-ssl verify required ca-file " + files.ca())
+                .orElse("");
         String servers = members().stream()
-                .map(host -> "    server %s %s:5432 maxconn 100 check port 8008\n".formatted(host, host.address()))
+                .map(host ->
+                        "    server %s %s:5432 maxconn 100 check port 8008%s\n".formatted(host, host.address(), https))
                 .collect(Collectors.joining());
         var file = gateway.write("haproxy.cfg", sample.substring(0, sample.indexOf("    server ")) + servers);
         return service(gateway, "haproxy", List.of("haproxy", "-db", "-f", file.toString()));
@@ -84,12 +89,14 @@ record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, RunL
                 global: {scrape_interval: 2s, evaluation_interval: 1s}
                 rule_files: [%s]
                 scrape_configs:
-                - {job_name: regent, static_configs: [{targets: [%s]}]}
+                - {job_name: regent, static_configs: [{targets: [%s]}]%s}
                 """.formatted(
                         gateway.write("alerts.yml", read(Prometheus.RULES)),
                         members().stream()
                                 .map(host -> "'%s:8008'".formatted(host.address()))
-                                .collect(Collectors.joining(", "))));
+                                .collect(Collectors.joining(", ")),
+                        tls.map(files -> ", scheme: https, tls_config: {ca_file: %s}".formatted(files.ca()))
+                                .orElse("")));
         return service(
                 gateway,
                 "prometheus",

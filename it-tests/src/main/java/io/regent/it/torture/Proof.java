@@ -47,7 +47,10 @@ final class Proof {
     }
 
     /** Returns what was not found. */
-    List<String> run() throws SQLException {
+    List<String> run(Mode mode) throws SQLException {
+        if (mode != Mode.ASYNC) {
+            commitWithoutStandby();
+        }
         blockWrites();
         claimSwitchover();
         stopPrimary();
@@ -56,6 +59,19 @@ final class Proof {
         promoteSecondPrimary();
         keepStandbyFromPrimary();
         return unseen;
+    }
+
+    private void commitWithoutStandby() throws SQLException {
+        log.say("emptying synchronous_standby_names, without a fault");
+        var invariants = observation.get();
+        double since = log.now();
+        var primary = scene.leader();
+        ServerConnections.execute(primary, "ALTER SYSTEM SET synchronous_standby_names = ''");
+        ServerConnections.execute(primary, "SELECT pg_reload_conf()");
+        comesTrue(() -> scene.ledger().since(since).stream().anyMatch(commit -> commit.standbys() == 0));
+        ServerConnections.execute(primary, "ALTER SYSTEM RESET synchronous_standby_names");
+        ServerConnections.execute(primary, "SELECT pg_reload_conf()");
+        expect(invariants.violations(List.of()), "too few copies", "commits with too few copies");
     }
 
     /** Regent cannot know of a lock that an application holds, so no report names it. */

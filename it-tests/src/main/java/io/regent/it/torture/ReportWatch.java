@@ -1,15 +1,10 @@
 package io.regent.it.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.it.harness.Rest;
 import io.regent.it.harness.Shell;
 import io.regent.it.torture.Truthfulness.Report;
 import io.regent.it.torture.Truthfulness.Source;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,15 +21,8 @@ final class ReportWatch {
 
     private static final Pattern BLOCKED = Pattern.compile("Writes are blocked \\((\\w+)\\)");
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(250);
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** A report may be ahead of the clients: it counts only if they cannot commit for this long after it either. */
     private static final Duration TO_RECONNECT = Duration.ofSeconds(RouteClient.CONNECT_TIMEOUT + 1);
-
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
 
     private final Setup setup;
     private final DoubleSupplier lastCommit;
@@ -53,12 +41,13 @@ final class ReportWatch {
                 Source.LIST,
                 Optional.empty(),
                 () -> Optional.of(causesIn(scene.operator().table())));
-        watch(Source.ALERT, Optional.empty(), () -> alerted(gateway));
+        watch(Source.ALERT, Optional.empty(), () -> alerted(scene.endpoints(), gateway));
         scene.members()
                 .forEach(member -> watch(
                         Source.CONSOLE,
                         Optional.of(member.toString()),
-                        () -> get(member, "8008/console/now").map(ReportWatch::causesIn)));
+                        () -> document(scene.endpoints().agent(member, "/console/now"))
+                                .map(ReportWatch::causesIn)));
     }
 
     /** Stops reading, and returns the reports. */
@@ -87,19 +76,9 @@ final class ReportWatch {
                 : Set.of("dcs_unreachable");
     }
 
-    /** A JSON document; empty when the host is unreachable or answers with an error. */
-    static Optional<JsonNode> get(Host host, String portAndPath) {
-        var request = HttpRequest.newBuilder(URI.create("http://%s:%s".formatted(host.address(), portAndPath)))
-                .timeout(TIMEOUT)
-                .build();
-        try {
-            var answer = HTTP.send(request, BodyHandlers.ofString());
-            return answer.statusCode() == 200 ? Optional.of(JSON.readTree(answer.body())) : Optional.empty();
-        } catch (IOException unreachable) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted", e);
-        }
+    /** Empty when the host is unreachable or answers with an error. */
+    static Optional<JsonNode> document(Optional<Rest.Answer> answer) {
+        return answer.filter(given -> given.status() == 200).map(Rest.Answer::json);
     }
 
     /** @param causes empty when the source cannot be read */
@@ -131,10 +110,10 @@ final class ReportWatch {
     }
 
     /** A pending alert counts, because its {@code for} is the operator's choice. Without an agent to scrape there are no metrics to judge. */
-    private static Optional<Set<String>> alerted(Host gateway) {
-        return get(gateway, "9090/api/v1/query?query=up%3D%3D1")
+    private static Optional<Set<String>> alerted(Endpoints endpoints, Host gateway) {
+        return document(endpoints.prometheus(gateway, "/api/v1/query?query=up%3D%3D1"))
                 .filter(scraped -> !scraped.at("/data/result").isEmpty())
-                .flatMap(_ -> get(gateway, "9090/api/v1/alerts"))
+                .flatMap(_ -> document(endpoints.prometheus(gateway, "/api/v1/alerts")))
                 .map(answer -> answer.at("/data/alerts")
                         .valueStream()
                         .filter(alert -> alert.at("/labels/alertname").asText().equals("RegentWritesBlocked"))

@@ -61,8 +61,8 @@ final class RouteClient {
 
     private void session(String target) throws IOException {
         String conninfo =
-                "%s user=postgres dbname=postgres application_name=%s target_session_attrs=read-write connect_timeout=%d"
-                        .formatted(target, route, CONNECT_TIMEOUT);
+                "%s user=postgres password=%s dbname=postgres application_name=%s target_session_attrs=read-write connect_timeout=%d"
+                        .formatted(target, MemberFile.PASSWORD, route, CONNECT_TIMEOUT);
         var psql = new ProcessBuilder(
                         PostgresBinaries.folder().resolve("psql").toString(), "-Xw", "-vON_ERROR_STOP=1", conninfo)
                 .redirectErrorStream(true)

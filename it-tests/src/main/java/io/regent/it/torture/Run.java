@@ -39,6 +39,7 @@ final class Run implements AutoCloseable {
     private final List<Host> hosts;
     private final List<Host> members;
     private final Host gateway;
+    private final Optional<Certificates> tls;
     private final Routes routes;
     private final Scene scene;
     private final Ledger ledger = new Ledger();
@@ -68,13 +69,14 @@ final class Run implements AutoCloseable {
         members = hosts.subList(0, circumstances.topology().members());
         gateway = new Host(GATEWAY, false, network, addresses, folder, logs);
         routes = new Routes(circumstances.routes(), members, gateway, log);
-        var operator = new Operator(setup, hosts, logs, log);
-        scene = new Scene(hosts, members, setup.store(), operator, ledger);
+        tls = setup.hasTls() ? Optional.of(Certificates.issue(folder.resolve("tls"), hosts)) : Optional.empty();
+        var operator = new Operator(setup, hosts, tls, logs, log);
+        scene = new Scene(hosts, members, setup.store(), operator, new Endpoints(tls), ledger);
         clients = new Clients(members, ledger, log);
         clusterHealth = new ClusterHealth(members, ledger, log, addressesMove());
-        comparison = new Comparison(members, ledger, new Loss(setup.mode(), setup.ttl()), log);
+        comparison = new Comparison(members, ledger, new Loss(setup), log);
         changes = new Changes(log::now);
-        watch = new StateWatch(members, changes, log);
+        watch = new StateWatch(members, scene.endpoints(), changes, log);
     }
 
     /** Returns when clients write into a cluster that is well. */
@@ -83,7 +85,7 @@ final class Run implements AutoCloseable {
         if (circumstances.topology() == Topology.SITES) {
             network.openSites(folder);
         }
-        var programs = new Programs(setup, circumstances, hosts, log);
+        var programs = new Programs(setup, circumstances, hosts, tls, log);
         for (Host host : hosts) {
             host.install(programs.of(host));
             host.boot();
@@ -125,7 +127,8 @@ final class Run implements AutoCloseable {
 
     /** Breaks each promise on purpose. What is not found makes the verdict a bad one. */
     TortureVerdict prove() throws SQLException {
-        var unseen = new Proof(scene, clients, clusterHealth, comparison, addresses, routes, this::observe, log).run();
+        var unseen = new Proof(scene, clients, clusterHealth, comparison, addresses, routes, this::observe, log)
+                .run(setup.mode());
         return new TortureVerdict(setup, 0, ledger.count(), 0, 0, 0, 0, unseen, 0);
     }
 
@@ -179,7 +182,9 @@ final class Run implements AutoCloseable {
         well.ifPresent(primary -> {
             compare(primary);
             if (addressesMove()) {
-                new AddressReports(members, scene.operator()).missing().forEach(this::breakPromise);
+                new AddressReports(members, scene.operator(), scene.endpoints())
+                        .missing()
+                        .forEach(this::breakPromise);
             }
         });
         findDoubleWriters();
@@ -272,6 +277,7 @@ final class Run implements AutoCloseable {
         clients.end();
         routes.end();
         watch.close();
+        scene.endpoints().close();
         hosts.forEach(Host::remove);
         gateway.remove();
         network.closeSites();

@@ -11,7 +11,13 @@ import java.util.function.Consumer;
  *
  * @param members the hosts that run PostgreSQL
  */
-record Scene(List<Host> hosts, List<Host> members, TortureStore store, Operator operator, Ledger ledger) {
+record Scene(
+        List<Host> hosts,
+        List<Host> members,
+        TortureStore store,
+        Operator operator,
+        Endpoints endpoints,
+        Ledger ledger) {
 
     /** Who has last told a client of a commit; the first host if nobody has. */
     Host leader() {

@@ -60,7 +60,7 @@ final class ServerConnections {
             throws SQLException {
         var properties = new Properties();
         properties.setProperty("user", "postgres");
-        properties.setProperty("password", "torture");
+        properties.setProperty("password", MemberFile.PASSWORD);
         properties.setProperty("targetServerType", target);
         properties.setProperty("connectTimeout", Integer.toString(toConnect));
         properties.setProperty("loginTimeout", Integer.toString(toConnect));

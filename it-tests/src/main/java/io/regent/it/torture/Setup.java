@@ -1,5 +1,6 @@
 package io.regent.it.torture;
 
+import io.regent.agent.setup.InitialCluster;
 import io.regent.it.harness.Product;
 import java.util.EnumSet;
 import java.util.List;
@@ -13,24 +14,42 @@ import java.util.Set;
  *
  * @param ttl in seconds
  */
-record Setup(Product product, TortureStore store, Mode mode, long seed, int ttl) {
+record Setup(Product product, Profile profile, TortureStore store, Mode mode, long seed, int ttl) {
 
     /** The least that both products keep. */
     static final int ORDINARY_TTL = 20;
 
-    /** In seconds; a short lease shortens it. */
-    static final int LOOP_WAIT = 5;
+    private static final int PATRONI_TTL = 30;
 
-    /** The seed chooses the {@code ttl} where none is given. */
-    static Setup of(Product product, TortureStore store, Mode mode, long seed, Optional<Integer> ttl) {
-        var choices = product == Product.REGENT ? List.of(5, 5, ORDINARY_TTL, 30) : List.of(ORDINARY_TTL, 30);
+    /** The profile chooses the {@code ttl} where none is given. */
+    static Setup of(Product product, Profile profile, TortureStore store, Mode mode, long seed, Optional<Integer> ttl) {
+        List<Integer> choices = switch (profile) {
+            case DEFAULT -> List.of(InitialCluster.TTL);
+            case PATRONI -> List.of(PATRONI_TTL);
+            case DRAWN -> product == Product.REGENT ? List.of(5, 5, ORDINARY_TTL, 30) : List.of(ORDINARY_TTL, 30);
+        };
         int drawn = choices.get(new Random(("ttl " + seed + store + mode).hashCode()).nextInt(1000) % choices.size());
-        return new Setup(product, store, mode, seed, ttl.orElse(drawn));
+        return new Setup(product, profile, store, mode, seed, ttl.orElse(drawn));
+    }
+
+    /** In seconds. With a short lease it is the one that timeouts are calculated with, and an HA cycle is shorter. */
+    int loopWait() {
+        return profile == Profile.DRAWN || ttl < ORDINARY_TTL ? 5 : 10;
     }
 
     /** The length of an HA cycle, in seconds. */
     double cycle() {
-        return Math.min(LOOP_WAIT, ttl / 3.0);
+        return Math.min(loopWait(), ttl / 3.0);
+    }
+
+    /** What an asynchronous cluster may lose beyond what the DCS last knew, in bytes of WAL. */
+    long maximumLag() {
+        return profile == Profile.DRAWN ? 200_000 : 1_048_576;
+    }
+
+    /** Whether the embedded DCS, the REST API and PostgreSQL use TLS. */
+    boolean hasTls() {
+        return profile == Profile.DEFAULT;
     }
 
     /** The same chances for the same seed, whichever agent is tortured. */
@@ -52,6 +71,6 @@ record Setup(Product product, TortureStore store, Mode mode, long seed, int ttl)
 
     @Override
     public String toString() {
-        return "%s-%s-%s-%d".formatted(product.name().toLowerCase(Locale.ROOT), store, mode, seed);
+        return "%s-%s-%s-%s-%d".formatted(product.name().toLowerCase(Locale.ROOT), profile, store, mode, seed);
     }
 }

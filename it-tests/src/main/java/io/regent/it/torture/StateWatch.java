@@ -1,12 +1,6 @@
 package io.regent.it.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import io.regent.it.harness.Rest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,19 +12,17 @@ import java.util.stream.Collectors;
 final class StateWatch implements AutoCloseable {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final String NOTHING = "nothing";
     private static final String PRIMARY = "role=primary state=running";
     private static final List<String> TOLD = List.of(
             "role", "state", "timeline", "replication_state", "sync_standby", "quorum_standby", "pause", "problem");
 
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(PATIENCE).build();
-    private final ObjectMapper json = new ObjectMapper();
+    private final Endpoints endpoints;
     private final Map<Host, String> latest = new ConcurrentHashMap<>();
     private volatile boolean ended;
 
-    StateWatch(List<Host> hosts, Changes changes, RunLog log) {
+    StateWatch(List<Host> hosts, Endpoints endpoints, Changes changes, RunLog log) {
+        this.endpoints = endpoints;
         hosts.forEach(host -> Thread.ofPlatform().daemon().start(() -> watch(host, changes, log)));
     }
 
@@ -56,26 +48,18 @@ final class StateWatch implements AutoCloseable {
     }
 
     private String state(Host host) {
-        var request = HttpRequest.newBuilder(URI.create("http://%s:8008/patroni".formatted(host.address())))
-                .timeout(PATIENCE)
-                .build();
-        try {
-            JsonNode said =
-                    json.readTree(http.send(request, BodyHandlers.ofString()).body());
-            return TOLD.stream()
-                    .filter(said::has)
-                    .map(field -> field + "=" + said.get(field).asText())
-                    .collect(Collectors.joining(" "));
-        } catch (IOException silence) {
-            return NOTHING;
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted", e);
-        }
+        return endpoints
+                .agent(host, "/patroni")
+                .map(Rest.Answer::json)
+                .map(said -> TOLD.stream()
+                        .filter(said::has)
+                        .map(field -> field + "=" + said.get(field).asText())
+                        .collect(Collectors.joining(" ")))
+                .orElse(NOTHING);
     }
 
     @Override
     public void close() {
         ended = true;
-        http.shutdownNow();
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         exitCodeOnExecutionException = 2,
         description =
                 "Hosts made of namespaces, clients that write, and faults. During a fault writes must resume within its bound, the"
-                        + " primary must not stop needlessly, and reports must be true. Afterwards every commit that a client was told of"
+                        + " primary must not stop needlessly, reports must be true, and commits must have their copies. Afterwards every commit that a client was told of"
                         + " must be on all members, no two servers may have told of commits at the same time, and the cluster must be well"
                         + " within " + Run.LIMIT + " seconds.",
         footer =
@@ -49,11 +49,22 @@ public final class Torture implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "repeats the faults and settings of a run")
     private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
 
-    @Option(names = "--store", paramLabel = "STORE", description = "raft or etcd3; both if nothing is said")
-    private List<TortureStore> stores = List.of(TortureStore.values());
+    @Option(
+            names = "--settings",
+            paramLabel = "SETTINGS",
+            description =
+                    "default: those of regent init; patroni: Patroni's defaults on etcd; drawn: the seed chooses them, for"
+                            + " each store and mode (${DEFAULT-VALUE})")
+    private Profile profile = Profile.DEFAULT;
 
-    @Option(names = "--mode", paramLabel = "MODE", description = "sync, quorum or async; all if nothing is said")
-    private List<Mode> modes = List.of(Mode.values());
+    @Option(names = "--store", paramLabel = "STORE", description = "raft or etcd3; by default as --settings has it")
+    private List<TortureStore> stores = List.of();
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "sync, quorum or async; by default as --settings has it")
+    private List<Mode> modes = List.of();
 
     @Option(
             names = "--faults",
@@ -70,21 +81,20 @@ public final class Torture implements Callable<Integer> {
     @Option(
             names = "--ttl",
             paramLabel = "SECONDS",
-            description = "of the clusters, from 3 on; by default the seed chooses 5, 20 or 30")
+            description = "of the clusters, from 3 on; by default as --settings has it")
     private Optional<Integer> ttl = Optional.empty();
 
     @Option(
             names = "--members",
             paramLabel = "MEMBERS",
             description =
-                    "three, nofailover, witness, five or sites; by default the seed chooses one of the first four")
+                    "three, nofailover, witness, five or sites; by default three, or one of the first four with drawn settings")
     private Optional<Topology> topology = Optional.empty();
 
     @Option(
             names = "--route",
             paramLabel = "ROUTE",
-            description =
-                    "libpq, haproxy, pgbouncer or vip; by default all, and the seed chooses whether there is a PgBouncer")
+            description = "libpq, haproxy, pgbouncer or vip; by default all, but drawn settings may have no PgBouncer")
     private List<Route> routes = List.of();
 
     @Option(
@@ -139,6 +149,8 @@ public final class Torture implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        stores = stores.isEmpty() ? profile.stores() : stores;
+        modes = modes.isEmpty() ? profile.modes() : modes;
         check();
         var verdicts = new ArrayList<TortureVerdict>();
         var network = new Network();
@@ -146,7 +158,7 @@ public final class Torture implements Callable<Integer> {
         try (var _ = new DiskGuard(HOSTS)) {
             for (TortureStore tortureStore : stores) {
                 for (Mode mode : modes) {
-                    verdicts.add(run(Setup.of(product, tortureStore, mode, seed, ttl), network));
+                    verdicts.add(run(Setup.of(product, profile, tortureStore, mode, seed, ttl), network));
                 }
             }
         }
@@ -181,6 +193,9 @@ public final class Torture implements Callable<Integer> {
         if (prove && topology.equals(Optional.of(Topology.WITNESS))) {
             refuse("--members witness: --prove needs two standbys; choose three, nofailover or five");
         }
+        if (product == Product.PATRONI && profile == Profile.DEFAULT) {
+            refuse("--agent patroni: it cannot run the settings of regent init; add --settings patroni");
+        }
         if (product == Product.PATRONI && stores.contains(TortureStore.RAFT)) {
             refuse("--agent patroni: it does not know the store raft; add --store etcd3");
         }
@@ -196,8 +211,8 @@ public final class Torture implements Callable<Integer> {
         Shell.run("rm", "-rf", logs.toString()).orFail();
         Shell.run("mkdir", "-p", logs.toString()).orFail();
         var chance = setup.chance();
-        var circumstances = Circumstances.chosenBy(
-                chance, product, prove ? topology.or(() -> Optional.of(Topology.THREE)) : topology, routes);
+        var circumstances = Circumstances.of(
+                setup, chance, prove ? topology.or(() -> Optional.of(Topology.THREE)) : topology, routes);
         try (var run = new Run(setup, circumstances, network, HOSTS, logs, verbose)) {
             run.start();
             if (prove) {

@@ -3,33 +3,37 @@ package io.regent.it.torture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Where the cluster is recorded. Either way each host has a voter of the store. */
 enum TortureStore {
     RAFT("2222") {
         @Override
-        String section(List<Host> hosts) {
-            return "raft:\n  password: torture\n  partner_addrs: [%s]\n".formatted(addresses(hosts, 2222));
+        String section(Host client, List<Host> hosts, Optional<Certificates> tls) {
+            return "raft:\n  partner_addrs: [%s]\n".formatted(addresses(hosts, 2222))
+                    + tls.map(files -> "  cacert: %s\n  cert: %s\n  key: %s\n"
+                                    .formatted(files.ca(), files.certificate(client), files.key(client)))
+                            .orElse("  password: torture\n");
         }
 
         @Override
-        String section(Host host, List<Host> hosts, Circumstances circumstances) {
+        String section(Host host, List<Host> hosts, Circumstances circumstances, Optional<Certificates> tls) {
             var disk = circumstances.raftOnDataDisk() ? host.dataDisk() : host.storeDisk();
             var others = hosts.stream().filter(other -> other != host).toList();
-            return section(others)
+            return section(host, others, tls)
                     + "  self_addr: '%s:2222'\n  data_dir: %s\n".formatted(host.address(), disk.path("raft"));
         }
     },
     ETCD3("2379, 2380") {
         @Override
-        String section(List<Host> hosts) {
+        String section(Host client, List<Host> hosts, Optional<Certificates> tls) {
             return "etcd3:\n  hosts: [%s]\n".formatted(addresses(hosts, 2379));
         }
 
         @Override
-        String section(Host host, List<Host> hosts, Circumstances circumstances) {
-            return section(hosts);
+        String section(Host host, List<Host> hosts, Circumstances circumstances, Optional<Certificates> tls) {
+            return section(host, hosts, tls);
         }
     };
 
@@ -44,11 +48,11 @@ enum TortureStore {
         return ports;
     }
 
-    /** What an operator's configuration says of it. */
-    abstract String section(List<Host> hosts);
+    /** What the configuration of an operator on the given host says of it. */
+    abstract String section(Host client, List<Host> hosts, Optional<Certificates> tls);
 
     /** What a member's configuration says of it. */
-    abstract String section(Host host, List<Host> hosts, Circumstances circumstances);
+    abstract String section(Host host, List<Host> hosts, Circumstances circumstances, Optional<Certificates> tls);
 
     /** The command of the etcd on a host. */
     static List<String> etcd(Host host, List<Host> hosts, int ttl) {

@@ -83,7 +83,12 @@ class AvailabilityTest {
         var topology = setUp.contains("witness") ? Topology.WITNESS : Topology.THREE;
         return new Availability(
                 new Setup(
-                        Product.REGENT, setUp.contains("etcd") ? TortureStore.ETCD3 : TortureStore.RAFT, mode, 1, ttl),
+                        Product.REGENT,
+                        Profile.DRAWN,
+                        setUp.contains("etcd") ? TortureStore.ETCD3 : TortureStore.RAFT,
+                        mode,
+                        1,
+                        ttl),
                 new Circumstances(
                         setUp.contains("failsafe"),
                         15,

@@ -2,6 +2,7 @@ package io.regent.it.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.it.harness.Product;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -53,15 +54,15 @@ class LedgerTest {
     void where_commits_wait_for_a_standby_nothing_may_be_lost() {
         var gone = List.of(tell(FIRST, 50, 1_000_100));
 
-        assertThat(new Loss(Mode.SYNC, Setup.ORDINARY_TTL).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
+        assertThat(loss(Mode.SYNC).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
                 .isFalse();
-        assertThat(new Loss(Mode.ASYNC, Setup.ORDINARY_TTL).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
+        assertThat(loss(Mode.ASYNC).isAllowed(FIRST, gone, gone, Map.of(1, 1_000_000L)))
                 .isTrue();
     }
 
     @Test
     void an_asynchronous_cluster_may_lose_what_came_after_the_position_that_the_store_knew_and_the_lag() {
-        var loss = new Loss(Mode.ASYNC, Setup.ORDINARY_TTL);
+        var loss = loss(Mode.ASYNC);
         var last = tell(FIRST, 50, 1_900_000);
         var ends = Map.of(1, 1_000_000L);
 
@@ -78,8 +79,12 @@ class LedgerTest {
                 .isFalse();
     }
 
+    private static Loss loss(Mode mode) {
+        return new Loss(new Setup(Product.REGENT, Profile.DRAWN, TortureStore.RAFT, mode, 1, Setup.ORDINARY_TTL));
+    }
+
     private Commit tell(Reign reign, double at, long position) {
-        var commit = new Commit(new Row(1, number++), reign, at, at, position);
+        var commit = new Commit(new Row(1, number++), reign, at, at, position, 0);
         ledger.add(commit);
         return commit;
     }

@@ -12,13 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The defaults of {@code regent init}. Hand-written configurations keep Patroni's. */
-final class InitialCluster {
+public final class InitialCluster {
 
     static final String REPLICATION_USER = "replicator";
 
     private static final int PASSWORD_BYTES = 24;
     private static final int SHORTEST_TTL = 3;
-    private static final int TTL = 5;
+
+    /** In seconds. */
+    public static final int TTL = 5;
 
     /** Consul grants no short session by default. */
     private static final int CONSUL_TTL = 30;
@@ -63,7 +65,7 @@ final class InitialCluster {
     }
 
     /** The first dynamic configuration. */
-    static Map<String, Object> dynamic(int ttl, List<String> hba) {
+    public static Map<String, Object> dynamic(int ttl, List<String> hba) {
         Map<String, Object> parameters = ordered(
                 "password_encryption",
                 "scram-sha-256",

@@ -1,0 +1,36 @@
+package io.regent.it.torture;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Where the settings of a cluster come from. */
+enum Profile {
+    /** What {@code regent init} writes. */
+    DEFAULT,
+    /** What a file of Patroni has that sets nothing but {@code use_pg_rewind}. */
+    PATRONI,
+    /** What the seed draws. */
+    DRAWN;
+
+    /** Each gets a cluster with each of the {@link #modes}, unless an option names others. */
+    List<TortureStore> stores() {
+        return switch (this) {
+            case DEFAULT -> List.of(TortureStore.RAFT);
+            case PATRONI -> List.of(TortureStore.ETCD3);
+            case DRAWN -> List.of(TortureStore.values());
+        };
+    }
+
+    List<Mode> modes() {
+        return switch (this) {
+            case DEFAULT -> List.of(Mode.QUORUM);
+            case PATRONI -> List.of(Mode.ASYNC);
+            case DRAWN -> List.of(Mode.values());
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,94 @@
+package io.regent.it.torture;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Judges one round: no commit is acknowledged with fewer copies than configured while enough standbys are healthy and reachable.
+ *
+ * @param configured for how many standbys a commit has to wait
+ * @param steady the members whose PostgreSQL ran through the round without a restart
+ */
+record Redundancy(int configured, Topology topology, List<Hit> hits, Set<String> steady) {
+
+    private static final Pattern COUNT = Pattern.compile("(?i)\\s*(?:ANY|FIRST)?\\s*(\\d+)\\s*\\(.*");
+
+    /** For how many standbys a commit has to wait in a healthy cluster. */
+    static int configured(Setup setup, Circumstances circumstances) {
+        return setup.mode() == Mode.ASYNC
+                ? 0
+                : Math.min(
+                        circumstances.synchronousNodes(),
+                        circumstances.topology().members() - 1);
+    }
+
+    /** For how many standbys PostgreSQL waits with this {@code synchronous_standby_names}. */
+    static int awaited(String standbyNames) {
+        var count = COUNT.matcher(standbyNames);
+        if (count.matches()) {
+            return Integer.parseInt(count.group(1));
+        }
+        return standbyNames.isBlank() ? 0 : 1;
+    }
+
+    /** One sentence for each server and timeline with such commits. */
+    List<String> violations(Collection<Commit> commits) {
+        var unprotected = commits.stream()
+                .filter(commit -> commit.standbys() < configured)
+                .toList();
+        return unprotected.stream()
+                .map(Commit::reign)
+                .distinct()
+                .sorted()
+                .filter(reign -> healthyStandbys(primaryOf(reign)).size() >= configured)
+                .map(reign -> describe(
+                        reign,
+                        unprotected.stream()
+                                .filter(commit -> commit.reign().equals(reign))
+                                .sorted(Comparator.comparingDouble(Commit::told))
+                                .toList()))
+                .toList();
+    }
+
+    private String describe(Reign reign, List<Commit> commits) {
+        String primary = primaryOf(reign);
+        return "too few copies: from %.1f s to %.1f s, %s acknowledged %d commits with fewer than %d synchronous standbys, although %s were healthy"
+                .formatted(
+                        commits.getFirst().told(),
+                        commits.getLast().told(),
+                        primary,
+                        commits.size(),
+                        configured,
+                        healthyStandbys(primary));
+    }
+
+    private static String primaryOf(Reign reign) {
+        return Network.host(reign.server());
+    }
+
+    /** With {@code survive: site} a standby in the primary's site is no copy that counts. */
+    private List<String> healthyStandbys(String primary) {
+        return steady.stream()
+                .filter(member -> !member.equals(primary))
+                .filter(member ->
+                        topology != Topology.SITES || !Network.site(member).equals(Network.site(primary)))
+                .filter(member -> hits.stream().noneMatch(hit -> impairs(hit, member) || isolates(hit, primary)))
+                .sorted()
+                .toList();
+    }
+
+    /** A round does not record which voters a lost majority has cut off. */
+    private static boolean impairs(Hit hit, String standby) {
+        return hit.fault() == TortureFault.LOSE_MAJORITY || (hit.disrupts() && hit.reaches(standby));
+    }
+
+    private static boolean isolates(Hit hit, String primary) {
+        return switch (hit.fault()) {
+            case CUT_BOTH, CUT_IN, CUT_OUT, CUT_OTHERS, CUT_SERVERS, CUT_SITE -> hit.reaches(primary);
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,57 @@
+package io.regent.it.torture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.regent.agent.setup.InitialCluster;
+import io.regent.it.harness.Product;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A cluster runs with the settings that its profile names, and is judged by the same ones. */
+class DynamicConfigurationTest {
+
+    @Test
+    void the_default_cluster_has_what_init_writes_and_nothing_else() {
+        var setup = setup(Profile.DEFAULT);
+        var ofInit = InitialCluster.dynamic(InitialCluster.TTL, List.of());
+
+        var document = document(setup);
+
+        assertThat(document.fieldNames()).toIterable().hasSameElementsAs(ofInit.keySet());
+        assertThat(document.path("ttl").asInt()).isEqualTo(ofInit.get("ttl"));
+        assertThat(document.path("synchronous_mode").asText()).isEqualTo(ofInit.get("synchronous_mode"));
+        assertThat(circumstances(setup).failsafeMode()).isEqualTo(ofInit.get("failsafe_mode"));
+    }
+
+    @Test
+    void the_profile_of_patroni_leaves_its_defaults_alone() {
+        var setup = setup(Profile.PATRONI);
+
+        var document = document(setup);
+
+        assertThat(document.fieldNames()).toIterable().containsOnly("ttl", "synchronous_mode", "postgresql");
+        assertThat(document.path("ttl").asInt()).isEqualTo(30);
+        assertThat(document.path("synchronous_mode").toString()).isEqualTo("false");
+        assertThat(circumstances(setup).failsafeMode()).isFalse();
+    }
+
+    private static Setup setup(Profile profile) {
+        return Setup.of(
+                Product.REGENT,
+                profile,
+                profile.stores().getFirst(),
+                profile.modes().getFirst(),
+                1,
+                Optional.empty());
+    }
+
+    private static Circumstances circumstances(Setup setup) {
+        return Circumstances.of(setup, setup.chance(), Optional.empty(), List.of());
+    }
+
+    private static JsonNode document(Setup setup) {
+        return DynamicConfiguration.of(setup, circumstances(setup));
+    }
+}

@@ -15,7 +15,7 @@ Recommends: postgresql-server
 %global __provides_exclude_from ^/usr/lib/regent/.*$
 %global __requires_exclude ^lib[a-z_]+[.]so[(](SUNWprivate_[0-9.]+)?[)]
 %global _unitdir /usr/lib/systemd/system
-%global own_settings if getent group postgres >/dev/null && [ "$(stat -c %%U:%%G /etc/regent/regent.yml)" = root:root ]; then chgrp postgres /etc/regent/regent.yml; fi
+%global own_settings if getent group postgres >/dev/null && [ "$(stat -c %%U:%%G /etc/regent/regent.yml)" = root:root ]; then chgrp -h postgres /etc/regent/regent.yml; fi
 %global helper /usr/lib/systemd/systemd-update-helper
 
 %description

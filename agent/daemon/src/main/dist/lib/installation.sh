@@ -68,15 +68,20 @@ replace() {
 
 shown() { systemctl show --property="$1" --value "$service"; }
 
-# accepts_configuration PROCESS: asked as the user, and with the environment and the arguments, of the agent that runs
+# accepts_configuration PROCESS: asked with the environment and the arguments of the agent that runs. Its user controls both, and even the owner
+# of its entry in /proc, so the unit tells who that is. The check gets nothing of root's terminal.
 accepts_configuration() {
+    user=$(shown User)
     source=$(tr '\0' '\n' <"/proc/$1/cmdline" | sed '1,/^io\.regent\.agent\.Main$/d')
     # a witness has no configuration of PostgreSQL that could be looked at
     case $source in raft-witness*) return 0 ;; esac
     # shellcheck disable=SC2016
-    (cd "/proc/$1/cwd" && xargs -0 -a "/proc/$1/environ" sh -c '
+    said=$(cd "/proc/$1/cwd" && xargs -0 -a "/proc/$1/environ" sh -c '
         user=$1 source=$2
         shift 2
-        exec runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET "$0" --validate-config --ignore-listen-port ${source:+"$source"}' \
-        "$home/bin/regent" "$(stat -c %U "/proc/$1")" "$source")
+        exec setsid -w runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET "$0" --validate-config --ignore-listen-port ${source:+"$source"}' \
+        "$home/bin/regent" "${user:-root}" "$source" 2>&1 </dev/null)
+    accepted=$?
+    [ -z "$said" ] || printf '%s\n' "$said" >&2
+    return "$accepted"
 }

@@ -90,6 +90,8 @@ launch_tool() {
     flags="-Dregent.program=$1 -Xmx64m -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:-UsePerfData -XX:CompileThresholdScaling=10"
     # Java would wait 300 ms at exit for the threads that poll sockets, which never return from the kernel.
     flags="$flags -XX:UserThreadWaitAttemptsAtExit=0"
+    # Started by root, a tool works as the configuration's owner, who must not be able to attach to it. JNA needs no list of libraries.
+    flags="$flags -XX:+DisableAttachMechanism -Djna.platform.library.path="
     tool_jars=$2 tool=$3
     shift 3
     launch regentctl "$tool_jars" "$tool" "$flags" "$@"

@@ -16,6 +16,7 @@ import io.regent.ctl.usage.Misuse;
 import io.regent.dcs.DcsBackend;
 import io.regent.operation.model.OperationFailure;
 import io.regent.pki.PkiFailure;
+import io.regent.postgres.os.Privileges;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -58,6 +59,7 @@ public final class Main {
     public static void main(String[] arguments) {
         // Digits, too, have a locale, and scripts read them.
         Locale.setDefault(Locale.ROOT);
+        Privileges.ownProcess();
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("java.util.logging.config.class", LibraryLog.class.getName());
         var terminal = new Terminal(
@@ -90,8 +92,9 @@ public final class Main {
         } catch (Misuse e) {
             terminal.complain(String.valueOf(e.getMessage()));
             return MISUSED;
-        } catch (Refusal | OperationFailure | PkiFailure e) {
+        } catch (Refusal | OperationFailure | PkiFailure | Privileges.CannotSwitch e) {
             terminal.complain("Error: " + e.getMessage());
+            Privileges.adviceOn(String.valueOf(e.getMessage())).ifPresent(terminal::complain);
             return REFUSED;
         } catch (Aborted e) {
             terminal.complain(String.valueOf(e.getMessage()));
@@ -135,7 +138,7 @@ public final class Main {
         var stty = new ProcessBuilder("stty", "size")
                 .redirectInput(Redirect.INHERIT)
                 .redirectError(Redirect.DISCARD);
-        try (var said = stty.start().getInputStream()) {
+        try (var said = Privileges.asRoot(stty::start).getInputStream()) {
             Matcher size = ROWS_AND_COLUMNS.matcher(new String(said.readAllBytes(), StandardCharsets.US_ASCII));
             return size.matches() ? Integer.parseInt(size.group(1)) : USUAL_COLUMNS;
         } catch (IOException e) {

@@ -219,6 +219,7 @@ class ArchitectureTest {
                 library("java.sql..", "io.regent.postgres.."),
                 library(
                         "com.sun.jna..",
+                        "io.regent.postgres.os",
                         "io.regent.postgres.server..",
                         "io.regent.watchdog.linux..",
                         "io.regent.agent.."),
@@ -410,7 +411,9 @@ class ArchitectureTest {
         return Arguments.of(
                 module,
                 atLeast,
-                Stream.concat(Stream.of(module, "io.regent.postgres.error"), Stream.of(allowed))
+                Stream.concat(
+                                Stream.of(module, "io.regent.postgres.error", "io.regent.postgres.os"),
+                                Stream.of(allowed))
                         .toArray(String[]::new));
     }
 

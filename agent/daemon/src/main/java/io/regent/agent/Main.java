@@ -11,6 +11,7 @@ import io.regent.agent.startup.HostChecks;
 import io.regent.agent.validation.ValidateConfig;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.RegentVersion;
+import io.regent.postgres.os.Privileges;
 import io.regent.restapi.server.ListenFailed;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Checked;
@@ -91,6 +92,7 @@ public final class Main {
     public static void main(String[] arguments) {
         // Digits, too, have a locale, and programs read what the agent writes.
         Locale.setDefault(Locale.ROOT);
+        Privileges.ownProcess();
         int code = run(List.of(arguments), System.getenv(), System.out, System.err);
         System.exit(code);
     }
@@ -147,6 +149,11 @@ public final class Main {
                     },
                     err);
         }
+        Optional<String> refusal = agentArguments.file().filter(Files::exists).flatMap(Privileges::refusalOf);
+        if (refusal.isPresent()) {
+            err.println("regent: " + refusal.get());
+            return FAILED;
+        }
         if (agentArguments.recovery().isPresent()) {
             Logging.atStart();
             return guarded(() -> recover(agentArguments, environment, out), err);
@@ -176,7 +183,7 @@ public final class Main {
         Logging.atStart();
         try {
             return program.getAsInt();
-        } catch (CannotStart e) {
+        } catch (CannotStart | Privileges.CannotSwitch e) {
             err.println("regent: " + e.getMessage());
             return FAILED;
         } catch (RuntimeException e) {

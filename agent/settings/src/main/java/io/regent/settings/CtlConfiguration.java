@@ -2,6 +2,7 @@ package io.regent.settings;
 
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.values.ListenAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ public record CtlConfiguration(
     /**
      * Reads the file that is named, else the one of {@code PATRONICTL_CONFIG_FILE}, else {@code regent/regentctl.yaml}
      * or {@code patroni/patronictl.yaml} in the user's folder of configurations, else {@code ~/.patroni/patronictl.yaml}, when it
-     * exists; and the environment above it.
+     * exists; and the environment above it. From here on, root works as the user who can change that file.
      *
      * @param named the argument of {@code -c}
      * @param environment the variables of the process
@@ -51,6 +52,7 @@ public record CtlConfiguration(
         Optional<Path> file = named.or(
                         () -> variable(environment, FILE_VARIABLE).map(Path::of))
                 .or(() -> defaults(environment).filter(Files::exists).findFirst());
+        file.ifPresent(Privileges::actAsWriterOf);
         RawConfiguration rawConfiguration = file.isPresent()
                 ? RawConfiguration.load(file, Maps.withoutKey(environment, RawConfiguration.WHOLE))
                 : RawConfiguration.ofEnvironment(environment);

@@ -12,6 +12,7 @@ import io.regent.pki.Authority;
 import io.regent.pki.PkiKey;
 import io.regent.pki.PkiState;
 import io.regent.pki.Rotation;
+import io.regent.postgres.os.Privileges;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,10 +99,10 @@ final class CaCommand implements Command {
         } else {
             rotation.start(
                     arguments.has(CERTIFICATE)
-                            ? Authority.read(
+                            ? Privileges.asRoot(() -> Authority.read(
                                     Path.of(arguments.required(CERTIFICATE)),
                                     Path.of(arguments.required(KEY)),
-                                    Instant.now())
+                                    Instant.now()))
                             : Authority.generate(scope, Instant.now()));
             terminal.say("Distributing the new CA");
             terminal.say(CertificateSheets.nextStep(awaitHosts(key, timeout, terminal)));

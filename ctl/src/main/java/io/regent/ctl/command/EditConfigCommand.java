@@ -22,6 +22,7 @@ import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.ConfigText;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.catalogue.ParameterReview;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.ConfigReview;
 import io.regent.settings.HbaReview;
@@ -214,7 +215,8 @@ final class EditConfigCommand implements Command {
         try {
             return WrittenText.in(Path.of(file));
         } catch (IOException e) {
-            throw new Refusal(file + (Files.exists(Path.of(file)) ? " cannot be read" : " does not exist"));
+            throw new Refusal(file
+                    + (Privileges.asRoot(() -> Files.exists(Path.of(file))) ? " cannot be read" : " does not exist"));
         }
     }
 

@@ -9,6 +9,7 @@ import io.regent.ctl.session.WrittenText;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Misuse;
 import io.regent.ctl.usage.Syntax;
+import io.regent.postgres.os.Privileges;
 import io.regent.postgres.sql.OperatorSession;
 import io.regent.postgres.sql.OperatorSession.Expected;
 import io.regent.postgres.sql.OperatorSession.Result;
@@ -73,11 +74,13 @@ final class QueryCommand implements Command {
                 + "is available. " + reason(selection, member, target);
         Optional<Format> format = Format.of(arguments.text("--format").orElse("tsv"));
         String delimiter = arguments.text("--delimiter").orElse("\t");
+        // The login is the operator's own: the name, the password file, the service file and the certificates.
         Optional<OperatorSession> server =
-                target.map(known -> new OperatorSession(known, commandContext.environment()));
+                target.map(known -> Privileges.asRoot(() -> new OperatorSession(known, commandContext.environment())));
         try {
             WatchOption.repeat(arguments, terminal, () -> {
-                Result result = server.map(known -> known.run(statements)).orElseGet(Result.OtherRole::new);
+                Result result = server.map(known -> Privileges.asRoot(() -> known.run(statements)))
+                        .orElseGet(Result.OtherRole::new);
                 format.ifPresent(chosen -> terminal.print(
                         switch (result) {
                             case Result.Rows rows -> QueryText.of(rows, chosen, delimiter);
@@ -148,7 +151,8 @@ final class QueryCommand implements Command {
         try {
             return WrittenText.in(file);
         } catch (IOException e) {
-            String problem = Files.exists(file) ? "it cannot be read" : "No such file or directory";
+            String problem =
+                    Privileges.asRoot(() -> Files.exists(file)) ? "it cannot be read" : "No such file or directory";
             throw new Misuse(
                     Commands.syntax(this), "Invalid value for '--file' / '-f': '%s': %s".formatted(file, problem));
         }

@@ -13,6 +13,7 @@ import io.regent.dcs.raft.RaftAdmin;
 import io.regent.dcs.raft.RaftFailure;
 import io.regent.dcs.raft.RaftSettings;
 import io.regent.dcs.raft.RaftStatus;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.DcsSection;
 import io.regent.settings.values.ListenAddress;
 import java.nio.file.Files;
@@ -164,7 +165,7 @@ final class RaftCommand implements Command {
         }
 
         void restore(RaftAdmin store, Path file) throws RaftFailure {
-            if (!Files.isReadable(file)) {
+            if (!Privileges.asRoot(() -> Files.isReadable(file))) {
                 throw new Refusal("Cannot read the DCS backup %s. Check the path and its permissions".formatted(file));
             }
             confirm("Are you sure you want to replace the configuration of all clusters in this DCS with the backup %s?"

@@ -1,6 +1,7 @@
 package io.regent.ctl.session;
 
 import io.regent.postgres.error.ErrorText;
+import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The operator's own programs: an editor and a pager. */
+/** The operator's own programs: an editor and a pager. They run as the operator, whoever owns the configuration. */
 public final class EditorAndPager {
 
     private final CommandContext commandContext;
@@ -39,8 +40,8 @@ public final class EditorAndPager {
                         "EDITOR environment variable is not set. editor or vi are not available",
                         "Set EDITOR, or change settings with -s NAME=VALUE"));
         try {
-            Path file = Files.createTempFile(name.replace('/', '_') + "-config-", ".yaml");
-            Files.writeString(file, text);
+            Path file = Privileges.asRoot(() ->
+                    Files.writeString(Files.createTempFile(name.replace('/', '_') + "-config-", ".yaml"), text));
             boolean kept = false;
             try {
                 var command = new ArrayList<>(words(editor));
@@ -51,12 +52,12 @@ public final class EditorAndPager {
                 }
                 use.accept(WrittenText.in(file));
             } catch (Refusal e) {
-                kept = Files.exists(file)
-                        && !Arrays.equals(Files.readAllBytes(file), text.getBytes(StandardCharsets.UTF_8));
+                kept = Privileges.asRoot(() -> Files.exists(file)
+                        && !Arrays.equals(Files.readAllBytes(file), text.getBytes(StandardCharsets.UTF_8)));
                 throw kept ? new Refusal("%s. Your edits are saved in %s".formatted(e.getMessage(), file)) : e;
             } finally {
                 if (!kept) {
-                    Files.deleteIfExists(file);
+                    Privileges.asRoot(() -> Files.deleteIfExists(file));
                 }
             }
         } catch (IOException e) {
@@ -83,7 +84,7 @@ public final class EditorAndPager {
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         try {
-            Process pager = builder.start();
+            Process pager = Privileges.asRoot(builder::start);
             try (var writer = pager.outputWriter(StandardCharsets.UTF_8)) {
                 writer.write(text);
             } catch (IOException e) {
@@ -97,7 +98,7 @@ public final class EditorAndPager {
 
     private static int run(ProcessBuilder builder, String setting) {
         try {
-            return await(builder.start());
+            return await(Privileges.asRoot(builder::start));
         } catch (IOException e) {
             throw new Refusal("%s: %s cannot be started"
                     .formatted(setting, builder.command().getFirst()));
@@ -124,10 +125,10 @@ public final class EditorAndPager {
     private Optional<String> firstOf(String... names) {
         List<String> folders =
                 List.of(commandContext.variable("PATH").orElse("/usr/bin:/bin").split(":", -1));
-        return Stream.of(names)
+        return Privileges.asRoot(() -> Stream.of(names)
                 .filter(name -> name.contains("/")
                         ? Files.isExecutable(Path.of(name))
                         : folders.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, name))))
-                .findFirst();
+                .findFirst());
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.ctl.session;
 
+import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ public final class Operator {
     static String user() {
         return Optional.ofNullable(System.getenv("SUDO_USER"))
                 .filter(user -> !user.isBlank())
-                .orElseGet(() -> System.getProperty("user.name", "unknown"));
+                .orElseGet(Privileges::callerName);
     }
 
     /** The name that the system gives itself; no name server is asked. */

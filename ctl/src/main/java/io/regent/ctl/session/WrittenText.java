@@ -1,5 +1,6 @@
 package io.regent.ctl.session;
 
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.values.EncodedText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ public final class WrittenText {
      * @throws IOException when the file cannot be read
      */
     public static String in(Path file) throws IOException {
-        return of(Files.readAllBytes(file), file.toString());
+        return of(Privileges.asRoot(() -> Files.readAllBytes(file)), file.toString());
     }
 
     /**

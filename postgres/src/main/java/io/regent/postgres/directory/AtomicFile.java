@@ -9,6 +9,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
@@ -57,13 +59,15 @@ public final class AtomicFile {
         }
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(draft);
-        if (permissions.isPresent()) {
-            Files.createFile(draft, PosixFilePermissions.asFileAttribute(permissions.get()));
-            Files.setPosixFilePermissions(draft, permissions.get());
-        } else {
-            Files.createFile(draft);
-        }
-        try (var channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+        // The draft is opened once, and never through a link that has taken its name meanwhile.
+        var mode =
+                permissions.stream().map(PosixFilePermissions::asFileAttribute).toArray(FileAttribute<?>[]::new);
+        try (var channel =
+                FileChannel.open(draft, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode)) {
+            if (permissions.isPresent()) {
+                Files.getFileAttributeView(draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                        .setPermissions(permissions.get());
+            }
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);

@@ -8,6 +8,7 @@ import io.regent.postgres.sql.FirstRoles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,11 +153,18 @@ public final class Adoption {
     /** Before PostgreSQL 15, Debian has this directory in /run, and only {@code pg_ctlcluster} creates it after a boot. */
     private void keepStatisticsDirectory() throws IOException {
         String directory = server.value("stats_temp_directory").replaceFirst("^/var/run/", "/run/");
-        if (directory.matches("/run/[\\w./-]+") && !service.units().isEmpty()) {
+        if (directory.matches("/run/[\\w./-]+") && !service.units().isEmpty() && isServers(Path.of(directory))) {
             changes.install(
                     Path.of("/etc/tmpfiles.d/regent-statistics.conf"),
                     "d %s 0750 %s - -\n".formatted(directory, session.server().owner()));
         }
+    }
+
+    /** The server names the directory, and must not get one of the system's by that. */
+    private boolean isServers(Path directory) throws IOException {
+        return Files.isDirectory(directory)
+                && directory.toRealPath().equals(directory)
+                && Files.getOwner(directory).getName().equals(session.server().owner());
     }
 
     private Path inData(String name) {

@@ -2,15 +2,14 @@ package io.regent.agent.adoption;
 
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.error.ErrorText;
+import io.regent.postgres.os.FileAccess;
+import io.regent.postgres.os.Privileges;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,8 +38,8 @@ final class Changes {
             onUndo(() -> link(file, target));
         } else if (Files.exists(file)) {
             byte[] content = Files.readAllBytes(file);
-            PosixFileAttributes attributes = attributes(file);
-            onUndo(() -> put(file, content, attributes));
+            FileAccess access = FileAccess.of(file);
+            onUndo(() -> put(file, content, access));
         } else {
             onUndo(() -> Files.deleteIfExists(file));
         }
@@ -72,18 +71,34 @@ final class Changes {
     /** Writes a file with the owner and mode of a model. */
     void write(Path file, byte[] content, Path model) throws IOException {
         remember(file);
-        put(file, content, attributes(model));
+        put(file, content, FileAccess.of(model));
     }
 
-    /** Writes a file of the system, and its directory. */
+    /** Writes a file of the system, and its directory, as root. */
     void install(Path file, String text) throws IOException {
-        Path directory = file.resolveSibling("");
-        if (!Files.exists(directory)) {
-            Files.createDirectory(directory);
-            onUndo(() -> Files.delete(directory));
-        }
-        remember(file);
-        AtomicFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
+        var ofRoot = new Changes();
+        onUndo(() -> asRoot(ofRoot::undo));
+        asRoot(() -> {
+            Path directory = file.resolveSibling("");
+            if (!Files.exists(directory)) {
+                Files.createDirectory(directory);
+                ofRoot.onUndo(() -> Files.delete(directory));
+            }
+            if (Files.exists(file)) {
+                byte[] before = Files.readAllBytes(file);
+                ofRoot.onUndo(() -> AtomicFile.replace(file, before));
+            } else {
+                ofRoot.onUndo(() -> Files.deleteIfExists(file));
+            }
+            AtomicFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
+        });
+    }
+
+    private static void asRoot(Undo work) throws IOException {
+        Privileges.asRoot(() -> {
+            work.run();
+            return work;
+        });
     }
 
     /** Reverts all changes, the last one first. One failure does not prevent the rest. */
@@ -101,10 +116,6 @@ final class Changes {
         }
     }
 
-    private static PosixFileAttributes attributes(Path file) throws IOException {
-        return Files.readAttributes(file, PosixFileAttributes.class);
-    }
-
     private static void link(Path file, Path target) throws IOException {
         Path draft = Path.of(file + ".regent");
         Files.deleteIfExists(draft);
@@ -112,13 +123,10 @@ final class Changes {
     }
 
     /** The file has its owner before it has its name, so PostgreSQL can read it at every moment. */
-    private static void put(Path file, byte[] content, PosixFileAttributes attributes) throws IOException {
+    private static void put(Path file, byte[] content, FileAccess access) throws IOException {
         Path draft = Path.of(file + ".regent");
         AtomicFile.write(draft, content, false);
-        var view = Files.getFileAttributeView(draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        view.setPermissions(attributes.permissions());
-        view.setGroup(attributes.group());
-        view.setOwner(attributes.owner());
+        access.applyTo(draft);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

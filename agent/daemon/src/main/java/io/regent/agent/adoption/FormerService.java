@@ -1,5 +1,6 @@
 package io.regent.agent.adoption;
 
+import io.regent.postgres.os.Privileges;
 import io.regent.postgres.server.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,7 @@ record FormerService(List<String> units, Optional<Path> startConf) {
         List<String> command =
                 Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList();
         try {
-            Program.Result result = Program.of(command).run();
+            Program.Result result = Privileges.asRoot(Program.of(command)::run);
             if (!result.succeeded()) {
                 throw new IOException("%s failed with %s".formatted(String.join(" ", command), result.lastWords()));
             }

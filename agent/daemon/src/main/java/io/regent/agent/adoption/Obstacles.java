@@ -4,6 +4,7 @@ import io.regent.postgres.HostParameters;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -40,6 +41,13 @@ final class Obstacles {
                         || Files.exists(session.server().dataDir().resolve("patroni.dynamic.json")),
                 "Patroni or Regent manages it, or has left %s or patroni.dynamic.json behind. See migration.md and adoption.md in the manual"
                         .formatted(server.baseFile()));
+        for (String file : List.of("hba_file", "ident_file")) {
+            Path directory = server.file(file).resolveSibling("");
+            refuseIf(
+                    Files.exists(server.file(file)) && !Files.isWritable(directory),
+                    "the agent must write the configuration files in %1$s. Run: chown %2$s %1$s"
+                            .formatted(directory, session.server().owner()));
+        }
         checkLoaded(session, server);
         refuseIf(
                 !server.isOn("ssl") && server.hba().stream().anyMatch(line -> line.matches("host(no)?ssl .*")),

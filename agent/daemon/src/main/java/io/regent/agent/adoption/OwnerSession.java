@@ -1,10 +1,10 @@
 package io.regent.agent.adoption;
 
+import io.regent.postgres.os.ForeignProgram;
 import io.regent.postgres.sql.ServerDescription;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -28,7 +28,7 @@ record OwnerSession(FoundServer server) implements ServerDescription.Rows<IOExce
                 .removeIf(name -> name.startsWith("PG") && !name.matches("PG(USER|PASSWORD|PASSFILE)"));
         builder.environment()
                 .putAll(Map.of("PGOPTIONS", OPTIONS, "PGCLIENTENCODING", "UTF8", "PGCONNECT_TIMEOUT", "30"));
-        Process psql = builder.start();
+        Process psql = ForeignProgram.start(builder);
         try (var input = psql.outputWriter(StandardCharsets.UTF_8)) {
             input.write(statements);
         } catch (IOException _) {
@@ -60,11 +60,7 @@ record OwnerSession(FoundServer server) implements ServerDescription.Rows<IOExce
     }
 
     private List<String> command() {
-        var command = new ArrayList<String>();
-        if (!server.owner().equals(System.getProperty("user.name"))) {
-            command.addAll(List.of("/sbin/runuser", "-u", server.owner(), "--"));
-        }
-        command.addAll(List.of(
+        return List.of(
                 server.binDir().resolve("psql").toString(),
                 "-XAtqw",
                 "--single-transaction",
@@ -75,7 +71,6 @@ record OwnerSession(FoundServer server) implements ServerDescription.Rows<IOExce
                 "--field-separator=" + FIELD_SEPARATOR,
                 "--host=" + server.dataDir().resolve(server.postmaster().socketDirectory()),
                 "--port=" + server.port(),
-                "--dbname=postgres"));
-        return command;
+                "--dbname=postgres");
     }
 }

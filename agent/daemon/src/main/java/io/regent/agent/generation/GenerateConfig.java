@@ -3,16 +3,20 @@ package io.regent.agent.generation;
 import io.regent.agent.startup.CannotStart;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.files.Conninfo;
+import io.regent.postgres.os.OsUser;
+import io.regent.postgres.os.PrivateFile;
+import io.regent.postgres.os.Privileges;
+import io.regent.postgres.os.Writers;
 import io.regent.postgres.sql.ServerDescription;
 import io.regent.settings.validation.InstalledServer;
 import io.regent.settings.yaml.Yaml;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 
@@ -61,7 +65,12 @@ public final class GenerateConfig {
     private static Map<String, Object> ofServer(Conninfo connection, Map<String, String> environment, ThisHost host)
             throws IOException {
         try {
-            return RunningServer.draft(environment, host, connection, ServerDescription.of(connection));
+            ServerDescription server = ServerDescription.of(connection);
+            // The server names the files that are read next.
+            Privileges.actAs(server.dataDirectory()
+                    .flatMap(data -> Writers.of(data).user())
+                    .orElseGet(OsUser::nobody));
+            return RunningServer.draft(environment, host, connection, server);
         } catch (ServerDescription.Refused e) {
             Optional<Conninfo> complete = e.wantsPassword() ? withPassword(connection) : Optional.empty();
             if (complete.isEmpty()) {
@@ -82,12 +91,21 @@ public final class GenerateConfig {
 
     /** A file that holds something already is somebody's configuration. */
     private static void write(Path file, String yaml) throws IOException {
-        if (Files.exists(file) && Files.size(file) > 0) {
+        if (!Privileges.asRoot(() -> Files.exists(file))) {
+            PrivateFile.create(file, yaml);
+            return;
+        }
+        if (Privileges.asRoot(() -> Files.size(file)) > 0) {
             throw new CannotStart("%s already exists and is not empty. Specify a new file".formatted(file));
         }
-        if (!Files.exists(file)) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
-        Files.writeString(file, yaml, StandardCharsets.UTF_8, StandardOpenOption.WRITE);
+        // A link that another user can have made is not followed.
+        OpenOption[] options = Privileges.isCallerRoot()
+                        && Privileges.asRoot(
+                                        () -> Writers.of(file.toAbsolutePath().resolveSibling(""))
+                                                .user())
+                                .isPresent()
+                ? new OpenOption[] {StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS}
+                : new OpenOption[] {StandardOpenOption.WRITE};
+        Privileges.asRoot(() -> Files.writeString(file, yaml, options));
     }
 }

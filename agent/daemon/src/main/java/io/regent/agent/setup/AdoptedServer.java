@@ -6,6 +6,7 @@ import io.regent.dcs.DocumentPatch;
 import io.regent.postgres.Authentication;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
+import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adopt
         if (options.dataDir.isEmpty() && !host.layout().isSystemWide()) {
             return Optional.empty();
         }
-        List<FoundServer> servers = FoundServer.on(options.dataDir).stream()
+        List<FoundServer> servers = Privileges.asRoot(() -> FoundServer.on(options.dataDir)).stream()
                 .filter(server -> options.dataDir.isPresent()
                         || (hasWantedPort(server, options)
                                 && DebianCluster.idleOn(server.port(), host.layout()).stream()

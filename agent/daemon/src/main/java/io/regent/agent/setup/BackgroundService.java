@@ -1,5 +1,6 @@
 package io.regent.agent.setup;
 
+import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,12 +27,16 @@ record BackgroundService(HostLayout layout, AgentUser user) implements AgentServ
     public void start(Undo undo) throws IOException {
         var files = new OwnedFiles(user, undo);
         files.write(log(), "");
-        var builder = new ProcessBuilder(user.command(
-                        Stream.concat(Stream.of("setsid"), command().stream()).toArray(String[]::new)))
-                .directory(layout.state().toFile())
+        // The shell opens the log, so that the agent's user does it and not root.
+        String[] logged = Stream.concat(
+                        Stream.of("sh", "-c", "cd \"${0%/*}\" && exec \"$@\" >>\"$0\" 2>&1", log().toString()),
+                        command().stream())
+                .toArray(String[]::new);
+        var builder = new ProcessBuilder(Stream.concat(Stream.of("setsid"), Stream.of(user.command(logged)))
+                        .toList())
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.matches("PATRONI_.*|PG.*|NOTIFY_SOCKET"));
         builder.environment()
                 .putAll(Map.of(
@@ -39,7 +44,7 @@ record BackgroundService(HostLayout layout, AgentUser user) implements AgentServ
                         user.home().toString(),
                         "STATE_DIRECTORY",
                         layout.state().toString()));
-        Process process = builder.start();
+        Process process = Privileges.asRoot(builder::start);
         undo.add("kill " + process.pid(), () -> {
             process.destroy();
             if (process.onExit()

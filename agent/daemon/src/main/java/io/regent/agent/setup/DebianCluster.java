@@ -1,6 +1,11 @@
 package io.regent.agent.setup;
 
+import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.os.OsUser;
+import io.regent.postgres.os.Privileges;
+import io.regent.postgres.os.Writers;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,24 +73,32 @@ record DebianCluster(String version, String name, int port, boolean isRunning, S
 
     /** A systemd generator reads the file; the reload fails harmlessly without systemd. */
     private static void setStartMode(Path startConf, String text) throws IOException {
-        Files.writeString(startConf, text);
+        // Debian gives this directory to the cluster's owner. Where it is root's, no other user can have put a link
+        // there.
+        if (Privileges.asRoot(() -> Writers.of(startConf).user()).isEmpty()) {
+            Privileges.asRoot(() -> Files.writeString(startConf, text));
+        } else {
+            AtomicFile.replace(startConf, text.getBytes(StandardCharsets.UTF_8));
+        }
         var _ = HostCommand.ask("systemctl", "daemon-reload");
     }
 
     private boolean isUnused() {
-        return HostCommand.ask(
-                        "runuser",
-                        "-u",
-                        owner,
-                        "--",
-                        "psql",
-                        "--cluster",
-                        version + "/" + name,
-                        "-XAtw",
-                        "-d",
-                        "postgres",
-                        "-c",
-                        IS_UNUSED)
+        // The cluster's own configuration names the data directory, and with that its owner.
+        return OsUser.find(owner)
+                .filter(user -> user.uid() != 0)
+                .flatMap(user -> HostCommand.ask(new AgentUser(user)
+                        .command(
+                                "env",
+                                "HOME=" + user.home(),
+                                "psql",
+                                "--cluster",
+                                version + "/" + name,
+                                "-XAtw",
+                                "-d",
+                                "postgres",
+                                "-c",
+                                IS_UNUSED)))
                 .equals(Optional.of("t"));
     }
 }

@@ -1,11 +1,12 @@
 package io.regent.agent.setup;
 
+import io.regent.postgres.os.Privileges;
 import io.regent.postgres.server.Program;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Runs a program of the operating system. */
+/** Runs a program of the operating system as the caller. Any other program needs {@link AgentUser#command}. */
 final class HostCommand {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -29,10 +30,9 @@ final class HostCommand {
     /** In a session of its own, Ctrl-C does not reach the program. */
     private static Program.Result result(String... command) {
         try {
-            return Program.of(Stream.concat(Stream.of("setsid"), Stream.of(command))
+            return Privileges.asRoot(Program.of(Stream.concat(Stream.of("setsid"), Stream.of(command))
                             .toList())
-                    .within(LIMIT)
-                    .run();
+                    .within(LIMIT)::run);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SetupFailure("interrupted");

@@ -1,8 +1,8 @@
 package io.regent.agent.setup;
 
 import io.regent.pki.PkiDirectory;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.SystemConfiguration;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -14,12 +14,12 @@ import java.nio.file.Path;
  */
 record HostLayout(Path configuration, Path state, boolean isSystemWide, boolean isWitness, boolean usesSystemd) {
 
-    static HostLayout of(HostOptions options, boolean isWitness) throws IOException {
+    static HostLayout of(HostOptions options, boolean isWitness) {
         if (options.directory.isPresent()) {
             Path directory = options.directory.get().toAbsolutePath().normalize();
             return new HostLayout(directory, directory.resolve("state"), false, isWitness, false);
         }
-        if (!AgentUser.isCallerRoot()) {
+        if (!Privileges.isCallerRoot()) {
             throw new SetupFailure(
                     "run this command as root, or keep all files in a directory of yours with --directory DIR");
         }

@@ -1,6 +1,7 @@
 package io.regent.agent.setup;
 
 import io.regent.dcs.raft.RaftSettings;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.secret.StoredSecret;
 import io.regent.settings.secret.UnreadableSecret;
 import java.nio.file.Path;
@@ -110,7 +111,7 @@ abstract sealed class HostOptions permits InitOptions, JoinOptions {
 
     static String secretIn(String option, Path file) {
         try {
-            return new StoredSecret(file).read();
+            return Privileges.asRoot(new StoredSecret(file)::read);
         } catch (UnreadableSecret e) {
             throw new SetupFailure("%s: %s %s".formatted(option, file, e.getMessage()));
         }

@@ -8,6 +8,7 @@ import io.regent.pki.FirstHost;
 import io.regent.pki.PkiFailure;
 import io.regent.pki.PkiKey;
 import io.regent.pki.Tokens;
+import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -85,16 +86,13 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                 "Issue this host's certificate from %s, in %s"
                         .formatted(options.caCert.map(Path::toString).orElse("a new CA"), layout.tls()),
                 undo -> {
-                    OwnedFiles files = host.createDirectories(undo);
+                    host.createDirectories(undo);
                     FirstHost.enroll(layout.pki(), authority, applicant, Instant.now());
-                    files.ownTree(layout.tls());
                 });
         plan.add(host.filesDescription(), undo -> {
             if (cluster.isEmbedded()) {
-                var files = new OwnedFiles(host.user(), undo);
-                files.directory(layout.raft());
+                new OwnedFiles(host.user(), undo).directory(layout.raft());
                 RaftMember.permitBootstrap(layout.raft());
-                files.ownTree(layout.raft());
             } else {
                 ExternalScope.requireUnused(cluster);
                 undo.add(
@@ -110,7 +108,8 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
             throw new SetupFailure("your own CA needs both --ca-cert and --ca-key");
         }
         return options.caCert
-                .map(certificate -> Authority.read(certificate, options.caKey.orElseThrow(), Instant.now()))
+                .map(certificate -> Privileges.asRoot(
+                        () -> Authority.read(certificate, options.caKey.orElseThrow(), Instant.now())))
                 .orElseGet(() -> Authority.generate(scope, Instant.now()));
     }
 

@@ -99,11 +99,10 @@ final class Join {
     private void planEnrollment(NewHost host, Optional<LocalServer> server, EnrollmentClient client) {
         HostLayout layout = host.layout();
         plan.add("Use the token to get this host's certificate, in " + layout.tls(), undo -> {
-            OwnedFiles files = host.createDirectories(undo);
+            host.createDirectories(undo);
             Map<String, Object> document = client.enroll(layout.pki(), Map.of());
             undo.add("on a member: regentctl member remove " + host.name(), () -> withdraw(host, client));
             enrolled = Optional.of(JoinDocument.read(document).cluster().with(options.dcsCertificates));
-            files.ownTree(layout.tls());
         });
         plan.add(host.filesDescription(), undo -> {
             ClusterProfile cluster = enrolled.orElseThrow();

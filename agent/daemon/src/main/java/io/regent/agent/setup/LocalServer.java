@@ -14,6 +14,9 @@ record LocalServer(ServerBinaries binaries, Path dataDir, int port) {
         Path usual = host.layout().isSystemWide()
                 ? host.user().home().resolve("regent").resolve(scope)
                 : host.layout().state().resolve("data");
+        if (scope.startsWith("/") || List.of(scope.split("/", -1)).contains("..")) {
+            throw new SetupFailure("the cluster name %s is not allowed, because it is part of a path".formatted(scope));
+        }
         return new LocalServer(
                 binaries,
                 host.options().dataDir.orElse(usual).toAbsolutePath().normalize(),
@@ -36,6 +39,9 @@ record LocalServer(ServerBinaries binaries, Path dataDir, int port) {
                     "a directory that does not contain " + host.layout().state());
         }
         requireEmpty(tablespaces);
+        for (Path location : tablespaces) {
+            TablespaceLocation.requireSafe(location, host.user());
+        }
         List<DebianCluster> idle = DebianCluster.idleOn(port, host.layout());
         if (idle.stream().noneMatch(DebianCluster::isRunning)) {
             host.address().requireFree("--port", port);

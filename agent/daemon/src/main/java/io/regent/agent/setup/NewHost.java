@@ -25,7 +25,7 @@ record NewHost(
         return host;
     }
 
-    static AgentService service(HostOptions options, HostLayout layout) throws IOException {
+    static AgentService service(HostOptions options, HostLayout layout) {
         return layout.usesSystemd() ? SystemdService.of(layout) : new BackgroundService(layout, user(options, layout));
     }
 
@@ -69,14 +69,13 @@ record NewHost(
                         : cluster.dcs().name());
     }
 
-    OwnedFiles createDirectories(Undo undo) throws IOException {
+    void createDirectories(Undo undo) throws IOException {
         // Somebody else may have set up this host while the question was open.
         requireUnused();
         var files = new OwnedFiles(user, undo);
         files.parents(layout.configuration());
         files.directory(layout.state());
         files.directory(layout.tls());
-        return files;
     }
 
     String filesDescription() {
@@ -92,8 +91,7 @@ record NewHost(
             files.write(layout.secrets().resolve(secret.getKey()), secret.getValue() + "\n");
         }
         files.write(layout.file(), CommentedYaml.of(document));
-        if (HostCommand.ask(user.command("test", "-r", layout.file().toString()))
-                .isEmpty()) {
+        if (!Files.isReadable(layout.file())) {
             throw new SetupFailure("the user %s cannot read %s. Check the permissions of the directories above it"
                     .formatted(user.name(), layout.file()));
         }
@@ -123,7 +121,7 @@ record NewHost(
         }
     }
 
-    private static AgentUser user(HostOptions options, HostLayout layout) throws IOException {
+    static AgentUser user(HostOptions options, HostLayout layout) {
         if (layout.usesSystemd() && options.user.isPresent()) {
             throw new SetupFailure("--user needs --no-systemd, because the systemd unit names its own user");
         }

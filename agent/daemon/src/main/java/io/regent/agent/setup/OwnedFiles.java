@@ -2,32 +2,45 @@ package io.regent.agent.setup;
 
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.os.FileAccess;
+import io.regent.postgres.os.OsUser;
+import io.regent.postgres.os.PinnedPath;
+import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
-/** Creates private files and directories for the agent's user, and records how to remove them. */
+/**
+ * Creates private files and directories for the agent's user, and records how to remove them. The process works as that user. Root steps in only
+ * where the user lacks the right, and then follows no link of the user's.
+ */
 record OwnedFiles(AgentUser user, Undo undo) {
+
+    /** Work on a file, by the name under which it is safe to reach. */
+    private interface FileWork<T> {
+        T apply(Path file) throws IOException;
+    }
 
     /** A mount point with only {@code lost+found} counts as empty. */
     static boolean isEmpty(Path directory) throws IOException {
-        return !Files.exists(directory, LinkOption.NOFOLLOW_LINKS)
+        return Privileges.asRoot(() -> !Files.exists(directory, LinkOption.NOFOLLOW_LINKS)
                 || (Files.isDirectory(directory)
-                        && FileMoves.entries(directory).stream().allMatch(entry -> entry.endsWith("lost+found")));
+                        && FileMoves.entries(directory).stream().allMatch(entry -> entry.endsWith("lost+found"))));
     }
 
     /** Creates or takes over a directory. The undo deletes what has appeared in it since. */
     void directory(Path directory) throws IOException {
         parents(directory);
         Path real = directory.toRealPath();
+        FileAccess access = FileAccess.of(real);
+        own(directory);
+        undo.add("restore the owner and mode of " + directory, () -> access.applyTo(real));
+        Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rwx------"));
         List<Path> before = FileMoves.entries(real);
-        Map<String, Object> access = access(real);
         undo.add("delete the new files in " + directory, () -> {
             // The agent renames the data directory after a failed bootstrap.
             Files.createDirectories(real);
@@ -36,55 +49,79 @@ record OwnedFiles(AgentUser user, Undo undo) {
                     FileMoves.discard(entry);
                 }
             }
-            restore(real, access);
         });
-        Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rwx------"));
-        user.own(real);
     }
 
     /** Writes a file of mode 600. */
     void write(Path file, String text) throws IOException {
         if (Files.exists(file)) {
-            byte[] before = Files.readAllBytes(file);
-            Map<String, Object> access = access(file);
-            undo.add("delete " + file, () -> restore(Files.write(file, before), access));
+            byte[] before = reach(file, Files::readAllBytes);
+            FileAccess access = FileAccess.of(file);
+            undo.add("delete " + file, () -> {
+                reach(file, safe -> Files.write(safe, before));
+                access.applyTo(file);
+            });
         } else {
-            undo.add("delete " + file, () -> Files.deleteIfExists(file));
+            undo.add("delete " + file, () -> reach(file, Files::deleteIfExists));
         }
-        AtomicFile.write(file, text, false);
-        user.own(file);
-    }
-
-    void ownTree(Path directory) throws IOException {
-        try (Stream<Path> tree = Files.walk(directory)) {
-            for (Path path : tree.toList()) {
-                user.own(path);
-            }
-        }
+        reach(file, safe -> {
+            AtomicFile.write(safe, text, false);
+            return Files.setAttribute(
+                    Files.setAttribute(safe, "unix:gid", user.account().gid(), LinkOption.NOFOLLOW_LINKS),
+                    "unix:uid",
+                    user.account().uid(),
+                    LinkOption.NOFOLLOW_LINKS);
+        });
     }
 
     /** Creates what is missing of a path, and leaves existing directories as they are. */
     void parents(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
+        if (!Privileges.asRoot(() -> Files.exists(directory))) {
             parents(Objects.requireNonNull(directory.getParent()));
-            Files.createDirectory(directory);
-            undo.add("remove the directory " + directory, () -> {
-                // Another member on this host may use it by now.
-                if (FileMoves.entries(directory).isEmpty()) {
-                    Files.deleteIfExists(directory);
+            reach(directory, Files::createDirectory);
+            undo.add(
+                    "remove the directory " + directory,
+                    // Another member on this host may use it by now.
+                    () -> reach(directory, safe -> FileMoves.entries(safe).isEmpty() && Files.deleteIfExists(safe)));
+            requireReachable(directory);
+            own(directory);
+        }
+        requireReachable(directory);
+    }
+
+    private void requireReachable(Path directory) {
+        if (!Files.exists(directory)) {
+            throw new SetupFailure("the user %s cannot read %s. Check the permissions of the directories above it"
+                    .formatted(user.name(), directory));
+        }
+    }
+
+    private void own(Path directory) throws IOException {
+        OsUser account = user.account();
+        if (Privileges.isCallerRoot() && FileAccess.of(directory).uid() != account.uid()) {
+            Privileges.asRoot(() -> {
+                try (var pinned = PinnedPath.directory(directory)) {
+                    return pinned.chown(account.uid(), account.gid());
                 }
             });
-            user.own(directory);
         }
     }
 
-    private static Map<String, Object> access(Path path) throws IOException {
-        return Files.readAttributes(path, "unix:uid,gid,mode");
-    }
-
-    private static void restore(Path path, Map<String, Object> access) throws IOException {
-        for (var attribute : access.entrySet()) {
-            Files.setAttribute(path, "unix:" + attribute.getKey(), attribute.getValue());
+    /** Works on an entry of a directory: as the user if that user can write there, else as root, if only root can. */
+    private <T> T reach(Path file, FileWork<T> work) throws IOException {
+        Path directory = Objects.requireNonNull(file.getParent());
+        if (Files.isWritable(directory) || !Privileges.isCallerRoot()) {
+            return work.apply(file);
         }
+        return Privileges.asRoot(() -> {
+            try (var pinned = PinnedPath.directory(directory)) {
+                if (!pinned.isOnlyRoots()) {
+                    throw new SetupFailure(
+                            "the user %s cannot write to %s, and root does not write where other users can. Choose another place, or run: chown %1$s %2$s"
+                                    .formatted(user.name(), directory));
+                }
+                return work.apply(pinned.path().resolve(file.getFileName()));
+            }
+        });
     }
 }

@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.RawConfiguration;
 import io.regent.settings.SystemConfiguration;
 import java.io.IOException;
@@ -22,16 +23,16 @@ record SecondRun(HostOptions options, HostLayout layout, PrintStream out) {
      * @throws SetupFailure if it is set up differently, or its agent is not in the cluster
      */
     boolean isDone() throws IOException {
-        Optional<Path> file = SystemConfiguration.in(layout.configuration());
+        Optional<Path> file = Privileges.asRoot(() -> SystemConfiguration.in(layout.configuration()));
         if (file.isEmpty()) {
             return false;
         }
-        Map<String, Object> document = RawConfiguration.load(file, Map.of()).document();
         if (!file.get().equals(layout.file()) || !layout.pki().isEnrolled()) {
             throw new SetupFailure(
                     "%s configures this host differently, and is never overwritten. If it is not in use, move it away"
                             .formatted(file.get()));
         }
+        Map<String, Object> document = RawConfiguration.load(file, Map.of()).document();
         String name = String.valueOf(document.get("name"));
         String scope = String.valueOf(document.get("scope"));
         requireSame("--name", options.name, name);

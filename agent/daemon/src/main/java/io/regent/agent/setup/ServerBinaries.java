@@ -1,6 +1,7 @@
 package io.regent.agent.setup;
 
 import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.os.Privileges;
 import io.regent.postgres.server.ServerVersion;
 import io.regent.postgres.version.MajorVersion;
 import java.io.IOException;
@@ -75,11 +76,18 @@ record ServerBinaries(Path directory, int major) {
                 .toList();
     }
 
+    /** The agent's user may own the binaries. */
+    private static String[] asUser(String... command) {
+        return Privileges.actingAs()
+                .map(user -> new AgentUser(user).command(command))
+                .orElse(command);
+    }
+
     private static Optional<ServerBinaries> in(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
         return Optional.of(absolute.resolve("postgres"))
                 .filter(Files::isExecutable)
-                .flatMap(program -> HostCommand.ask(program.toString(), "--version"))
+                .flatMap(program -> HostCommand.ask(asUser(program.toString(), "--version")))
                 .flatMap(ServerVersion::parse)
                 .map(MajorVersion::supported)
                 .filter(OptionalInt::isPresent)

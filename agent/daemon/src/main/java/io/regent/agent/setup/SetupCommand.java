@@ -4,7 +4,9 @@ import io.regent.agent.service.Signals;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.pki.PkiFailure;
 import io.regent.postgres.error.ErrorText;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.InvalidSettings;
+import io.regent.settings.SystemConfiguration;
 import io.regent.transport.tls.InvalidTls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,6 +41,7 @@ public final class SetupCommand {
             }
             var plan = new Plan(
                     options, in, out, cancel -> List.of("INT", "TERM").forEach(signal -> Signals.on(signal, cancel)));
+            leaveRoot(options);
             switch (options) {
                 case InitOptions init -> new Init(init, environment, plan, out).run();
                 case JoinOptions join -> new Join(join, environment, plan, out).run();
@@ -50,6 +53,17 @@ public final class SetupCommand {
         } catch (SetupFailure | PkiFailure | InvalidSettings | InvalidDcsSettings | InvalidTls | IOException e) {
             err.println(parser.getCommandName() + ": " + ErrorText.of(e));
             return FAILED;
+        }
+    }
+
+    /** The files and the server of the agent's user decide much of what follows, so root works as that user. */
+    private static void leaveRoot(HostOptions options) {
+        if (Privileges.isCallerRoot()) {
+            HostLayout layout = HostLayout.of(options, options instanceof JoinOptions join && join.witness);
+            SystemConfiguration.in(layout.configuration())
+                    .ifPresentOrElse(
+                            Privileges::actAsWriterOf,
+                            () -> Privileges.actAs(NewHost.user(options, layout).account()));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.StoreDescription;
 import io.regent.dcs.StoreDescription.Contact;
 import io.regent.postgres.catalogue.ParameterReview;
+import io.regent.postgres.os.Privileges;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.ConfigReview;
 import io.regent.settings.ExaminedConfiguration;
@@ -46,6 +47,7 @@ public final class ValidateConfig {
             Map<String, String> environment,
             PrintStream out,
             PrintStream err) {
+        source.ifPresent(Privileges::actAsWriterOf);
         try {
             ExaminedConfiguration examinedConfiguration = examine(source, environment, ports);
             Problems problems = examinedConfiguration.problems();
@@ -70,6 +72,7 @@ public final class ValidateConfig {
             return valid;
         } catch (InvalidSettings e) {
             ValidationReport.lines(e.faults(), List.of()).forEach(err::println);
+            Privileges.adviceOn(String.valueOf(e.getMessage())).ifPresent(err::println);
             return false;
         }
     }

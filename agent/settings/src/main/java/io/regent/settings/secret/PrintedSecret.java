@@ -1,5 +1,6 @@
 package io.regent.settings.secret;
 
+import io.regent.postgres.os.ForeignProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,7 +84,7 @@ public record PrintedSecret(List<String> words) implements SecretSource {
         // the agent's own settings hold other secrets
         builder.environment().keySet().removeIf(name -> name.startsWith("PATRONI_"));
         try {
-            return builder.start();
+            return ForeignProgram.start(builder);
         } catch (IOException e) {
             throw new UnreadableSecret("cannot be started: " + e.getMessage());
         }

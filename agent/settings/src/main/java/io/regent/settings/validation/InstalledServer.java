@@ -1,5 +1,6 @@
 package io.regent.settings.validation;
 
+import io.regent.postgres.os.ForeignProgram;
 import io.regent.settings.PostgresqlSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -59,9 +60,8 @@ public final class InstalledServer {
     /** The major version as {@code PG_VERSION} has it; empty when the program does not tell. */
     static Optional<String> version(Path postgres) {
         try {
-            Process process = new ProcessBuilder(postgres.toString(), "--version")
-                    .redirectErrorStream(true)
-                    .start();
+            Process process = ForeignProgram.start(
+                    new ProcessBuilder(postgres.toString(), "--version").redirectErrorStream(true));
             process.getOutputStream().close();
             if (process.waitFor(PATIENCE)) {
                 return version(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));

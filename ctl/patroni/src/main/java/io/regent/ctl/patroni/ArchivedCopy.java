@@ -5,6 +5,7 @@ import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.HelpText;
 import io.regent.ctl.usage.Misuse;
 import io.regent.ctl.usage.Syntax;
+import io.regent.postgres.os.Privileges;
 import io.regent.postgres.wal.ByteCount;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -62,6 +64,11 @@ record ArchivedCopy(
         }
         given.required("--scope");
         Path folder = Path.of(given.required("--envdir"));
+        Optional<String> refusal = Privileges.refusalOf(folder);
+        if (refusal.isPresent()) {
+            surroundings.log().error("--envdir: " + refusal.get());
+            return IN_VAIN;
+        }
         BackupProgram backups;
         try {
             backups = BackupProgram.find(folder, isOn(given, "--use_iam"), surroundings.environment());

@@ -17,13 +17,14 @@ import io.regent.dcs.raft.member.PartnerViews;
 import io.regent.dcs.raft.voters.Participant;
 import io.regent.dcs.raft.voters.VoterPlan;
 import io.regent.postgres.error.ErrorText;
+import io.regent.postgres.os.PrivateFile;
+import io.regent.postgres.os.Privileges;
 import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -168,8 +169,7 @@ public final class RaftAdmin implements AutoCloseable {
         String backup = Backup.write(KeyListing.read(text(ask(RequestKind.READ, new byte[0]))));
         try {
             // settings may hold passwords
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(file, backup);
+            PrivateFile.create(file, backup);
         } catch (FileAlreadyExistsException e) {
             throw new RaftFailure(file + " already exists");
         } catch (IOException e) {
@@ -184,7 +184,7 @@ public final class RaftAdmin implements AutoCloseable {
      */
     public void restore(Path file) throws RaftFailure {
         try {
-            Map<String, String> keys = Backup.read(Files.readString(file))
+            Map<String, String> keys = Backup.read(Privileges.asRoot(() -> Files.readString(file)))
                     .orElseThrow(() -> new RaftFailure(file + " is not a file written by regentctl raft backup"));
             ask(
                     RequestKind.WRITE,

@@ -1,0 +1,47 @@
+package io.regent.agent.setup;
+
+import io.regent.postgres.os.FileAccess;
+import io.regent.postgres.os.Privileges;
+import io.regent.postgres.os.Writers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** The primary names the locations of its tablespaces, and must not get a directory from which root reads its settings or programs. */
+final class TablespaceLocation {
+
+    private static final Pattern OF_THE_SYSTEM = Pattern.compile(
+            "/(\\.[^/]*|bin|boot|dev|etc|home|lib(32|64|x32|exec)?|nix|opt|proc|root|run|sbin|snap|sys|usr|var)(/.*)?",
+            Pattern.DOTALL);
+
+    private static final int GROUP_WRITES = 0x10;
+    private static final int OTHERS_WRITE = 0x2;
+
+    private TablespaceLocation() {}
+
+    /** In the system's directories, the agent's user must be able to create the location without root. */
+    static void requireSafe(Path location, AgentUser user) {
+        Path target = Privileges.asRoot(() -> Writers.of(location).target());
+        if (!location.isAbsolute() || (OF_THE_SYSTEM.matcher(target.toString()).matches() && !isUsers(target, user))) {
+            throw new SetupFailure(
+                    "the cluster has a tablespace in %1$s, among the system's directories. If that is right, run: install -d -o %2$s -m 700 %1$s"
+                            .formatted(location, user.name()));
+        }
+    }
+
+    private static boolean isUsers(Path path, AgentUser user) {
+        Path existing = path;
+        while (!Privileges.asRoot(existing.toFile()::exists)) {
+            existing = existing.resolve("..").normalize();
+        }
+        try {
+            FileAccess access = FileAccess.of(existing);
+            boolean isOpen = (access.mode() & OTHERS_WRITE) != 0
+                    || ((access.mode() & GROUP_WRITES) != 0
+                            && access.gid() == user.account().gid());
+            return access.uid() == user.account().uid() || (isOpen && !existing.equals(path));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

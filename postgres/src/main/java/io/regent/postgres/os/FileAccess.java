@@ -1,0 +1,36 @@
+package io.regent.postgres.os;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The owner, group and mode of a file or directory. */
+public record FileAccess(int uid, int gid, int mode) {
+
+    public static FileAccess of(Path path) throws IOException {
+        return new FileAccess(
+                (Integer) Files.getAttribute(path, "unix:uid"),
+                (Integer) Files.getAttribute(path, "unix:gid"),
+                (Integer) Files.getAttribute(path, "unix:mode"));
+    }
+
+    /** Gives them to a file of the user as whom this process works. The mode comes first, because a new owner clears a set-user-ID bit. */
+    public void applyTo(Path path) throws IOException {
+        FileAccess now = of(path);
+        if (now.mode != mode) {
+            Files.setAttribute(path, "unix:mode", mode);
+        }
+        if (now.uid == uid && now.gid == gid) {
+            return;
+        }
+        int own = Privileges.actingAs().map(OsUser::uid).orElse(now.uid);
+        try (var pinned = new PinnedPath(path)) {
+            Privileges.asRoot(() -> {
+                if (of(pinned.path()).uid != own) {
+                    throw new IOException(path + " was replaced by a file of another user");
+                }
+                return pinned.chown(uid, gid);
+            });
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.regent.postgres.os;
+
+import com.sun.jna.LastErrorException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The user as whom this process works. When root has started it on files that another user can change, all its threads work as that user, so
+ * no setting and no link in those files reaches anything that the user could not reach alone.
+ *
+ * <p>Only the saved uid stays root's, for {@link #asRoot}. It keeps the user from tracing the process, and no child process inherits it. The
+ * launchers disable Java's attach mechanism, which would admit the user.
+ */
+public final class Privileges {
+
+    /** Work that needs root. */
+    public interface Work<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** The process cannot work as the user, and must not go on as root. */
+    public static final class CannotSwitch extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        private CannotSwitch(OsUser user, String cause) {
+            super("root cannot work as the user %s: %s".formatted(user.name(), cause));
+        }
+    }
+
+    private static final int UNCHANGED = -1;
+
+    private static final Pattern DENIED = Pattern.compile("Permission denied|cannot be read|[Cc]annot read");
+
+    /** The owner of /proc/self does not tell: it is root for a program with file capabilities, too. */
+    private static final int CALLER = effectiveUid();
+
+    private static final String CALLER_NAME = System.getProperty("user.name");
+    private static final String CALLER_HOME = System.getProperty("user.home");
+
+    private static boolean ownsProcess;
+    private static Optional<OsUser> user = Optional.empty();
+    private static boolean isRaised;
+
+    private Privileges() {}
+
+    /** Each {@code main} calls this first. Code that shares its process with others, as in a test, never changes the user. */
+    public static synchronized void ownProcess() {
+        ownsProcess = true;
+    }
+
+    /** The uid that has started this process. */
+    public static int callerUid() {
+        return CALLER;
+    }
+
+    /** The name of that user. */
+    public static String callerName() {
+        return CALLER_NAME;
+    }
+
+    public static boolean isCallerRoot() {
+        return CALLER == 0;
+    }
+
+    /** The user as whom a process of root works now. */
+    public static synchronized Optional<OsUser> actingAs() {
+        return user;
+    }
+
+    private static Optional<OsUser> otherWriterOf(Path configuration) {
+        return isCallerRoot() && actingAs().isEmpty()
+                ? Writers.ofContent(configuration).user()
+                : Optional.empty();
+    }
+
+    /** Why a program that cannot change its user must not go on with this configuration; empty when it may. */
+    public static Optional<String> refusalOf(Path configuration) {
+        return otherWriterOf(configuration)
+                .map(writer ->
+                        ("root does not run this command with %s, because another user can change it. Run the command as the"
+                                        + " agent's user: runuser -u %s -- COMMAND")
+                                .formatted(configuration, writer.uid() == OsUser.NOBODY ? "USER" : writer.name()));
+    }
+
+    /**
+     * Works as the user who can change a configuration, if there is one apart from root.
+     *
+     * @throws CannotSwitch as {@link #actAs}
+     */
+    public static void actAsWriterOf(Path configuration) {
+        otherWriterOf(configuration).ifPresent(Privileges::actAs);
+    }
+
+    /** What root needs to know about a failure that the user's lack of rights can have caused. */
+    public static Optional<String> adviceOn(String failure) {
+        return actingAs()
+                .filter(_ -> DENIED.matcher(failure).find())
+                .map(other ->
+                        "Note: root works as the user %s here, because the configuration, or a directory above it, is writable by %s"
+                                .formatted(other.name(), other.uid() == OsUser.NOBODY ? "several users" : "that user"));
+    }
+
+    /**
+     * Works as this user until the process ends. Has no effect unless the process still works as root.
+     *
+     * @throws CannotSwitch when the kernel refuses, or the user cannot read Regent's own files
+     */
+    public static synchronized void actAs(OsUser other) {
+        if (!ownsProcess || !isCallerRoot() || user.isPresent()) {
+            return;
+        }
+        try {
+            LibC.checked(LibC.initgroups(other.name(), other.gid()));
+            lower(other);
+        } catch (LastErrorException e) {
+            throw new CannotSwitch(
+                    other,
+                    "the kernel refuses with errno %d. Run this command as that user".formatted(e.getErrorCode()));
+        }
+        // Java opens its jars and libraries only when it needs them.
+        for (String own : List.of(
+                System.getProperty("java.home"),
+                System.getProperty("java.class.path").split(":", -1)[0])) {
+            if (!Files.isReadable(Path.of(own))) {
+                raise();
+                throw new CannotSwitch(
+                        other, "that user cannot read %s. Install Regent where all users can".formatted(own));
+            }
+        }
+        user = Optional.of(other);
+    }
+
+    /**
+     * Does something as the caller again. This is for what root itself has named, by an option or a variable, and for fixed programs and
+     * paths of the system. All threads are root meanwhile, so the work must not use the configuration.
+     */
+    public static <T, E extends Exception> T asRoot(Work<T, E> work) throws E {
+        return actingAs().isEmpty() ? work.run() : raised(work);
+    }
+
+    private static synchronized <T, E extends Exception> T raised(Work<T, E> work) throws E {
+        if (isRaised) {
+            return work.run();
+        }
+        isRaised = true;
+        try {
+            raise();
+            return work.run();
+        } finally {
+            lower(user.orElseThrow());
+            isRaised = false;
+        }
+    }
+
+    private static void raise() {
+        LibC.checked(LibC.setresuid(0, 0, UNCHANGED));
+        LibC.checked(LibC.setresgid(0, 0, 0));
+        System.setProperty("user.name", CALLER_NAME);
+        System.setProperty("user.home", CALLER_HOME);
+    }
+
+    private static void lower(OsUser other) {
+        LibC.checked(LibC.setresgid(other.gid(), other.gid(), other.gid()));
+        LibC.checked(LibC.setresuid(other.uid(), other.uid(), 0));
+        System.setProperty("user.name", other.name());
+        System.setProperty("user.home", other.home().toString());
+    }
+
+    private static int effectiveUid() {
+        try {
+            String status = Files.readString(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1);
+            return Integer.parseUnsignedInt(
+                    status.substring(status.indexOf("\nUid:")).split("\t", -1)[2]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

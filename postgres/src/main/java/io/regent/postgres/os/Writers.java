@@ -1,0 +1,153 @@
+package io.regent.postgres.os;
+
+import com.sun.jna.NativeLong;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Who, apart from root, decides what is found at a path: whoever can write to the file, or to a directory on the way to it. Symbolic links are
+ * followed, and the directories of both the link and its target count.
+ */
+public final class Writers {
+
+    private static final int GROUP_WRITES = 0x10;
+    private static final int OTHERS_WRITE = 0x2;
+    private static final int STICKY = 0x200;
+
+    /** The kernel's limit. */
+    private static final int MOST_LINKS = 40;
+
+    private final Set<Integer> owners = new HashSet<>();
+    private final Set<Integer> groups = new HashSet<>();
+    private boolean hasUnknownWriters;
+    private boolean hasForeignLink;
+    private int links;
+    private Path target = Path.of("/");
+
+    private Writers() {}
+
+    /** Those of a file, or of a directory without its entries. For a missing file, those of the directories that exist. */
+    public static Writers of(Path path) {
+        var writers = new Writers();
+        writers.add(path);
+        return writers;
+    }
+
+    /** Those of a file, or of a directory and the files in it. */
+    public static Writers ofContent(Path path) {
+        Writers writers = of(path);
+        if (Files.isDirectory(path)) {
+            try (Stream<Path> entries = Files.list(path)) {
+                // The sticky bit protects the files that exist, but anybody can add one.
+                writers.hasUnknownWriters |= ((Integer) Files.getAttribute(path, "unix:mode") & STICKY) != 0;
+                entries.filter(entry -> !Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+                        .forEach(writers::add);
+            } catch (IOException e) {
+                writers.hasUnknownWriters = true;
+            }
+        }
+        return writers;
+    }
+
+    /**
+     * The user whose rights are safe to use on the content: the only owner apart from root, else the user whose own group may write. It is
+     * nobody when several users can write, and empty when only root can.
+     */
+    public Optional<OsUser> user() {
+        if (owners.size() == 1) {
+            return Optional.of(OsUser.of(owners.iterator().next()));
+        }
+        if (isOnlyRoot()) {
+            return Optional.empty();
+        }
+        Optional<OsUser> ofGroup = owners.isEmpty() && groups.size() == 1 && !hasUnknownWriters
+                ? OsUser.ofGroup(groups.iterator().next()).filter(user -> user.uid() != 0)
+                : Optional.empty();
+        return ofGroup.or(() -> Optional.of(OsUser.nobody()));
+    }
+
+    /** The path without links, also if its end does not exist yet. */
+    public Path target() {
+        return target;
+    }
+
+    /** Whether a link was followed that somebody other than root can have made or changed. */
+    boolean hasForeignLink() {
+        return hasForeignLink;
+    }
+
+    private boolean isOnlyRoot() {
+        return owners.isEmpty() && groups.isEmpty() && !hasUnknownWriters;
+    }
+
+    private void add(Path path) {
+        links = 0;
+        target = Path.of("/");
+        follow(path.toAbsolutePath());
+    }
+
+    private void follow(Path path) {
+        if (path.isAbsolute()) {
+            target = Path.of("/");
+        }
+        for (Path name : path) {
+            Path directory = target;
+            target = directory.resolve(name).normalize();
+            try {
+                if (examine(target)) {
+                    hasForeignLink |= !isOnlyRoot();
+                    Path link = Files.readSymbolicLink(target);
+                    target = directory;
+                    follow(link);
+                }
+            } catch (NoSuchFileException | NotDirectoryException e) {
+                // Whoever can create the file is a writer of the directories before it.
+            } catch (IOException e) {
+                hasUnknownWriters = true;
+            }
+        }
+    }
+
+    /** Notes the writers of one name, and returns whether it is a link. */
+    private boolean examine(Path path) throws IOException {
+        Map<String, Object> found =
+                Files.readAttributes(path, "unix:uid,gid,mode,isSymbolicLink,isDirectory", LinkOption.NOFOLLOW_LINKS);
+        if (found.get("uid") instanceof Integer uid && uid != 0) {
+            owners.add(uid);
+        }
+        if (Boolean.TRUE.equals(found.get("isSymbolicLink"))) {
+            if (++links > MOST_LINKS) {
+                throw new IOException("too many levels of symbolic links");
+            }
+            return true;
+        }
+        if (found.get("mode") instanceof Integer mode && found.get("gid") instanceof Integer gid) {
+            boolean isSticky = Boolean.TRUE.equals(found.get("isDirectory")) && (mode & STICKY) != 0;
+            // Kubernetes mounts a ConfigMap with mode 777, but read-only.
+            if (!isSticky && (mode & (GROUP_WRITES | OTHERS_WRITE)) != 0 && Files.isWritable(path)) {
+                if ((mode & OTHERS_WRITE) != 0 || (gid == 0 && hasAcl(path))) {
+                    hasUnknownWriters = true;
+                } else if (gid != 0) {
+                    groups.add(gid);
+                }
+            }
+        }
+        return false;
+    }
+
+    /** With an ACL, the group's bits are the limit for the users and groups that it names. */
+    private static boolean hasAcl(Path path) {
+        return LibC.getxattr(path.toString(), "system.posix_acl_access", null, new NativeLong(0))
+                        .longValue()
+                > 0;
+    }
+}

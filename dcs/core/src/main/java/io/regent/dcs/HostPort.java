@@ -17,7 +17,7 @@ public record HostPort(String host, int port) {
 
     /** What a template has left open, as in {@code http://${STORE}}, is no host. */
     private static final Pattern URL =
-            Pattern.compile("[a-z]+://(?:[^@/]*@)?(\\[[^]]+]|[\\p{L}\\p{N}._%-]+)(?::([0-9]{1,5}))?(?:[/?].*)?");
+            Pattern.compile("[a-z]+://(?:[^@/]*@)?(\\[[\\w:.%-]+]|[\\p{L}\\p{N}._%-]+)(?::([0-9]{1,5}))?(?:[/?].*)?");
 
     private static final int POSTGRES = 5432;
     private static final int LAST_PORT = 65535;

@@ -25,6 +25,13 @@ class HostPortTest {
     }
 
     @Test
+    void brackets_cannot_carry_options_into_a_connection_string() {
+        assertThat(HostPort.ofUrl("postgres://[pg-1/db?sslkey=/key&a=]:5432/postgres"))
+                .isEmpty();
+        assertThat(HostPort.ofUrl("postgres://[fe80::1%eth0]/")).contains(new HostPort("fe80::1%eth0", 5432));
+    }
+
+    @Test
     void credentials_are_no_part_of_the_address() {
         assertThat(HostPort.ofUrl("postgres://user:secret@pg-1:5433/postgres?a=b"))
                 .contains(new HostPort("pg-1", 5433));

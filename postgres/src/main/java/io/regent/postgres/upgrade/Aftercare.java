@@ -3,6 +3,7 @@ package io.regent.postgres.upgrade;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;
+import io.regent.postgres.sql.OwnDefaults;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,18 +38,19 @@ record Aftercare(Databases live) {
     /** Where {@code pg_upgrade} has kept statistics, the coarse first stages must not replace them. */
     void analyze(int version, Consumer<String> progress) throws InterruptedException, UpgradeFailure {
         if (version >= KEEPS_STATISTICS) {
-            vacuumdb(progress, "--analyze-in-stages", "--missing-stats-only");
-            vacuumdb(progress, "--analyze-only");
+            vacuumdb(version, progress, "--analyze-in-stages", "--missing-stats-only");
+            vacuumdb(version, progress, "--analyze-only");
         } else {
-            vacuumdb(progress, "--analyze-in-stages");
+            vacuumdb(version, progress, "--analyze-in-stages");
         }
     }
 
-    private void vacuumdb(Consumer<String> progress, String... options) throws InterruptedException, UpgradeFailure {
+    private void vacuumdb(int version, Consumer<String> progress, String... options)
+            throws InterruptedException, UpgradeFailure {
         var arguments = new ArrayList<>(List.of("--all", "--no-password", "--jobs=2"));
         arguments.addAll(List.of(options));
         var login = new HashMap<>(live.login());
-        login.put("PGOPTIONS", Databases.MAINTENANCE);
+        login.put("PGOPTIONS", OwnDefaults.forPrograms(version));
         Program.Result result = new Tools(live.settings())
                 .program("vacuumdb", arguments)
                 .with(login)

@@ -1,6 +1,7 @@
 package io.regent.postgres.upgrade;
 
 import io.regent.postgres.server.ConditionWait;
+import io.regent.postgres.sql.Queries;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +62,7 @@ record Archiver(Databases live) {
     private boolean catchesUp(Duration limit, Consumer<String> progress)
             throws SQLException, InterruptedException, UpgradeFailure {
         long failedBefore = failures();
-        live.writeWal();
+        Queries.writeSomething(live.settings());
         String segment = live.column("SELECT pg_walfile_name(pg_switch_wal())").getFirst();
         var wait = ConditionWait.of(limit);
         for (List<String> backlog = backlog();

@@ -17,9 +17,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * Builds a standby's new data directory from the primary's bundle and hard links to its own relation files. The proof that these equal the primary's is
- * the shutdown checkpoint; their lengths are compared in addition. A relation keeps the standby's own visibility map and free space map, because
- * those describe the standby's pages.
+ * Builds a standby's new data directory from the primary's bundle and hard links to its own relation files. These equal the primary's if both
+ * members have the same {@link StoppedData}, and no relation has {@link LateWrites}; their lengths are compared in addition. A relation keeps the
+ * standby's own visibility map and free space map, because those describe the standby's pages.
  */
 final class BundleReader {
 
@@ -38,16 +38,15 @@ final class BundleReader {
     }
 
     /** Returns why the standby is not provably equal to the primary; empty when the directory is complete. */
-    Optional<String> read(InputStream bundle, String checkpoint) throws IOException {
+    Optional<String> read(InputStream bundle, StoppedData standby) throws IOException {
         var checksum = new CRC32C();
         var in = new DataInputStream(new CheckedInputStream(bundle, checksum));
         if (!in.readUTF().equals(BundleWriter.FORMAT)) {
-            return Optional.of("the primary's catalogs are in an unknown format");
+            return Optional.of("the primary's catalogs were saved by another release of Regent");
         }
-        String primarys = in.readUTF();
-        if (!primarys.equals(checkpoint)) {
-            return Optional.of("its latest checkpoint is %s, but the primary's shutdown checkpoint is %s"
-                    .formatted(checkpoint, primarys));
+        Optional<String> unequal = standby.differenceFrom(StoppedData.readFrom(in));
+        if (unequal.isPresent()) {
+            return unequal;
         }
         directory(newData);
         directory(newData.resolve("pg_tblspc"));
@@ -68,6 +67,9 @@ final class BundleReader {
                     if (difference.isPresent()) {
                         return difference;
                     }
+                }
+                case CHANGED -> {
+                    return Optional.of(in.readUTF());
                 }
                 case END -> {
                     if (checksum.getValue() != in.readLong()) {

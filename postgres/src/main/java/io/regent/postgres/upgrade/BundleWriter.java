@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -26,10 +27,12 @@ final class BundleWriter {
         DIRECTORY,
         FILE,
         RELATION,
+        /** In the place of a relation that may differ from the standbys' files. The cause follows. */
+        CHANGED,
         END
     }
 
-    static final String FORMAT = "regent upgrade bundle 1";
+    static final String FORMAT = "regent upgrade bundle 2";
     static final int BLOCK = 1 << 16;
 
     private static final byte[] ZEROS = new byte[BLOCK];
@@ -42,22 +45,25 @@ final class BundleWriter {
             Set.of("pg_replslot", "pg_stat", "pg_stat_tmp", "archive_status", "pg_tblspc", "base");
 
     private final Path data;
+    private final LateWrites lateWrites;
     private final DataOutputStream out;
     private final byte[] buffer = new byte[BLOCK];
 
-    private BundleWriter(Path data, DataOutputStream out) {
+    private BundleWriter(Path data, LateWrites lateWrites, DataOutputStream out) {
         this.data = data;
+        this.lateWrites = lateWrites;
         this.out = out;
     }
 
     /** The file is not synced: a standby that finds it damaged is cloned. */
-    static void write(VersionExchange exchange, UpgradeOrder order, String checkpoint) throws IOException {
+    static void write(VersionExchange exchange, UpgradeOrder order, StoppedData primary, LateWrites lateWrites)
+            throws IOException {
         var checksum = new CRC32C();
         try (var out = new DataOutputStream(new CheckedOutputStream(
                 new BufferedOutputStream(Files.newOutputStream(exchange.bundle()), 1 << 18), checksum))) {
             out.writeUTF(FORMAT);
-            out.writeUTF(checkpoint);
-            var writer = new BundleWriter(exchange.newData(), out);
+            primary.writeTo(out);
+            var writer = new BundleWriter(exchange.newData(), lateWrites, out);
             for (Path entry : FileMoves.entries(exchange.newData())) {
                 if (Files.isDirectory(entry) || entry.endsWith("PG_VERSION")) {
                     writer.include(entry);
@@ -88,14 +94,24 @@ final class BundleWriter {
             if (relation.getValue().contains(init)) {
                 include(init);
             } else if (isCarriedOver(main, old)) {
-                entry(Kind.RELATION, main);
-                out.writeLong(new RelationFiles(main).loggedLength());
-                out.writeLong(new RelationFiles(main).length());
+                carriedOver(main);
             } else {
                 for (Path file : relation.getValue()) {
                     include(file);
                 }
             }
+        }
+    }
+
+    private void carriedOver(Path main) throws IOException {
+        Optional<String> objection = lateWrites.objectionTo(main);
+        if (objection.isPresent()) {
+            entry(Kind.CHANGED, main);
+            out.writeUTF(objection.get());
+        } else {
+            entry(Kind.RELATION, main);
+            out.writeLong(new RelationFiles(main).loggedLength());
+            out.writeLong(new RelationFiles(main).length());
         }
     }
 

@@ -16,8 +16,10 @@ record ClusterProfile(Map<String, String> values) {
     private static final int CHECKSUMS_BY_DEFAULT = 18;
     private static final String INITDB = "initdb.";
 
+    private static final String SECURITY_LABELS = "security_labels";
+
     static ClusterProfile of(Databases server) throws SQLException {
-        return new ClusterProfile(server.pairs("""
+        var values = new TreeMap<>(server.pairs("""
                 SELECT name, setting FROM pg_settings WHERE name IN ('wal_level', 'wal_log_hints', 'track_commit_timestamp', 'max_connections',
                     'max_prepared_transactions', 'max_locks_per_transaction', 'max_wal_senders', 'max_replication_slots', 'wal_keep_size',
                     'wal_keep_segments', 'max_active_replication_origins', 'shared_preload_libraries', 'dynamic_library_path',
@@ -26,6 +28,14 @@ record ClusterProfile(Map<String, String> values) {
                 UNION ALL SELECT 'initdb.user', rolname FROM pg_roles WHERE oid = 10
                 UNION ALL SELECT 'initdb.' || key, CASE key WHEN 'encoding' THEN pg_encoding_to_char(encoding)::text ELSE value END
                     FROM pg_database d, jsonb_each_text(to_jsonb(d)) WHERE datname = 'template0' AND value IS NOT NULL"""));
+        if (!server.inEach("SELECT provider FROM pg_seclabels LIMIT 1").isEmpty()) {
+            values.put(INITDB + SECURITY_LABELS, "on");
+        }
+        return new ClusterProfile(values);
+    }
+
+    boolean hasSecurityLabels() {
+        return !initdb(SECURITY_LABELS).isEmpty();
     }
 
     /** The bootstrap superuser, the only role that {@code pg_upgrade} accepts. */

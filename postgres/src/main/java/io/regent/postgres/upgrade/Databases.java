@@ -9,15 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Queries on the member's running server. */
 record Databases(PostgresSettings settings) {
-
-    /** {@code PGOPTIONS} for PostgreSQL's programs. They override what {@code ALTER DATABASE} or {@code ALTER ROLE} sets for applications. */
-    static final String MAINTENANCE =
-            "-c role=none -c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0"
-                    + " -c synchronous_commit=local -c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed";
 
     List<String> names() throws SQLException {
         return column("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1");
@@ -31,15 +27,20 @@ record Databases(PostgresSettings settings) {
         return rows(database, query).stream().map(Map.Entry::getKey).toList();
     }
 
+    /** The first column, by the names of those databases in which the query has rows. */
+    Map<String, List<String>> inEach(String query) throws SQLException {
+        var found = new TreeMap<String, List<String>>();
+        for (String database : names()) {
+            found.put(database, column(database, query));
+        }
+        found.values().removeIf(List::isEmpty);
+        return found;
+    }
+
     /** The second column by the first. */
     Map<String, String> pairs(String query) throws SQLException {
         return rows(settings.database(), query).stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-
-    /** Waits for no standby. */
-    void writeWal() throws SQLException {
-        column("SELECT txid_current()");
     }
 
     void execute(String database, String command) throws SQLException {

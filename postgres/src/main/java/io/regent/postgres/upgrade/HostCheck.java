@@ -261,7 +261,7 @@ final class HostCheck {
         var profile = ClusterProfile.of(live);
         notes.add("New binaries: " + to.directory());
         notes.add("initdb options, from the old cluster: " + String.join(" ", profile.initdbOptions(order.to())));
-        Stream.of("pg_upgrade", "pg_basebackup", "pg_rewind", "vacuumdb")
+        Stream.of("pg_upgrade", "pg_basebackup", "pg_rewind", "pg_waldump", "vacuumdb")
                 .map(to::path)
                 .filter(program -> !Files.isExecutable(Path.of(program)))
                 .forEach(program -> obstacles.add(program + " is missing. Install the server and client packages"));

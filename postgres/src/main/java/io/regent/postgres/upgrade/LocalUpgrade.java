@@ -12,6 +12,7 @@ import io.regent.postgres.directory.Links;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.Tools;
+import io.regent.postgres.sql.Queries;
 import io.regent.postgres.sql.ReplayBlockers;
 import io.regent.postgres.wal.SystemIdentifier;
 import java.io.BufferedInputStream;
@@ -220,7 +221,7 @@ public final class LocalUpgrade implements HostUpgrade {
         try (var bundle =
                 new BufferedInputStream(Files.newInputStream(exchange.bundle(), StandardOpenOption.DELETE_ON_CLOSE))) {
             return new BundleReader(dataDir(), exchange.newData(), order.from())
-                    .read(bundle, PrimaryUpgrade.checkpointOf(stopped.get()));
+                    .read(bundle, StoppedData.of(stopped.get(), control));
         }
     }
 
@@ -289,10 +290,10 @@ public final class LocalUpgrade implements HostUpgrade {
     @Override
     public List<String> switchArchive(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         return answer(() -> {
-            var live = new Databases(member.settings());
             // Barman waits for a segment, and an idle server switches none.
-            live.writeWal();
-            return ArchiveSwitch.of(live, member.backupTool()).perform(order, hasDataOf(order.from()));
+            Queries.writeSomething(member.settings());
+            return ArchiveSwitch.of(new Databases(member.settings()), member.backupTool())
+                    .perform(order, hasDataOf(order.from()));
         });
     }
 

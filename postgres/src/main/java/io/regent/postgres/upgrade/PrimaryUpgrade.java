@@ -6,6 +6,8 @@ import io.regent.postgres.backup.WaitingSegment;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.error.ErrorText;
+import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ record PrimaryUpgrade(
 
     static final String TRANSFER_KEY = "transfer_key";
     private static final String CHECKPOINT = "shutdown_checkpoint";
+    private static final String CHECKPOINT_LSN = "shutdown_lsn";
     private static final String ARCHIVES = "archives";
 
     void prepare() throws IOException, SQLException, InterruptedException, UpgradeFailure {
@@ -52,7 +55,7 @@ record PrimaryUpgrade(
     void build() throws IOException, InterruptedException, UpgradeFailure {
         ControlFields control = from.control(settings.dataDir());
         Optional<ControlData> shutDown = control.data().filter(data -> data.state() == ControlData.State.SHUT_DOWN);
-        // An earlier attempt has advanced the checkpoint, but changed no relation that a standby links.
+        // An earlier attempt has advanced the checkpoint, and the standbys have the one from before it.
         if (!exchange.isUntouched()) {
             ControlData data = shutDown.orElseThrow(
                     () -> new UpgradeFailure(
@@ -61,7 +64,9 @@ record PrimaryUpgrade(
             exchange.state()
                     .put(Map.of(
                             CHECKPOINT,
-                            checkpointOf(data),
+                            StoppedData.checkpointOf(data),
+                            CHECKPOINT_LSN,
+                            data.checkpoint().toString(),
                             TRANSFER_KEY,
                             BundleTransfer.key(control, settings, order)));
         }
@@ -80,7 +85,7 @@ record PrimaryUpgrade(
                 exchange.swapped().list(order.from());
             }
             sandbox.upgrade(order.mode());
-            syncAndBundle(sandbox);
+            syncAndBundle(sandbox, control);
         }
     }
 
@@ -95,11 +100,12 @@ record PrimaryUpgrade(
     }
 
     /** Clients wait for both, and neither changes a file of the new directory, so they run in parallel. */
-    private void syncAndBundle(Sandbox sandbox) throws IOException, InterruptedException, UpgradeFailure {
-        String checkpoint = exchange.state().get(CHECKPOINT);
+    private void syncAndBundle(Sandbox sandbox, ControlFields old)
+            throws IOException, InterruptedException, UpgradeFailure {
+        var stopped = new StoppedData(exchange.state().get(CHECKPOINT), StoppedData.formatOf(old));
         try (var executor = Executors.newSingleThreadExecutor()) {
             Future<Boolean> bundle = executor.submit(() -> {
-                BundleWriter.write(exchange, order, checkpoint);
+                BundleWriter.write(exchange, order, stopped, lateWrites(old));
                 return true;
             });
             sandbox.sync(order.mode());
@@ -112,8 +118,12 @@ record PrimaryUpgrade(
         }
     }
 
-    static String checkpointOf(ControlData data) {
-        return "%s (timeline %s, system %s)".formatted(data.checkpoint(), data.timeline(), data.system());
+    private LateWrites lateWrites(ControlFields old) throws IOException, InterruptedException {
+        // An earlier release has not stored the LSN. No WAL is found at the default, so the standbys are cloned.
+        Lsn lsn = Lsn.parse(exchange.state().read().getOrDefault(CHECKPOINT_LSN, Lsn.NONE.toString()));
+        var checkpoint = new WalPosition(old.data().orElseThrow().timeline(), lsn);
+        return LateWrites.since(checkpoint, from, exchange.oldData(), old.segmentBytes())
+                .and(LateWrites.sinceReset(to, exchange.newData(), old.segmentBytes()));
     }
 
     private void initdb(Sandbox sandbox) throws IOException, InterruptedException, UpgradeFailure {

@@ -3,12 +3,14 @@ package io.regent.postgres.upgrade;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.directory.DirectoryTree;
 import io.regent.postgres.directory.Links;
+import io.regent.postgres.sql.OwnDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +38,7 @@ record Rehearsal(PostgresSettings settings, UpgradeOrder order, LongSupplier nan
                     settings.dataDir(),
                     new DirectoryTree(settings.dataDir()).size() * (order.mode() == UpgradeOrder.Mode.COPY ? 2 : 1));
             progress.accept("taking a base backup");
-            sandbox.run(baseBackup(from, scratch), live.replicationLogin());
+            sandbox.run(baseBackup(from, scratch), forAnyRole(live.replicationLogin()));
             Files.deleteIfExists(scratch.oldData().resolve("standby.signal"));
             progress.accept("recovering the base backup");
             sandbox.startOld();
@@ -57,11 +59,18 @@ record Rehearsal(PostgresSettings settings, UpgradeOrder order, LongSupplier nan
             if (script.isPresent()) {
                 progress.accept("running " + script.get());
                 sandbox.run(List.of(to.path("vacuumdb"), "--all", "--analyze-only"), Map.of());
-                sandbox.run(List.of(script.get()), Map.of("PGDATABASE", settings.database()));
+                sandbox.run(List.of(script.get()), forAnyRole(Map.of("PGDATABASE", settings.database())));
                 notes.add(script.get() + " succeeded");
             }
             return new HostUpgrade.Rehearsed(outage, notes);
         }
+    }
+
+    /** Only a superuser may switch off what runs at a login. */
+    private Map<String, String> forAnyRole(Map<String, String> variables) {
+        var all = new HashMap<>(variables);
+        all.put("PGOPTIONS", OwnDefaults.forPrograms(order.from()));
+        return all;
     }
 
     private List<String> baseBackup(Binaries binaries, Scratch scratch) throws IOException {

@@ -11,6 +11,7 @@ import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.OrphanedPrograms;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.sql.LocalEndpoint;
+import io.regent.postgres.sql.OwnDefaults;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs {@code pg_upgrade} and temporary servers in isolation: a private socket, and no TCP, WAL archiving, subscriptions or other background workers.
- * Closing it ends whatever still runs.
+ * Nothing runs at a login. Closing it ends whatever still runs.
  */
 final class Sandbox implements AutoCloseable {
 
@@ -264,7 +265,7 @@ final class Sandbox implements AutoCloseable {
                 "PGCTLTIMEOUT",
                 "86400",
                 "PGOPTIONS",
-                Databases.MAINTENANCE,
+                sessionOptions(),
                 "PATH",
                 newBinaries.directory() + ":" + System.getenv().getOrDefault("PATH", "/usr/bin:/bin")));
         environment.putAll(variables);
@@ -278,6 +279,17 @@ final class Sandbox implements AutoCloseable {
                                 command.stream())
                         .toList())
                 .with(environment);
+    }
+
+    /**
+     * What a login trigger or a library writes here never reaches the standbys. Only a session's options override {@code ALTER DATABASE} and
+     * {@code ALTER ROLE}. Security labels cannot be restored without their provider, which may be such a library.
+     */
+    private String sessionOptions() {
+        int version = oldBinaries.version();
+        return profile.hasSecurityLabels()
+                ? OwnDefaults.withoutEventTriggers(OwnDefaults.forPrograms(version), version)
+                : OwnDefaults.withoutLoginCode(OwnDefaults.forPrograms(version), version);
     }
 
     /**

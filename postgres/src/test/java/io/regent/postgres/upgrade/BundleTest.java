@@ -3,22 +3,33 @@ package io.regent.postgres.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.postgres.PostgresVersions;
+import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.directory.FileMoves;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ways in which {@code rsync --size-only} damages a standby. */
 class BundleTest {
+
+    private static final Map<String, String> FORMAT =
+            Map.of("Data page checksum version", "1", "Database block size", "8192");
 
     @TempDir
     Path folder;
@@ -35,8 +46,7 @@ class BundleTest {
         write(primary.oldData(), "16600", "s");
         write(primary.newData(), "16600", "S");
         FileMoves.make(primary.folder());
-        BundleWriter.write(primary, new UpgradeOrder("1", 15, 18, UpgradeOrder.Mode.COPY, Optional.empty()), "0/28");
-        Files.move(primary.bundle(), folder.resolve("bundle"));
+        save(new LateWrites(Set.of(), Optional.empty()));
         write(folder.resolve("old"), "16400", "t");
         write(folder.resolve("old"), "16400.1", "t");
         write(folder.resolve("old"), "16400_vm", "o");
@@ -68,6 +78,48 @@ class BundleTest {
         assertThat(read("0/28").orElseThrow()).contains("relation base/5/16400");
     }
 
+    @ParameterizedTest
+    @CsvSource({"Data page checksum version, 0", "Database block size, 16384", "Default char data signedness, signed"})
+    void another_page_format_is_a_difference(String field, String value) throws IOException {
+        var fields = new HashMap<>(FORMAT);
+        fields.put(field, value);
+
+        assertThat(read(new StoppedData("0/28", StoppedData.formatOf(new ControlFields(fields))))
+                        .orElseThrow())
+                .contains("\"%s\" in its control file is %s".formatted(field, value));
+    }
+
+    @Test
+    void a_table_that_was_written_after_the_checkpoint_is_a_difference() throws IOException {
+        save(new LateWrites(Set.of("5/16400"), Optional.empty()));
+        assertThat(read("0/28").orElseThrow()).contains("relation 5/16400 has changed");
+    }
+
+    @Test
+    void late_writes_to_catalogs_sequences_and_other_databases_are_no_difference() throws IOException {
+        save(new LateWrites(Set.of("5/1259", "5/16600", "6/16400"), Optional.empty()));
+        assertThat(read("0/28")).isEmpty();
+    }
+
+    @Test
+    void wal_that_cannot_be_read_proves_nothing() throws Exception {
+        Path data = folder.resolve("old");
+        FileMoves.make(data.resolve("pg_wal"));
+        var newest = PostgresVersions.present().lastEntry();
+        save(LateWrites.sinceReset(new Binaries(newest.getKey(), newest.getValue()), data, 1 << 24));
+
+        assertThat(read("0/28").orElseThrow()).contains("cannot read all WAL");
+    }
+
+    @Test
+    void a_bundle_of_the_first_format_proves_nothing() throws IOException {
+        try (var out = new DataOutputStream(Files.newOutputStream(folder.resolve("bundle")))) {
+            out.writeUTF("regent upgrade bundle 1");
+            out.writeUTF("0/28");
+        }
+        assertThat(read("0/28").orElseThrow()).contains("another release of Regent");
+    }
+
     @Test
     void a_damaged_bundle_is_refused() throws IOException {
         Path bundle = folder.resolve("bundle");
@@ -78,9 +130,20 @@ class BundleTest {
         assertThatThrownBy(() -> read("0/28")).hasMessageContaining("damaged");
     }
 
+    private void save(LateWrites lateWrites) throws IOException {
+        var primary = new VersionExchange(folder.resolve("primary"));
+        var order = new UpgradeOrder("1", 15, 18, UpgradeOrder.Mode.COPY, Optional.empty());
+        BundleWriter.write(primary, order, new StoppedData("0/28", FORMAT), lateWrites);
+        Files.move(primary.bundle(), folder.resolve("bundle"), StandardCopyOption.REPLACE_EXISTING);
+    }
+
     private Optional<String> read(String checkpoint) throws IOException {
+        return read(new StoppedData(checkpoint, FORMAT));
+    }
+
+    private Optional<String> read(StoppedData standby) throws IOException {
         try (var bundle = Files.newInputStream(folder.resolve("bundle"))) {
-            return new BundleReader(folder.resolve("old"), folder.resolve("new"), 15).read(bundle, checkpoint);
+            return new BundleReader(folder.resolve("old"), folder.resolve("new"), 15).read(bundle, standby);
         }
     }
 

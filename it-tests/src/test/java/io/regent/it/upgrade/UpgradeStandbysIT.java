@@ -7,6 +7,7 @@ import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
+import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.util.List;
@@ -77,7 +78,27 @@ class UpgradeStandbysIT {
                         other + " was upgraded in place");
         cluster.execute("CREATE TABLE recent ()");
         members.switchOver(members.awaitLeader(), other);
-        cluster.upgrade("finish", "--force", "--timeout", "60").orFail();
+        Node former = members.replicas().stream()
+                .filter(node -> node != delayed)
+                .findFirst()
+                .orElseThrow();
+        WaitFor.until(
+                former + " to stream",
+                WaitFor.PATIENCE,
+                () -> ProcessCluster.streamingTo(other).contains(former.name()));
+        cluster.execute("ALTER ROLE replicator NOLOGIN");
+        WaitFor.until(delayed + " to have lost its connection", WaitFor.PATIENCE, () -> {
+            cluster.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE application_name = '%s'"
+                    .formatted(delayed));
+            return members.ctl("list")
+                    .output()
+                    .lines()
+                    .noneMatch(line -> line.matches("\\W*" + delayed + " .*streaming.*"));
+        });
+        assertThat(cluster.upgrade("finish", "--force", "--timeout", "60").output())
+                .contains(delayed + ": This standby cannot replicate from " + other, "not permitted to log in");
+        cluster.execute("ALTER ROLE replicator LOGIN");
+        cluster.upgrade("resume", "--timeout", "60").orFail();
 
         assertThat(Sql.query(delayed, "SELECT count(*) FROM pg_class WHERE relname = 'recent'"))
                 .containsExactly("0");

@@ -4,6 +4,7 @@ import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.OwnDefaults;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,8 +36,22 @@ record Aftercare(Databases live) {
         return notes;
     }
 
+    /** Statistics come first, because every query needs them and a rebuild can take hours. The indexes are rebuilt even if they fail. */
+    List<String> analyzeAndReindex(UpgradeOrder order, Consumer<String> progress)
+            throws IOException, SQLException, InterruptedException, UpgradeFailure {
+        var rebuild = new IndexRebuild(
+                live, order, ChangedCollations.readFrom(live.settings().dataDir()));
+        try {
+            analyze(order.to(), progress);
+        } catch (UpgradeFailure e) {
+            rebuild.run(progress);
+            throw e;
+        }
+        return rebuild.run(progress);
+    }
+
     /** Where {@code pg_upgrade} has kept statistics, the coarse first stages must not replace them. */
-    void analyze(int version, Consumer<String> progress) throws InterruptedException, UpgradeFailure {
+    private void analyze(int version, Consumer<String> progress) throws InterruptedException, UpgradeFailure {
         if (version >= KEEPS_STATISTICS) {
             vacuumdb(version, progress, "--analyze-in-stages", "--missing-stats-only");
             vacuumdb(version, progress, "--analyze-only");

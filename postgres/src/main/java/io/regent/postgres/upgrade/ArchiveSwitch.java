@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Keeps the WAL archives of two versions apart. An upgraded cluster starts on timeline 1 again, so its standbys would follow the old cluster's history
@@ -29,6 +30,14 @@ import java.util.TreeMap;
 record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
 
     private static final int ATTEMPTS = 5;
+
+    /** The file's name in a command substitution, or after an input redirection. Container images set a variable of the same name. */
+    private static final Pattern VERSION_FILE = Pattern.compile(
+            "(?:(?:\\$\\(|`)(?!\\s*(?:echo|printf|printenv)\\b)[^)`]*?|<\\s*\\S*?)(?<![\\w${])PG_VERSION\\b");
+
+    static boolean readsVersionFile(String command) {
+        return VERSION_FILE.matcher(command).find();
+    }
 
     static ArchiveSwitch of(Databases live, Optional<BackupTool> tool) throws SQLException {
         return new ArchiveSwitch(new TreeMap<>(live.pairs("""
@@ -55,14 +64,17 @@ record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
             notes.addAll(found.notes());
         }
         commands.forEach((name, command) -> {
-            if (command.contains("PG_VERSION")) {
+            if (readsVersionFile(command)) {
                 notes.add(
                         name
                                 + " reads PG_VERSION, so the new version gets a WAL archive of its own. That archive must exist and be empty");
             } else if (pgBackRest().isEmpty() || !command.matches("(?s).*(pgbackrest|archive-push|archive-get).*")) {
                 obstacles.add(name
                         + " would use one WAL archive for both versions, whose timelines collide. Put $(cat PG_VERSION) into the command's"
-                        + " archive path, or set the parameter to '' for the upgrade and to a new path afterwards");
+                        + " archive path, or set the parameter to '' for the upgrade and to a new path afterwards"
+                        + (command.contains("PG_VERSION")
+                                ? ". The command does not read the file PG_VERSION: a variable of that name is the same for both versions"
+                                : ""));
             }
         });
         return new HostUpgrade.Findings(obstacles, notes);

@@ -65,7 +65,9 @@ final class BundleWriter {
             primary.writeTo(out);
             var writer = new BundleWriter(exchange.newData(), lateWrites, out);
             for (Path entry : FileMoves.entries(exchange.newData())) {
-                if (Files.isDirectory(entry) || entry.endsWith("PG_VERSION")) {
+                if (Files.isDirectory(entry)
+                        || entry.endsWith("PG_VERSION")
+                        || entry.endsWith(ChangedCollations.FILE)) {
                     writer.include(entry);
                 }
             }

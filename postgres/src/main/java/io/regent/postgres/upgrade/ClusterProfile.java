@@ -18,12 +18,14 @@ record ClusterProfile(Map<String, String> values) {
 
     private static final String SECURITY_LABELS = "security_labels";
 
+    /** Preloaded libraries may need their own parameters to start. Early minor releases lack {@code output_plugin_libraries}, so its default is left out. */
     static ClusterProfile of(Databases server) throws SQLException {
         var values = new TreeMap<>(server.pairs("""
                 SELECT name, setting FROM pg_settings WHERE name IN ('wal_level', 'wal_log_hints', 'track_commit_timestamp', 'max_connections',
                     'max_prepared_transactions', 'max_locks_per_transaction', 'max_wal_senders', 'max_replication_slots', 'wal_keep_size',
                     'wal_keep_segments', 'max_active_replication_origins', 'shared_preload_libraries', 'dynamic_library_path',
                     'extension_control_path', 'archive_mode', 'min_wal_size', 'max_wal_size', 'dynamic_shared_memory_type')
+                    OR source = 'configuration file' AND (name IN ('output_plugin_libraries', 'max_stack_depth') OR name LIKE '%.%')
                 UNION ALL SELECT 'initdb.' || name, setting FROM pg_settings WHERE name IN ('data_checksums', 'wal_segment_size', 'data_directory_mode')
                 UNION ALL SELECT 'initdb.user', rolname FROM pg_roles WHERE oid = 10
                 UNION ALL SELECT 'initdb.' || key, CASE key WHEN 'encoding' THEN pg_encoding_to_char(encoding)::text ELSE value END

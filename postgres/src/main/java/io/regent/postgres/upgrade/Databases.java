@@ -53,15 +53,25 @@ record Databases(PostgresSettings settings) {
 
     /** The first and the last column. */
     List<Map.Entry<String, String>> rows(String database, String query) throws SQLException {
+        return table(database, query).stream()
+                .map(row -> Map.entry(row.getFirst(), row.getLast()))
+                .toList();
+    }
+
+    /** All columns, of which none may be null. */
+    List<List<String>> table(String database, String query) throws SQLException {
         try (var session = Sessions.local(settings, database, Optional.empty());
                 var statement = session.createStatement();
                 var rows = statement.executeQuery(query)) {
-            var result = new ArrayList<Map.Entry<String, String>>();
+            var table = new ArrayList<List<String>>();
             while (rows.next()) {
-                result.add(Map.entry(
-                        rows.getString(1), rows.getString(rows.getMetaData().getColumnCount())));
+                var row = new ArrayList<String>();
+                for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
+                    row.add(rows.getString(column));
+                }
+                table.add(row);
             }
-            return result;
+            return table;
         }
     }
 

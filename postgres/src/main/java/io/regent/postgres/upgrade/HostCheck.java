@@ -31,7 +31,6 @@ final class HostCheck {
     private static final int KNOWS_SWAP = 18;
     private static final int DEPRECATES_MD5 = 18;
     private static final int DROPS_RADIUS = 19;
-    private static final int KNOWS_COLLATION_VERSION = 15;
     private static final int COUNTS_LOCKS_TWICE = 19;
 
     /** The new catalogs, their dump and WAL, and the copy for the standbys. */
@@ -66,6 +65,9 @@ final class HostCheck {
             content();
             catalogs.preparedTransactions().ifPresent(inCatalogs::add);
             inCatalogs.addAll(catalogs.storedSettings());
+            var migration = new MigrationCheck(live, order);
+            inCatalogs.addAll(migration.obstacles());
+            notes.addAll(migration.notes());
             add(ArchiveSwitch.of(live, tool).check(order.from(), order.to()));
             add(new Archiver(live).check());
             room();
@@ -144,9 +146,7 @@ final class HostCheck {
                 && !changes.drops(VersionChanges.ORIGINS)) {
             notes.add(VersionChanges.ORIGINS + " is new and will get the value of max_replication_slots");
         }
-        if (order.from() < COUNTS_LOCKS_TWICE
-                && order.to() >= COUNTS_LOCKS_TWICE
-                && settings.parameters().containsKey("max_locks_per_transaction")) {
+        if (order.crosses(COUNTS_LOCKS_TWICE) && settings.parameters().containsKey("max_locks_per_transaction")) {
             notes.add(
                     "max_locks_per_transaction stays as it is, but allows half as many locks from PostgreSQL 19 on. Double it");
         }
@@ -275,14 +275,14 @@ final class HostCheck {
                                 .formatted(order.to()));
             }
             try {
-                sandbox.check(order.mode(), live);
+                notes.addAll(sandbox.check(order.mode(), live));
             } catch (UpgradeFailure e) {
                 inCatalogs.add(ErrorText.of(e));
             }
             sandbox.startNew();
             inCatalogs.addAll(
                     catalogs.extensions(sandbox.query("template1", "SELECT name FROM pg_available_extensions")));
-            collation(sandbox);
+            indexes(sandbox);
             if (sandbox.query("template1", "SELECT name FROM pg_settings WHERE name = 'composite_type_mismatch'")
                     .isEmpty()) {
                 inCatalogs.addAll(catalogs.columnVersions());
@@ -290,12 +290,10 @@ final class HostCheck {
         }
     }
 
-    private void collation(Sandbox sandbox) throws SQLException, InterruptedException, UpgradeFailure {
-        String query =
-                "SELECT coalesce(pg_database_collation_actual_version(oid), 'none') FROM pg_database WHERE datname = 'template0'";
-        if (order.from() >= KNOWS_COLLATION_VERSION && !live.column(query).equals(sandbox.query("template1", query))) {
-            notes.add(
-                    "The new binaries use another version of the collation library, which may sort text differently. Rehearse, so that amcheck finds the indexes that need a REINDEX");
+    private void indexes(Sandbox sandbox) throws IOException, SQLException, InterruptedException, UpgradeFailure {
+        for (var outdated : OutdatedIndexes.inEachDatabase(live, order, ChangedCollations.of(live, order, sandbox))) {
+            notes.addAll(outdated.announcements());
+            notes.addAll(outdated.manualWork());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.postgres.upgrade;
 
+import io.regent.postgres.Upstream;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
@@ -81,9 +82,9 @@ public interface HostUpgrade {
     /**
      * On the stopped primary: runs {@code pg_upgrade}, saves what standbys need, and makes the result the data directory.
      *
-     * @return the new system identifier
+     * @return the warnings of {@code pg_upgrade}
      */
-    SystemIdentifier upgradePrimary(UpgradeOrder order) throws UpgradeFailure, InterruptedException;
+    List<String> upgradePrimary(UpgradeOrder order) throws UpgradeFailure, InterruptedException;
 
     /**
      * On a stopped standby: builds the new data directory from its own relation files and the primary's catalogs. A failure, such as an unreachable
@@ -113,11 +114,15 @@ public interface HostUpgrade {
     /** On the running primary: has a WAL segment archived, and fails if the archiver does. Returns notes for the operator. */
     List<String> verifyArchiving() throws UpgradeFailure, InterruptedException;
 
+    /** On a standby: fails unless the upstream accepts its replication connection. */
+    void verifyReplication(Upstream upstream) throws UpgradeFailure, InterruptedException;
+
     /** On the new primary: {@code ALTER EXTENSION … UPDATE} in every database. Returns notes for the operator. */
     List<String> updateExtensions(UpgradeOrder order) throws UpgradeFailure, InterruptedException;
 
-    /** On the new primary: planner statistics, in stages. */
-    void analyze(UpgradeOrder order, Consumer<String> progress) throws UpgradeFailure, InterruptedException;
+    /** On the new primary: collects planner statistics in stages, then rebuilds the indexes that the new version reads differently. Returns notes for the operator. */
+    List<String> analyzeAndReindex(UpgradeOrder order, Consumer<String> progress)
+            throws UpgradeFailure, InterruptedException;
 
     /** Removes what the upgrade has kept beside the data directory. The server may run. */
     void finish(UpgradeOrder order) throws UpgradeFailure, InterruptedException;

@@ -3,6 +3,7 @@ package io.regent.postgres.upgrade;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.Upstream;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
@@ -12,9 +13,9 @@ import io.regent.postgres.directory.Links;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.Tools;
+import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.sql.Queries;
 import io.regent.postgres.sql.ReplayBlockers;
-import io.regent.postgres.wal.SystemIdentifier;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -144,7 +145,7 @@ public final class LocalUpgrade implements HostUpgrade {
     }
 
     @Override
-    public SystemIdentifier upgradePrimary(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
+    public List<String> upgradePrimary(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         return answer(() -> {
             PrimaryUpgrade primary = primary(order);
             if (!primary.exchange().isInstalled()) {
@@ -159,7 +160,7 @@ public final class LocalUpgrade implements HostUpgrade {
             }
             useNewVersion(primary.to());
             primary.exchange().markConfigured();
-            return primary.to().control(dataDir()).data().orElseThrow().system();
+            return primary.warnings();
         });
     }
 
@@ -303,19 +304,33 @@ public final class LocalUpgrade implements HostUpgrade {
     }
 
     @Override
+    public void verifyReplication(Upstream upstream) throws UpgradeFailure {
+        try {
+            new LeaderProbe(member.settings()).log(upstream);
+        } catch (SQLException e) {
+            throw new UpgradeFailure(
+                    "This standby cannot replicate from %s: %s. Fix the cause, and run regentctl upgrade resume"
+                            .formatted(upstream.name(), ErrorText.of(e)),
+                    e);
+        }
+    }
+
+    @Override
     public List<String> updateExtensions(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         return answer(() -> new Aftercare(new Databases(member.settings())).updateExtensions());
     }
 
     @Override
-    public void analyze(UpgradeOrder order, Consumer<String> progress) throws UpgradeFailure, InterruptedException {
-        new Aftercare(new Databases(member.settings())).analyze(order.to(), progress);
+    public List<String> analyzeAndReindex(UpgradeOrder order, Consumer<String> progress)
+            throws UpgradeFailure, InterruptedException {
+        return answer(() -> new Aftercare(new Databases(member.settings())).analyzeAndReindex(order, progress));
     }
 
     @Override
     public void finish(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         perform(() -> {
             settled().remove();
+            Files.deleteIfExists(dataDir().resolve(ChangedCollations.FILE));
             Scratch.beside(dataDir()).close();
         });
     }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,12 +30,14 @@ record PrimaryUpgrade(
     private static final String CHECKPOINT = "shutdown_checkpoint";
     private static final String CHECKPOINT_LSN = "shutdown_lsn";
     private static final String ARCHIVES = "archives";
+    private static final String WARNINGS = "warnings";
 
     void prepare() throws IOException, SQLException, InterruptedException, UpgradeFailure {
         var live = new Databases(settings);
         profile().put(ClusterProfile.of(live).values());
         try (var sandbox = sandbox()) {
             initdb(sandbox);
+            ChangedCollations.of(live, order, sandbox).writeTo(exchange.folder());
         }
         RelationFiles.prefetchEnds(settings.dataDir(), order.from());
         live.execute(settings.database(), "CHECKPOINT");
@@ -84,9 +87,18 @@ record PrimaryUpgrade(
             if (order.mode() == UpgradeOrder.Mode.SWAP) {
                 exchange.swapped().list(order.from());
             }
-            sandbox.upgrade(order.mode());
+            exchange.state().put(Map.of(WARNINGS, String.join("\n", sandbox.upgrade(order.mode()))));
+            // A backup tool may run as another user of the group.
+            Files.setPosixFilePermissions(
+                    ChangedCollations.readFrom(exchange.folder()).writeTo(exchange.newData()),
+                    Files.getPosixFilePermissions(exchange.newData().resolve("PG_VERSION")));
             syncAndBundle(sandbox, control);
         }
+    }
+
+    /** Those of {@code pg_upgrade} in {@link #build}. */
+    List<String> warnings() throws IOException {
+        return exchange.state().get(WARNINGS).lines().toList();
     }
 
     /** Nobody would archive it later, so the old version's backups could not be recovered up to the upgrade. */

@@ -48,14 +48,15 @@ record Rehearsal(PostgresSettings settings, UpgradeOrder order, LongSupplier nan
             progress.accept("running pg_upgrade");
             long began = nanos.getAsLong();
             sandbox.stopOld();
-            sandbox.upgrade(order.mode());
+            var notes = new ArrayList<>(sandbox.upgrade(order.mode()));
             sandbox.sync(order.mode());
             sandbox.startNew();
             Duration outage = Duration.ofNanos(nanos.getAsLong() - began);
 
+            notes.addAll(rebuildIndexes(live, sandbox));
             progress.accept("running amcheck");
             sandbox.run(List.of(to.path("pg_amcheck"), "--all", "--install-missing", "--heapallindexed"), Map.of());
-            var notes = new ArrayList<>(List.of("amcheck found no corruption"));
+            notes.add("amcheck found no corruption");
             if (script.isPresent()) {
                 progress.accept("running " + script.get());
                 sandbox.run(List.of(to.path("vacuumdb"), "--all", "--analyze-only"), Map.of());
@@ -71,6 +72,27 @@ record Rehearsal(PostgresSettings settings, UpgradeOrder order, LongSupplier nan
         var all = new HashMap<>(variables);
         all.put("PGOPTIONS", OwnDefaults.forPrograms(order.from()));
         return all;
+    }
+
+    /** {@code pg_upgrade} keeps the OIDs of indexes. One that is newer than the base backup is not found. */
+    private List<String> rebuildIndexes(Databases live, Sandbox sandbox)
+            throws IOException, SQLException, InterruptedException, UpgradeFailure {
+        var notes = new ArrayList<String>();
+        for (var outdated : OutdatedIndexes.inEachDatabase(live, order, ChangedCollations.of(live, order, sandbox))) {
+            List<OutdatedIndexes.Index> indexes = outdated.find();
+            for (OutdatedIndexes.Index index : indexes) {
+                progress.accept("rebuilding the indexes of database " + outdated.database());
+                sandbox.query(
+                        outdated.database(),
+                        "DO $$BEGIN EXECUTE coalesce((SELECT 'REINDEX INDEX ' || indexrelid::regclass FROM pg_index WHERE indexrelid = %d), ''); END$$"
+                                .formatted(index.oid()));
+            }
+            NameList.after(
+                            "Rebuilt indexes in database " + outdated.database(),
+                            indexes.stream().map(OutdatedIndexes.Index::name).toList())
+                    .ifPresent(notes::add);
+        }
+        return notes;
     }
 
     private List<String> baseBackup(Binaries binaries, Scratch scratch) throws IOException {

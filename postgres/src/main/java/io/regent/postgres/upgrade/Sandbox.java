@@ -36,6 +36,9 @@ final class Sandbox implements AutoCloseable {
     /** Only names the socket. No live server has it, which {@code pg_upgrade --check} demands. */
     private static final String PORT = "1";
 
+    /** Where {@code pg_upgrade} writes its logs and reports. */
+    private static final String OUTPUT = "pg_upgrade_output.d";
+
     /** On the command line, because {@code postgresql.auto.conf} overrides every file. */
     private static final List<String> ISOLATION = List.of(
             "listen_addresses=",
@@ -79,8 +82,8 @@ final class Sandbox implements AutoCloseable {
         run(command, Map.of());
     }
 
-    /** The result is durable only after {@link #sync}. */
-    void upgrade(UpgradeOrder.Mode mode) throws IOException, InterruptedException, UpgradeFailure {
+    /** Returns the program's warnings. The result is durable only after {@link #sync}. */
+    List<String> upgrade(UpgradeOrder.Mode mode) throws IOException, InterruptedException, UpgradeFailure {
         var options = new ArrayList<>(List.of(
                 "--old-port=" + PORT,
                 "--old-options=" + options(oldBinaries),
@@ -88,7 +91,7 @@ final class Sandbox implements AutoCloseable {
         if (mode != UpgradeOrder.Mode.SWAP) {
             options.add("--no-sync");
         }
-        pgUpgrade(mode, options, Map.of());
+        return pgUpgrade(mode, options, Map.of());
     }
 
     /**
@@ -106,8 +109,11 @@ final class Sandbox implements AutoCloseable {
     /**
      * Runs {@code pg_upgrade --check} against the live server. The program first tries to start a server in the old directory, and then connects to the
      * socket named in its {@code postmaster.pid}. So it gets a stand-in in which no server can start, and which names the address that the agent uses.
+     *
+     * @return the program's warnings
      */
-    void check(UpgradeOrder.Mode mode, Databases live) throws IOException, InterruptedException, UpgradeFailure {
+    List<String> check(UpgradeOrder.Mode mode, Databases live)
+            throws IOException, InterruptedException, UpgradeFailure {
         for (String name : List.of(
                 "base", "global", "pg_multixact", "pg_subtrans", "pg_tblspc", "pg_twophase", "pg_wal", "pg_xact")) {
             Files.createDirectories(oldData.resolve(name));
@@ -125,7 +131,7 @@ final class Sandbox implements AutoCloseable {
         // The same variables reach the new server, which asks for no password.
         login.keySet().removeAll(Set.of("PGHOST", "PGDATA", "PGCHANNELBINDING", "PGGSSENCMODE"));
         try {
-            pgUpgrade(mode, List.of("--check", "--old-port=" + port), login);
+            return pgUpgrade(mode, List.of("--check", "--old-port=" + port), login);
         } catch (UpgradeFailure e) {
             if (ownRole && ErrorText.of(e).contains("connection to server")) {
                 throw new UpgradeFailure(
@@ -137,7 +143,7 @@ final class Sandbox implements AutoCloseable {
         }
     }
 
-    private void pgUpgrade(UpgradeOrder.Mode mode, List<String> options, Map<String, String> login)
+    private List<String> pgUpgrade(UpgradeOrder.Mode mode, List<String> options, Map<String, String> login)
             throws IOException, InterruptedException, UpgradeFailure {
         var command = new ArrayList<>(List.of(
                 newBinaries.path("pg_upgrade"),
@@ -148,6 +154,7 @@ final class Sandbox implements AutoCloseable {
                 "--username=" + profile.user(),
                 "--socketdir=" + directory,
                 "--new-port=" + PORT,
+                "--retain",
                 "--new-options=" + newOptions()));
         command.addAll(options);
         if (mode != UpgradeOrder.Mode.COPY) {
@@ -160,12 +167,15 @@ final class Sandbox implements AutoCloseable {
                             options.contains("--check") ? " --check" : "",
                             complaint(result.output() + result.errors())));
         }
+        List<String> warnings = PgUpgradeWarnings.in(result.output() + "\n" + result.errors());
+        FileMoves.delete(newData.resolve(OUTPUT));
+        return warnings;
     }
 
     /** The program refers to files that are about to be removed, so their content goes into the message. */
     private String complaint(String output) throws IOException {
         var lines = new ArrayList<String>();
-        for (Path run : FileMoves.entries(newData.resolve("pg_upgrade_output.d"))) {
+        for (Path run : FileMoves.entries(newData.resolve(OUTPUT))) {
             for (Path report : FileMoves.entries(run)) {
                 if (report.toString().endsWith(".txt")) {
                     ConfigurationUpgrade.lines(report).stream()
@@ -205,8 +215,13 @@ final class Sandbox implements AutoCloseable {
         start(oldBinaries, oldData, options(oldBinaries));
     }
 
+    /** Does nothing if the server runs already. */
     void startNew() throws IOException, InterruptedException, UpgradeFailure {
-        start(newBinaries, newData, newOptions());
+        if (new LinuxServerProcess(newData, "postgres")
+                .adopt(new DataDirectory(newData))
+                .isEmpty()) {
+            start(newBinaries, newData, newOptions());
+        }
     }
 
     private void start(Binaries binaries, Path data, String options)
@@ -237,7 +252,7 @@ final class Sandbox implements AutoCloseable {
 
     /** The rows of a query on the running temporary server. */
     List<String> query(String database, String query) throws InterruptedException, UpgradeFailure {
-        return run(List.of(newBinaries.path("psql"), "-XAtc", query), Map.of("PGDATABASE", database))
+        return run(List.of(newBinaries.path("psql"), "-XAtqc", query), Map.of("PGDATABASE", database))
                 .lines()
                 .toList();
     }

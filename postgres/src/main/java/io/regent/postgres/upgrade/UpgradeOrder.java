@@ -13,6 +13,11 @@ import java.util.Optional;
  */
 public record UpgradeOrder(String id, int from, int to, Mode mode, Optional<String> binDir) {
 
+    /** Whether the upgrade brings the changes of that major version. */
+    boolean crosses(int version) {
+        return from < version && version <= to;
+    }
+
     /** How {@code pg_upgrade} transfers relation files. */
     public enum Mode {
         LINK,

@@ -29,7 +29,7 @@ record UsedArchive(Databases live, int version) {
     Optional<String> obstacle(Path standIn) throws IOException, SQLException, InterruptedException {
         String command = live.column("SHOW restore_command").getFirst();
         // A path to that file leads past the stand-in, to the old version's archive.
-        if (!command.contains("PG_VERSION") || command.contains("/PG_VERSION")) {
+        if (!ArchiveSwitch.readsVersionFile(command) || command.contains("/PG_VERSION")) {
             return Optional.empty();
         }
         Files.writeString(standIn.resolve("PG_VERSION"), version + "\n");

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the life of two servers in a process of the user {@code postgres}, because PostgreSQL refuses to run as root. Several go by side by side,
@@ -174,6 +176,32 @@ class LocalPostgresServerTest {
     void two_servers_are_configured_by_their_roles(int version) throws Exception {
         FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
         lives(ConfiguredServers.class, version);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {18, 19})
+    void an_upgrade_keeps_the_files_of_equal_standbys_only(int to) throws Exception {
+        FullRun.onlyUnless(to == 18);
+        upgrades(UpgradedStandbys.class, 17, to);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {18, 19})
+    void text_indexes_find_their_rows_after_an_upgrade(int to) throws Exception {
+        FullRun.onlyUnless(to == 18);
+        upgrades(UpgradedTextIndexes.class, 17, to);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"13, 17", "15, 18"})
+    @FullRun.Only
+    void an_upgrade_names_its_losses_and_rebuilds_the_indexes_of_changed_collations(int from, int to) throws Exception {
+        upgrades(UpgradedCollations.class, from, to);
+    }
+
+    private static void upgrades(Class<?> story, int from, int to) throws Exception {
+        assumeTrue(PostgresVersions.present().keySet().containsAll(List.of(from, to)), "see .ci/postgres-versions");
+        lives(story, from, List.of("env", UpgradedMember.NEW_BINARIES + "=" + PostgresVersions.server(to)));
     }
 
     /** The oldest and the newest, for recovery is configured in other ways by and by. */

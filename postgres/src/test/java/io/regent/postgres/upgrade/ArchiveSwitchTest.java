@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchiveSwitchTest {
 
@@ -70,6 +72,41 @@ class ArchiveSwitchTest {
 
         assertThat(obstacles(directory(root, "%v/base", "%v/wal", "get %v"), BY_VERSION))
                 .contains("18/base is missing", "18/wal is not empty");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$PG_VERSION",
+                "${PG_VERSION}",
+                "PG_VERSION",
+                "$(echo $PG_VERSION)",
+                "$(printenv PG_VERSION)",
+                "$(hostname)/$PG_VERSION",
+                "$(basename \"${PG_VERSION%.*}\")",
+                "$(cat OLD_PG_VERSION)"
+            })
+    void only_the_file_tells_the_versions_apart(String part) throws Exception {
+        assertThat(findings("cp %p /wal/" + part + "/%f").obstacles())
+                .singleElement()
+                .asString()
+                .contains("one WAL archive for both versions", "does not read the file PG_VERSION");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cp %p /wal/$(cat PG_VERSION)/%f",
+                "cp %p /wal/`cat ./PG_VERSION`/%f",
+                "cp %p /wal/$(head -n 1 \"$PGDATA/PG_VERSION\")/%f",
+                "read v <PG_VERSION && cp %p /wal/$v/%f"
+            })
+    void the_file_may_be_read_in_any_way(String command) throws Exception {
+        assertThat(findings(command).obstacles()).isEmpty();
+    }
+
+    private static HostUpgrade.Findings findings(String archiveCommand) throws Exception {
+        return new ArchiveSwitch(Map.of("archive_command", archiveCommand), Optional.empty()).check(17, 18);
     }
 
     private static BackupTool barman(String server, String restoreCommand) {

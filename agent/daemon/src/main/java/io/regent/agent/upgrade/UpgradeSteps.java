@@ -2,18 +2,23 @@ package io.regent.agent.upgrade;
 
 import io.regent.agent.backup.Backups;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.decision.members.FollowTarget;
+import io.regent.agent.decision.members.UpstreamChoice;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.operation.upgrade.UpgradePlan;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.Upstream;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.upgrade.HostUpgrade;
 import io.regent.postgres.upgrade.HostUpgrade.Checkpoint;
 import io.regent.postgres.upgrade.UpgradeFailure;
 import io.regent.postgres.upgrade.UpgradeOrder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,7 +53,11 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
             case UPDATE_EXTENSIONS -> {
                 return Map.of("notes", host.updateExtensions(order));
             }
+            case ANALYZE -> {
+                return Map.of("notes", host.analyzeAndReindex(order, job::phase));
+            }
             case REPORT_JOINED -> {
+                verifyHeldStandby(view);
                 return Map.of("notes", List.of(view.me() + " " + originOfData(upgrade, local)));
             }
             case BACK_UP -> {
@@ -59,13 +68,15 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
             case RESTARTPOINT -> host.restartpoint();
             case DISCARD_OLD_DATA -> host.discardOldData(order);
             case DISCARD_NEW_DATA -> host.discardNewData(order);
-            case ANALYZE -> host.analyze(order, job::phase);
             case UNDO -> undo(order);
             case CLEAN_UP -> {
                 if (upgrade.hasSwitched()) {
                     host.finish(order);
                 } else {
                     undo(order);
+                }
+                if (upgrade.isAt(UpgradeRecord.Step.FINISHING)) {
+                    verifyHeldStandby(view);
                 }
             }
         }
@@ -125,8 +136,10 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
         if (!repeated && !checkpoint().equals(recorded)) {
             throw new UpgradeFailure("PostgreSQL has run since its shutdown checkpoint " + recorded.lsn());
         }
-        host.upgradePrimary(order);
-        return fields(checkpoint());
+        List<String> warnings = host.upgradePrimary(order);
+        var result = new HashMap<>(fields(checkpoint()));
+        result.put("notes", warnings);
+        return result;
     }
 
     private Map<String, Object> upgradeStandby(UpgradeRecord upgrade, UpgradeOrder order, Cluster cluster)
@@ -138,6 +151,21 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
         return host.upgradeStandby(order, api)
                 .map(reason -> Map.<String, Object>of(NEEDS_CLONE, reason))
                 .orElse(Map.of());
+    }
+
+    /** A delayed or paused standby connects only when it has replayed its local WAL, so the runner cannot wait until it streams. */
+    private void verifyHeldStandby(View view) throws UpgradeFailure, InterruptedException {
+        boolean held = view.postgres() instanceof PostgresState.Running(var facts)
+                && facts.replay()
+                        .filter(replay -> !replay.streaming()
+                                && (replay.paused() || replay.delay().isPresent()))
+                        .isPresent();
+        Optional<Upstream> upstream = held
+                ? FollowTarget.of(view).upstream().flatMap(source -> UpstreamChoice.of(source, view))
+                : Optional.empty();
+        if (upstream.isPresent()) {
+            host.verifyReplication(upstream.get());
+        }
     }
 
     private static String originOfData(UpgradeRecord upgrade, UpgradeDuty.Local local) {

@@ -100,8 +100,8 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
                 .orElseGet(() -> result(
                         state.roles().primary(),
                         UpgradeWork.UPGRADE_PRIMARY,
-                        reply -> done(state.upgraded(
-                                reply.system(), reply.checkpoint().lsn()))));
+                        reply -> done(noted(reply)
+                                .upgraded(reply.system(), reply.checkpoint().lsn()))));
     }
 
     Move<UpgradeRecord> publishSystem(MemberName leader, Lsn lsn) {
@@ -185,13 +185,14 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
                 .filter(member -> !cluster().isLedBy(member.name()) && !state.keeps(member.name()));
     }
 
-    /** After a start or a switchover, a delayed standby streams only when it has replayed its local WAL. */
+    /** After a start or a switchover, a delayed standby streams only when it has replayed its local WAL. Its agent tries the connection instead. */
     private Optional<Move<UpgradeRecord>> missingStandby() {
         return standbys()
                 .filter(member -> !member.isRunning()
                         || !(member.isStreaming()
                                 || member.tags().nostream()
-                                || member.replayHold().isPresent()))
+                                || (member.replayHold().isPresent()
+                                        && member.stuck().isEmpty())))
                 .findFirst()
                 .map(member -> member.state().equals(Optional.of(MemberState.CREATING_REPLICA.words()))
                         ? new Move.Working<>(member.name() + ": "

@@ -68,7 +68,7 @@ final class UpgradeSequence {
             case ARCHIVING ->
                 "Switching WAL archiving to PostgreSQL %d".formatted(state.isReverted() ? goal.from() : goal.to());
             case UPDATING_EXTENSIONS -> "Updating extensions";
-            case ANALYZING -> "Collecting planner statistics";
+            case ANALYZING -> "Collecting planner statistics, and rebuilding outdated indexes";
             case JOINING -> "Waiting for the standbys to stream";
             case BACKING_UP -> "Checking WAL archiving, and taking a full base backup";
             case FINISHING ->

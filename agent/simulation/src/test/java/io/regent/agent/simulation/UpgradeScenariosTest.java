@@ -198,6 +198,35 @@ class UpgradeScenariosTest {
     }
 
     @Test
+    void the_warnings_of_pg_upgrade_are_shown_after_a_success() {
+        play(new Equipped() {}, stage -> {
+            order(stage, START, Step.WAITING);
+
+            assertThat(messages(stage)).containsSubsequence("Running pg_upgrade", "pg_upgrade warns", "Starting");
+        });
+    }
+
+    @Test
+    void finish_names_a_delayed_standby_that_is_stuck() {
+        play(new Equipped() {}, stage -> {
+            SimulatedNode delayed = Play.standby(stage);
+            delayed.replay().delayBy("1h");
+            stage.runFor(Play.TTL);
+            order(stage, START, Step.WAITING);
+            MemberName primary = Play.leader(stage).name();
+            stage.happen(Kind.CUT_NODES, delayed.name(), primary, FOR_GOOD);
+            stage.runFor(Duration.ofMinutes(2));
+
+            order(stage, Order.OnUpgrade.FINISH, Step.FINISHING);
+            stage.runUntil(() -> upgrade(stage).execution().failure().isPresent(), Duration.ofMinutes(10));
+
+            assertThat(upgrade(stage).execution().failure().orElseThrow())
+                    .startsWith(delayed.name().value())
+                    .contains("it does not stream from " + primary);
+        });
+    }
+
+    @Test
     void a_standby_that_loses_the_dcs_during_the_upgrade_is_reported() {
         play(new Equipped() {}, stage -> {
             order(stage, new Order.StartUpgrade(19, "link", Optional.empty(), Optional.of("none")), Step.STOPPING);

@@ -10,6 +10,7 @@ import io.regent.agent.simulation.server.UpgradedData;
 import io.regent.agent.simulation.server.Wal;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.ControlData;
+import io.regent.postgres.Upstream;
 import io.regent.postgres.upgrade.HostUpgrade;
 import io.regent.postgres.upgrade.UpgradeFailure;
 import io.regent.postgres.upgrade.UpgradeOrder;
@@ -99,7 +100,7 @@ final class SimulatedHostUpgrade implements HostUpgrade {
     }
 
     @Override
-    public SystemIdentifier upgradePrimary(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
+    public List<String> upgradePrimary(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         if (!beside.begun.equals(Optional.of(new HostUpgrade.Begun(order, true)))) {
             Data old = moveOut(order);
             runTool(chance.millis(2_000, 6_000, 6, 70_000));
@@ -113,7 +114,7 @@ final class SimulatedHostUpgrade implements HostUpgrade {
             beside.bundle = Optional.of(upgraded);
             moveIn(order, upgraded.after());
         }
-        return node.server().data().orElseThrow().system();
+        return List.of("pg_upgrade warns: the data are simulated");
     }
 
     @Override
@@ -226,15 +227,25 @@ final class SimulatedHostUpgrade implements HostUpgrade {
     }
 
     @Override
+    public void verifyReplication(Upstream upstream) throws UpgradeFailure {
+        SimulatedNode source = world.node(new MemberName(upstream.name()));
+        if (!source.server().accepts() || !world.network().connects(source.name(), node.name())) {
+            throw new UpgradeFailure("This standby cannot replicate from " + upstream.name());
+        }
+    }
+
+    @Override
     public List<String> updateExtensions(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         onRunningServer();
         return List.of();
     }
 
     @Override
-    public void analyze(UpgradeOrder order, Consumer<String> progress) throws UpgradeFailure, InterruptedException {
+    public List<String> analyzeAndReindex(UpgradeOrder order, Consumer<String> progress)
+            throws UpgradeFailure, InterruptedException {
         progress.accept("stage 1 of 3");
         onRunningServer();
+        return List.of();
     }
 
     @Override

@@ -80,6 +80,32 @@ class UpgradeIT {
         cluster.failOver();
     }
 
+    /** With the DCS, quorum commit and failsafe mode of {@code regent init}, but with a lease that outlasts an overloaded machine. */
+    @Test
+    void an_upgrade_and_its_rollback_with_the_embedded_dcs_and_quorum_commit() throws Exception {
+        var store = new AgentsStore(clusters.workspace(), 3);
+        var members = ProcessCluster.prepare(
+                clusters.workspace(), store::section, settings(15), Collections.nCopies(3, Product.REGENT));
+        for (Node node : members.nodes()) {
+            UpgradedCluster.edit(
+                    node, "    loop_wait:", "    synchronous_mode: quorum\n    failsafe_mode: true\n    loop_wait:");
+        }
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        cluster.awaitQuorumCommit();
+        cluster.underLoad(() -> "");
+
+        assertThat(cluster.runTo18().orFail()).contains("was upgraded in place");
+        cluster.awaitQuorumCommit();
+        cluster.execute("CREATE TABLE lost ()");
+        assertThat(cluster.ask("SHOW server_version")).startsWith("18");
+        cluster.upgrade("rollback", "--force").orFail();
+
+        cluster.awaitQuorumCommit();
+        cluster.assertHealthy(15);
+        assertThat(cluster.ask("SELECT to_regclass('lost') IS NULL")).isEqualTo("t");
+        cluster.awaitNoLeftovers();
+    }
+
     @Test
     @FullRun.Only
     void from_13_to_17_with_debians_layout_strict_synchronous_mode_and_pgbackrest() throws Exception {

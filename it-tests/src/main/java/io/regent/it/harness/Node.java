@@ -188,7 +188,7 @@ public final class Node implements AutoCloseable {
      * here and only pg_rewind can bring this node back.
      */
     public void killBothWithUnsentWal() throws SQLException {
-        var senders = Sql.query(this, "SELECT pid FROM pg_stat_replication").stream()
+        var senders = Sql.query(this, "SELECT pid FROM pg_stat_replication WHERE application_name <> 'Regent'").stream()
                 .map(pid -> new Pid(Long.parseLong(pid)))
                 .toList();
         senders.forEach(sender -> sender.send(Pid.Signal.STOP));

@@ -70,6 +70,7 @@ final class HostCheck {
             notes.addAll(migration.notes());
             add(ArchiveSwitch.of(live, tool).check(order.from(), order.to()));
             add(new Archiver(live).check());
+            new ChecksumCheck(live).note().ifPresent(notes::add);
             room();
             reflinks();
             newVersion(tool);

@@ -43,6 +43,9 @@ record UpgradedStandbys(Path folder, Path oldBinaries, Path newBinaries) {
             assertThat(Program.of(disable).run().succeeded()).isTrue();
             different.follow(primary);
             UpgradeOrder order = UpgradedMember.order(oldBinaries, newBinaries, UpgradeOrder.Mode.SWAP);
+            assertThat(different.host().check(order).notes())
+                    .anyMatch(note -> note.startsWith("data_checksums = off on different, but its upstream has on"));
+            assertThat(equal.host().check(order).notes()).noneMatch(note -> note.contains("data_checksums"));
 
             primary.upgrade(order, equal, different);
 

@@ -1,5 +1,6 @@
 package io.regent.postgres;
 
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,13 +22,26 @@ public record BootstrapPlan(Method method, List<String> hbaLines, Optional<List<
      * PostgreSQL's own program.
      *
      * @param options those of {@code bootstrap.initdb}
+     * @param superuser empty for the agent's own role
      */
-    public record Initdb(List<ProgramOption> options) implements Method {
+    public record Initdb(List<ProgramOption> options, Optional<Superuser> superuser) implements Method {
 
         public Initdb {
             options = List.copyOf(options);
         }
+
+        /** With the agent's own role as the bootstrap superuser. */
+        public Initdb(List<ProgramOption> options) {
+            this(options, Optional.empty());
+        }
     }
+
+    /**
+     * The bootstrap superuser: the role that {@code initdb} creates, and that owns the system catalogs.
+     *
+     * @param passwordFile read only by {@code initdb}; empty for no password
+     */
+    public record Superuser(String name, Optional<Path> passwordFile) {}
 
     /**
      * The operator's program, which leaves a data directory that recovers when it is started, or is whole.

@@ -1,6 +1,8 @@
 package io.regent.settings;
 
 import io.regent.dcs.DynamicConfig;
+import io.regent.postgres.BootstrapPlan;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import java.util.Optional;
  * @param isThere whether the file has the section; without it this node never begins a new cluster
  * @param dcs the first dynamic document; of no effect once there is one in the DCS
  * @param initdbOptions further arguments of {@code initdb}, ready to use
+ * @param initdbSuperuser the role that {@code initdb} creates; empty for the agent's own
  * @param custom how the operator makes a new cluster; empty for {@code initdb}
  * @param postBootstrap the program that runs once on the new primary
  * @param pgHba the first lines of {@code pg_hba.conf}, used only for a new cluster; empty for none
@@ -20,6 +23,7 @@ public record BootstrapSettings(
         boolean isThere,
         DynamicConfig dcs,
         List<String> initdbOptions,
+        Optional<BootstrapPlan.Superuser> initdbSuperuser,
         Optional<CustomBootstrap> custom,
         Optional<List<String>> postBootstrap,
         List<String> pgHba,
@@ -37,6 +41,7 @@ public record BootstrapSettings(
                 root.has(NAME),
                 new DynamicConfig(firstDocument(section)),
                 CommandOptions.initdb(section),
+                initdbSuperuser(section),
                 CustomBootstrap.from(section),
                 POST_BOOTSTRAP.stream()
                         .flatMap(key -> OperatorPrograms.command(section, key).stream())
@@ -48,6 +53,15 @@ public record BootstrapSettings(
         }
         section.reportUnknown();
         return settings;
+    }
+
+    private static Optional<BootstrapPlan.Superuser> initdbSuperuser(Section section) {
+        Optional<String> name = section.text("initdb_username");
+        Optional<Path> passwordFile = section.file("initdb_pwfile");
+        if (name.isEmpty() && passwordFile.isPresent()) {
+            section.problems().warn(section.at("initdb_pwfile"), "is ignored without bootstrap.initdb_username");
+        }
+        return name.map(role -> new BootstrapPlan.Superuser(role, passwordFile));
     }
 
     /** The document as it is stored. What has no value counts as not given, but for a slot, which needs none. */

@@ -93,6 +93,13 @@ public record RevealedConfiguration(RawConfiguration written, Map<String, Object
                 .flatMap(source -> read(setting.path(), place, source, problems));
     }
 
+    /** The file from which the secret with this path was read; empty when it came from elsewhere. */
+    public Optional<Path> fileOf(String path) {
+        return found.get(path) instanceof Found(StoredSecret(Path file), String _, Optional<String> _)
+                ? Optional.of(file)
+                : Optional.empty();
+    }
+
     /** Whether a secret stands in a file of its own, or will. */
     boolean namesFiles() {
         return found.values().stream().anyMatch(secret -> secret.source() instanceof StoredSecret);

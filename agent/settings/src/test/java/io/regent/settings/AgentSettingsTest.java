@@ -69,7 +69,14 @@ class AgentSettingsTest {
                         Map.of()));
         assertThat(settings.bootstrap())
                 .isEqualTo(new BootstrapSettings(
-                        false, DynamicConfig.EMPTY, List.of(), Optional.empty(), Optional.empty(), List.of(), false));
+                        false,
+                        DynamicConfig.EMPTY,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        false));
         assertThat(settings.tags()).isEqualTo(Tags.NONE);
         assertThat(settings.ctl())
                 .isEqualTo(new CtlSettings(

@@ -16,12 +16,14 @@ import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
 import io.regent.it.harness.Writer;
+import io.regent.postgres.PostgresVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -53,6 +55,85 @@ class InitAndJoinIT {
     }
 
     @Test
+    void the_agents_do_not_depend_on_the_role_postgres() throws Exception {
+        SetupHost a = host("a");
+        SetupHost b = host("b");
+        String token = SetupHost.tokens(a.init(LONG_TTL).orFail()).getFirst();
+        assertThat(a.query("SELECT rolname FROM pg_roles WHERE oid = 10")).containsExactly("postgres");
+        assertThat(Files.mismatch(a.path("secrets/agent"), a.path("secrets/superuser")))
+                .isNotNegative();
+
+        // The owner needs no password on the socket, and neither does pg_upgrade --check.
+        Shell.runUnprivileged(
+                        List.of(
+                                PostgresBinaries.folder().resolve("psql").toString(),
+                                "-Xw",
+                                "host=%s port=%d user=postgres".formatted(a.path("state"), a.port()),
+                                "--command=ALTER USER postgres PASSWORD 'chosen'"),
+                        Map.of())
+                .orFail();
+        Files.writeString(a.path("secrets/superuser"), "chosen");
+        b.join(a, token).orFail();
+        assertThat(b.path("secrets/superuser")).hasContent("chosen");
+        assertThat(b.path("secrets/agent")).hasSameTextualContentAs(a.path("secrets/agent"));
+        assertThat(b.configuration()).content().contains("secrets/agent.next").doesNotContain("secrets/superuser");
+        a.ctl("switchover", "--force", "--candidate", "b").orFail();
+
+        WaitFor.until(
+                "a to stream from b",
+                WaitFor.PATIENCE,
+                () -> b.query("SELECT state FROM pg_stat_replication").equals(List.of("streaming")));
+        assertReplicates(b, a);
+    }
+
+    /** pg_upgrade accepts only the bootstrap superuser, whose password no agent has. */
+    @Test
+    @FullRun.Only
+    void a_new_cluster_gets_a_major_version_upgrade() throws Exception {
+        assumeTrue(PostgresVersions.present().containsKey(18), "see .ci/postgres-versions");
+        SetupHost a = host("a");
+        SetupHost b = host("b");
+        b.join(a, SetupHost.tokens(a.init(LONG_TTL).orFail()).getFirst()).orFail();
+        String binaries = "--bin-dir=" + PostgresVersions.server(18);
+
+        a.ctl("upgrade", "run", "main", "--to=18", binaries, "--force").orFail();
+
+        assertReplicates(a, b);
+        assertThat(b.query("SELECT current_setting('server_version_num')::int / 10000"))
+                .containsExactly("18");
+    }
+
+    @Test
+    @FullRun.Only
+    void a_host_joins_a_cluster_whose_agents_log_in_as_postgres() throws Exception {
+        SetupHost a = host("a");
+        SetupHost b = host("b");
+        String token = SetupHost.tokens(a.init(LONG_TTL).orFail()).getFirst();
+        // This is what regent init of release 0.2 has left.
+        Files.writeString(
+                a.configuration(),
+                Files.readString(a.configuration())
+                        .replaceFirst("(superuser:\\s+username:) regent", "$1 postgres")
+                        .replace("secrets/agent", "secrets/superuser")
+                        .replaceAll(" +initdb_.*\n", ""));
+        try (var connection = a.connect()) {
+            Sql.execute(connection, "DROP ROLE regent");
+        }
+        a.kill();
+        Files.delete(a.path("secrets/agent"));
+        a.startAgent();
+        WaitFor.until(
+                "the primary",
+                WaitFor.PATIENCE,
+                () -> a.query("SELECT pg_is_in_recovery()::text").equals(List.of("false")));
+
+        b.join(a, token).orFail();
+
+        assertThat(b.path("secrets/agent")).doesNotExist();
+        assertReplicates(a, b);
+    }
+
+    @Test
     @FullRun.Only
     void two_members_and_a_witness_fail_over_after_a_password_rotation() throws Exception {
         SetupHost a = host("a");
@@ -60,7 +141,8 @@ class InitAndJoinIT {
         String created = a.init(LONG_TTL).orFail();
         List<String> tokens = SetupHost.tokens(created);
         String password = Files.readString(a.path("secrets/superuser")).strip();
-        assertThat(created).contains("survives the loss of 0 hosts").doesNotContain(password);
+        String agentPassword = Files.readString(a.path("secrets/agent")).strip();
+        assertThat(created).contains("survives the loss of 0 hosts").doesNotContain(password, agentPassword);
         assertThat(a.init(LONG_TTL).orFail()).contains("Nothing was changed");
 
         Files.writeString(
@@ -88,7 +170,7 @@ class InitAndJoinIT {
         assertThat(witness.join(b, tokens.getLast(), "--witness").orFail()).contains("survives the loss of any 1 host");
         assertThat(witness.path("secrets")).doesNotExist();
         for (Path file : List.of(a.log(), b.log(), a.configuration(), b.configuration())) {
-            assertThat(file).content().doesNotContain(password, tokens.getFirst(), tokens.getLast());
+            assertThat(file).content().doesNotContain(password, agentPassword, tokens.getFirst(), tokens.getLast());
         }
 
         WaitFor.until(

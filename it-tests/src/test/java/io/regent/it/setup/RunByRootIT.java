@@ -152,8 +152,6 @@ class RunByRootIT {
         Path patch = Files.writeString(top.resolve("private/patch"), "primary_start_timeout: 77\n");
         Path query = Files.writeString(top.resolve("private/query"), "SELECT 6 * 7");
 
-        String superuser =
-                Files.readString(host.configuration()).replaceFirst("(?s).*superuser:\\s+username: (\\w+).*", "$1");
         Files.writeString(top.resolve("private/pgpass"), "*:*:*:*:" + Files.readString(host.path("secrets/superuser")));
         sh("chmod 600 private/pgpass");
 
@@ -164,7 +162,7 @@ class RunByRootIT {
 
         assertThat(Files.getOwner(backup).getName()).isEqualTo("root");
         assertThat(users()).containsExactly("root root 1 secret");
-        assertThat(ctl("-c", file, "query", "-U", superuser, "-d", "postgres", "-f", query.toString())
+        assertThat(ctl("-c", file, "query", "-U", "postgres", "-d", "postgres", "-f", query.toString())
                         .orFail())
                 .contains("42");
         assertThat(host.ctl("config", "history").orFail()).contains("| root ");

@@ -9,12 +9,14 @@ import io.regent.postgres.directory.Links;
 import io.regent.postgres.files.RefusedOptions;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;
+import io.regent.postgres.sql.FirstRoles;
 import io.regent.postgres.version.VersionNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -35,54 +37,97 @@ public record Initdb(PostgresSettings settings, int majorVersion) {
     }
 
     /**
-     * Runs it. The superuser's password goes through a file that only the owner reads, and that is removed. Where the empty data directory
-     * has a link for the log, the log goes there.
+     * Runs it, and leaves a cluster at which the agent can log in. Where the empty data directory has a link for the WAL, the WAL goes there.
      *
-     * @throws IOException when that file cannot be written
+     * @throws IOException when a temporary file cannot be written
      */
     public Outcome run(BootstrapPlan.Initdb method) throws IOException, InterruptedException {
-        Credentials superuser = settings.authentication().superuser();
-        Optional<Path> passwordFile = passwordFile(superuser);
+        Credentials agent = settings.authentication().superuser();
+        Optional<BootstrapPlan.Superuser> other =
+                method.superuser().filter(role -> !role.name().equals(agentRole()));
+        if (other.isPresent()) {
+            Outcome outcome =
+                    initdb(method, Optional.of(other.get().name()), other.get().passwordFile());
+            return outcome instanceof Outcome.Done ? createAgentRole() : outcome;
+        }
+        Optional<String> password = agent.password().filter(text -> !text.isEmpty());
+        if (password.isEmpty()) {
+            return initdb(method, agent.username(), Optional.empty());
+        }
+        try (var file = SecretFile.of(password.get())) {
+            return initdb(method, agent.username(), Optional.of(file.path()));
+        }
+    }
+
+    private Outcome initdb(BootstrapPlan.Initdb method, Optional<String> superuser, Optional<Path> passwordFile)
+            throws IOException, InterruptedException {
         Links links = Links.in(settings.dataDir());
         links.takeOutOf(settings.dataDir());
-        try {
-            var arguments = new ArrayList<String>();
-            links.log()
-                    .filter(place -> method.options().stream()
-                            .noneMatch(option -> option.name().equals(logOption())))
-                    .ifPresent(place -> arguments.add("--%s=%s".formatted(logOption(), place)));
-            arguments.add("--pgdata=" + settings.dataDir());
-            superuser.username().ifPresent(user -> arguments.add("--username=" + user));
-            passwordFile.ifPresent(file -> arguments.add("--pwfile=" + file));
-            method.options().stream()
-                    .filter(option ->
-                            superuser.username().isEmpty() || !option.name().equals("username"))
-                    .map(ProgramOption::argument)
-                    .forEach(arguments::add);
-            Program.Result result = new Tools(settings)
-                    .program("initdb", arguments)
+        var arguments = new ArrayList<String>();
+        links.log()
+                .filter(place -> method.options().stream()
+                        .noneMatch(option -> option.name().equals(logOption())))
+                .ifPresent(place -> arguments.add("--%s=%s".formatted(logOption(), place)));
+        arguments.add("--pgdata=" + settings.dataDir());
+        superuser.ifPresent(user -> arguments.add("--username=" + user));
+        passwordFile.ifPresent(file -> arguments.add("--pwfile=" + file));
+        method.options().stream()
+                .filter(option -> superuser.isEmpty() || !option.name().equals("username"))
+                .map(ProgramOption::argument)
+                .forEach(arguments::add);
+        Program.Result result =
+                new Tools(settings).program("initdb", arguments).inOwnLocale().run();
+        return result.succeeded() ? new Outcome.Done() : new Outcome.Failed("initdb: " + result.lastWords());
+    }
+
+    /** Single-user mode needs no login, so the agent never uses the bootstrap superuser's password. */
+    private Outcome createAgentRole() throws IOException, InterruptedException {
+        try (var script =
+                SecretFile.of(new FirstRoles(settings.authentication()).superuserCreation(agentRole(), majorVersion))) {
+            Program.Result result = Program.of(List.of(
+                            "sh",
+                            "-c",
+                            "exec \"$@\" <\"$0\"",
+                            script.path().toString(),
+                            settings.programs().command("postgres"),
+                            "--single",
+                            "-j",
+                            "-D",
+                            settings.dataDir().toString(),
+                            "--exit_on_error=on",
+                            "--log_min_error_statement=panic",
+                            "template1"))
                     .inOwnLocale()
                     .run();
-            return result.succeeded() ? new Outcome.Done() : new Outcome.Failed("initdb: " + result.lastWords());
-        } finally {
-            if (passwordFile.isPresent()) {
-                Files.deleteIfExists(passwordFile.get());
-            }
+            return result.succeeded()
+                    ? new Outcome.Done()
+                    : new Outcome.Failed(
+                            "cannot create the role %s after initdb: %s".formatted(agentRole(), result.lastWords()));
         }
+    }
+
+    private String agentRole() {
+        return settings.authentication().superuser().username().orElse(System.getProperty("user.name"));
     }
 
     private String logOption() {
         return VersionNames.in(majorVersion, LOG_OPTION);
     }
 
-    private static Optional<Path> passwordFile(Credentials superuser) throws IOException {
-        Optional<String> password = superuser.password().filter(text -> !text.isEmpty());
-        if (password.isEmpty()) {
-            return Optional.empty();
+    /** A temporary file that only its owner can read. */
+    private record SecretFile(Path path) implements AutoCloseable {
+
+        static SecretFile of(String line) throws IOException {
+            Path file = Files.createTempFile(
+                    "regent-",
+                    ".pw",
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            return new SecretFile(Files.writeString(file, line + "\n"));
         }
-        Path file = Files.createTempFile(
-                "regent-", ".pw", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(file, password.get() + "\n");
-        return Optional.of(file);
+
+        @Override
+        public void close() throws IOException {
+            Files.deleteIfExists(path);
+        }
     }
 }

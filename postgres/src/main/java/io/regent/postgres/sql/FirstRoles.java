@@ -45,6 +45,12 @@ public record FirstRoles(Authentication authentication) {
         UnloggedStatements.run(sqlSession, statement -> role(statement, authentication.superuser(), "SUPERUSER LOGIN"));
     }
 
+    /** The statement that creates the superuser under this name, for a server that accepts no connections yet. */
+    public String superuserCreation(String name, int majorVersion) {
+        return "CREATE ROLE %s WITH SUPERUSER LOGIN%s"
+                .formatted(identifier(name), passwordClause(authentication.superuser(), name, majorVersion));
+    }
+
     /** Creates or alters the roles that replicate and rewind, all or none. */
     public void makeOthers(SqlSession sqlSession) throws SQLException {
         UnloggedStatements.run(sqlSession, statement -> {
@@ -103,15 +109,19 @@ public record FirstRoles(Authentication authentication) {
             return;
         }
         String name = role.username().get();
-        boolean knowsScram =
-                statement.getConnection().getMetaData().getDatabaseMajorVersion() >= StoredPassword.KNOWS_SCRAM;
-        String password = role.password()
+        String password = passwordClause(
+                role, name, statement.getConnection().getMetaData().getDatabaseMajorVersion());
+        String verb = exists(statement, name) ? "ALTER" : "CREATE";
+        statement.execute("%s ROLE %s WITH %s%s".formatted(verb, identifier(name), attributes, password));
+    }
+
+    private static String passwordClause(Credentials role, String name, int majorVersion) {
+        boolean knowsScram = majorVersion >= StoredPassword.KNOWS_SCRAM;
+        return role.password()
                 .filter(text -> !text.isEmpty())
                 .map(text -> knowsScram ? StoredPassword.scram(text) : StoredPassword.md5(text, name))
                 .map(stored -> " PASSWORD " + literal(stored.text()))
                 .orElse("");
-        String verb = exists(statement, name) ? "ALTER" : "CREATE";
-        statement.execute("%s ROLE %s WITH %s%s".formatted(verb, identifier(name), attributes, password));
     }
 
     private static boolean exists(Statement statement, String name) throws SQLException {

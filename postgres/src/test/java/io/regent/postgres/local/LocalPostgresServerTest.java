@@ -204,6 +204,21 @@ class LocalPostgresServerTest {
         lives(story, from, List.of("env", UpgradedMember.NEW_BINARIES + "=" + PostgresVersions.server(to)));
     }
 
+    @ParameterizedTest
+    @MethodSource("oldestAndNewestServer")
+    void the_agent_gets_its_role_beside_another_bootstrap_superuser(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.servers().lastKey());
+        lives(ServerOfAnotherSuperuser.class, version);
+    }
+
+    static Stream<Integer> oldestAndNewestServer() {
+        assumeTrue(!PostgresVersions.servers().isEmpty(), "PostgreSQL is not installed");
+        return Stream.of(
+                        PostgresVersions.servers().firstKey(),
+                        PostgresVersions.servers().lastKey())
+                .distinct();
+    }
+
     /** The oldest and the newest, for recovery is configured in other ways by and by. */
     static Stream<Integer> versions() {
         assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");

@@ -98,7 +98,8 @@ final class ServerCommands {
                                 settings.file().postgresql().dataDir()),
                         custom.keepsRecovery(),
                         custom.recoveryConf()))
-                .orElseGet(() -> new BootstrapPlan.Initdb(ProgramOptions.of(wanted.initdbOptions())));
+                .orElseGet(() ->
+                        new BootstrapPlan.Initdb(ProgramOptions.of(wanted.initdbOptions()), wanted.initdbSuperuser()));
         var plan = new BootstrapPlan(method, wanted.pgHba(), wanted.postBootstrap());
         slot.start(
                 wanted.custom().isPresent() ? Task.CUSTOM_BOOTSTRAP : Task.BOOTSTRAP,

@@ -68,6 +68,9 @@ record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adopt
     /** With roles of its own. The cluster's CA cannot verify a certificate that the server keeps. */
     ClusterProfile profile(ClusterProfile usual) {
         var users = new TreeMap<>(usual.users());
+        var secrets = new TreeMap<>(usual.secrets());
+        users.remove(ClusterProfile.POSTGRES);
+        secrets.remove(ClusterProfile.POSTGRES);
         Stream.of(LoginRole.values()).forEach(role -> users.put(role.word(), adoption.user(role)));
         return new ClusterProfile(
                 usual.scope(),
@@ -76,7 +79,7 @@ record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adopt
                 users,
                 usual.api(),
                 adoption.settings().keepsCertificate() ? "require" : usual.sslmode(),
-                usual.secrets());
+                secrets);
     }
 
     /** The content of regent.yml. */

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
  * What the configuration files of all members have in common.
  *
  * @param dcs without secrets; of the embedded DCS only {@code partner_addrs}
- * @param users by login: {@code superuser}, {@code replication}, {@code rewind}, {@code restapi}
- * @param secrets by file name: a login, a login with {@link #NEXT}, {@link ApiAccess#secretOf}, or {@link #DCS} with the name of a setting
+ * @param users by login: {@code superuser}, {@code replication}, {@code rewind}, {@code restapi}, and {@link #POSTGRES} if {@code regent init} has created that role
+ * @param secrets by name: a login, a login with {@link #NEXT}, {@link ApiAccess#secretOf}, or {@link #DCS} with the name of a setting
  */
 record ClusterProfile(
         String scope,
@@ -21,6 +21,11 @@ record ClusterProfile(
         String sslmode,
         Map<String, String> secrets) {
 
+    /** The operator's role. No agent logs in with it. */
+    static final String POSTGRES = "postgres";
+
+    static final String SUPERUSER = "superuser";
+    static final String AGENT_FILE = "agent";
     static final String RESTAPI = "restapi";
     static final String NEXT = ".next";
     static final String DCS = "dcs.";
@@ -40,6 +45,19 @@ record ClusterProfile(
 
     ClusterProfile with(DcsCertificates certificates) {
         return new ClusterProfile(scope, namespace, certificates.applyTo(dcs), users, api, sslmode, secrets);
+    }
+
+    /** The name of a secret's file. Where {@code regent init} has created postgres, scripts expect that role's password in the file superuser. */
+    String fileOf(String secret) {
+        if (!users.containsKey(POSTGRES)) {
+            return secret;
+        }
+        return switch (secret) {
+            case POSTGRES -> SUPERUSER;
+            case SUPERUSER -> AGENT_FILE;
+            case SUPERUSER + NEXT -> AGENT_FILE + NEXT;
+            default -> secret;
+        };
     }
 
     /** By the name of their setting. */

@@ -15,17 +15,37 @@ final class HbaRules {
     private static final String REPLICATION = "replication";
     private static final String ALL = "all";
     private static final String METHOD = "scram-sha-256";
+    private static final String OWNER_MAP = "owner";
 
     private HbaRules() {}
 
-    /** For a new cluster, with the members' subnet and the clients' networks. */
-    static List<String> initial(String subnet, List<String> clients) {
-        var lines = new ArrayList<>(List.of("local all all peer", "local replication all peer"));
+    /**
+     * For a new cluster, with the members' subnet and the clients' networks.
+     *
+     * @param owner the operating system user who runs PostgreSQL
+     */
+    static List<String> initial(String subnet, List<String> clients, String owner) {
+        // The operating system user of a witness has the same name, and peer would make it a superuser.
+        var lines =
+                new ArrayList<>(List.of("local all,replication %s %s".formatted(InitialCluster.AGENT_USER, METHOD)));
+        if (!ident(owner).isEmpty()) {
+            lines.add("local all %s peer map=%s".formatted(ClusterProfile.POSTGRES, OWNER_MAP));
+        }
+        lines.addAll(List.of("local all all peer", "local replication all peer"));
         Stream.of("samehost", subnet)
                 .forEach(range -> lines.add(line(REPLICATION, InitialCluster.REPLICATION_USER, range)));
         Stream.concat(Stream.of("samehost"), clients.stream().map(HbaRules::checked))
                 .forEach(range -> lines.add(line(ALL, ALL, range)));
         return lines;
+    }
+
+    /** The lines of pg_ident.conf with which an owner of another name logs in as postgres, as {@code pg_upgrade} does. */
+    static List<String> ident(String owner) {
+        return owner.equals(ClusterProfile.POSTGRES)
+                ? List.of()
+                : Stream.of(owner, ClusterProfile.POSTGRES)
+                        .map(user -> String.join(" ", OWNER_MAP, quoted(user), ClusterProfile.POSTGRES))
+                        .toList();
     }
 
     /** The lines to put first, so that the agents' roles can log in from each of these IP addresses. */

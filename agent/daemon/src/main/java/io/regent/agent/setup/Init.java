@@ -56,20 +56,13 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                 host, ServerBinaries.newest(options.binDir, environment), cluster.scope(), HostOptions.POSTGRES_PORT);
         String locale = Locales.installed().forInitdb(options.locale, environment);
         int ttl = InitialCluster.ttl(options);
-        String subnet = host.address().subnet();
-        List<String> clients = options.allow.isEmpty() ? List.of(subnet) : options.allow;
+        List<String> clients = options.allow.isEmpty() ? List.of(host.address().subnet()) : options.allow;
         plan.fact("PostgreSQL", "%s; new and empty, locale %s, data checksums".formatted(server.text(), locale));
         plan.fact("Clients", "from %s, with TLS and SCRAM".formatted(String.join(", ", clients)));
         plan.fact("Failover", "ttl %d s, quorum commit, failsafe mode, pg_rewind".formatted(ttl));
 
         Map<String, Object> file = MemberFile.member(host, server, cluster);
-        file.put(
-                "bootstrap",
-                MemberFile.ordered(
-                        "dcs",
-                        InitialCluster.dynamic(ttl, HbaRules.initial(subnet, clients)),
-                        "initdb",
-                        InitialCluster.initdb(locale)));
+        file.put("bootstrap", InitialCluster.bootstrap(host, cluster, ttl, clients, locale));
         server.planCreation(host, List.of(), plan);
         planFiles(host, cluster, file);
         plan.add(host.service().description(), undo -> host.start(server, undo));
@@ -118,9 +111,15 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
         try (var dcs = DcsClient.of(layout.file())) {
             out.printf("%n%s is the leader of cluster %s.%n%s%n%n", host.name(), cluster.scope(), dcs.faultTolerance());
             out.printf("  Status      %s list%n", layout.regentctl());
+            if (cluster.users().containsKey(ClusterProfile.POSTGRES)) {
+                out.printf(
+                        "  Superuser   %s, password in %s%n",
+                        ClusterProfile.POSTGRES, layout.secrets().resolve(cluster.fileOf(ClusterProfile.POSTGRES)));
+            }
             out.printf(
-                    "  Superuser   %s, password in %s%n",
-                    cluster.users().get("superuser"), layout.secrets().resolve("superuser"));
+                    "  Agent role  %s, password in %s; for the agents only%n",
+                    cluster.users().get(ClusterProfile.SUPERUSER),
+                    layout.secrets().resolve(cluster.fileOf(ClusterProfile.SUPERUSER)));
             out.printf(
                     "  Console     https://%s/console, user %s, password in %s%n",
                     host.api(),

@@ -1,10 +1,13 @@
 package io.regent.agent.setup;
 
+import static io.regent.agent.setup.ClusterProfile.POSTGRES;
 import static io.regent.agent.setup.MemberFile.ordered;
 
+import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.RaftSettings;
 import io.regent.settings.DcsSection;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.TreeMap;
 /** The defaults of {@code regent init}. Hand-written configurations keep Patroni's. */
 public final class InitialCluster {
 
+    static final String AGENT_USER = "regent";
     static final String REPLICATION_USER = "replicator";
 
     private static final int PASSWORD_BYTES = 24;
@@ -32,8 +36,10 @@ public final class InitialCluster {
 
     static ClusterProfile profile(InitOptions options) {
         var users = Map.of(
-                "superuser",
-                "postgres",
+                POSTGRES,
+                POSTGRES,
+                ClusterProfile.SUPERUSER,
+                AGENT_USER,
                 "replication",
                 REPLICATION_USER,
                 "rewind",
@@ -90,7 +96,25 @@ public final class InitialCluster {
                 ordered("use_pg_rewind", true, "basebackup", basebackup, "parameters", parameters, "pg_hba", hba));
     }
 
-    static List<Object> initdb(String locale) {
+    /** The section {@code bootstrap} for a new server. */
+    static Map<String, Object> bootstrap(
+            NewHost host, ClusterProfile cluster, int ttl, List<String> clients, String locale) throws IOException {
+        String owner = host.user().name();
+        Map<String, Object> dynamic =
+                dynamic(ttl, HbaRules.initial(host.address().subnet(), clients, owner));
+        List<String> ident = HbaRules.ident(owner);
+        return ordered(
+                "dcs",
+                ident.isEmpty() ? dynamic : DocumentPatch.set(dynamic, List.of("postgresql", "pg_ident"), ident),
+                "initdb",
+                initdb(locale),
+                "initdb_username",
+                POSTGRES,
+                "initdb_pwfile",
+                host.layout().secrets().resolve(cluster.fileOf(POSTGRES)));
+    }
+
+    private static List<Object> initdb(String locale) {
         return List.of(
                 "data-checksums",
                 Map.of("encoding", "UTF8"),

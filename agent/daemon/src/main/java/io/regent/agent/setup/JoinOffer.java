@@ -13,7 +13,10 @@ import io.regent.postgres.LoginRole;
 import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.DcsSection;
+import io.regent.settings.secret.StoredSecret;
+import io.regent.settings.secret.UnreadableSecret;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +88,14 @@ public record JoinOffer(LiveSettings settings) implements JoinDocuments {
                 login.nextPassword().ifPresent(password -> secrets.put(role.word() + ClusterProfile.NEXT, password));
             });
         }
+        file.configuration()
+                .fileOf("postgresql.authentication.superuser.password")
+                .filter(path -> path.endsWith(ClusterProfile.AGENT_FILE))
+                .ifPresent(path -> {
+                    users.put(ClusterProfile.POSTGRES, ClusterProfile.POSTGRES);
+                    operatorPassword(path.resolveSibling(ClusterProfile.SUPERUSER))
+                            .ifPresent(password -> secrets.put(ClusterProfile.POSTGRES, password));
+                });
         ApiAccess api = ApiAccess.of(file.restapi());
         for (var user : file.restapi().users().named()) {
             secrets.put(
@@ -117,6 +128,16 @@ public record JoinOffer(LiveSettings settings) implements JoinDocuments {
                 api,
                 authentication.replication().options().getOrDefault("sslmode", "prefer"),
                 withSecrets ? secrets : Map.of());
+    }
+
+    /** Empty when the operator has removed the file, which no agent needs. */
+    private static Optional<String> operatorPassword(Path file) {
+        try {
+            return Optional.of(new StoredSecret(file).read());
+        } catch (UnreadableSecret e) {
+            LOG.info("A joining host gets no copy of {}, which {}", file, e.getMessage());
+            return Optional.empty();
+        }
     }
 
     private static boolean isSet(Map<?, ?> document, String path) {

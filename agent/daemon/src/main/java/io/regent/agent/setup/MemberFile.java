@@ -9,9 +9,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The content of regent.yml and witness.yml. */
 final class MemberFile {
+
+    /** Needs no quotes in a list, and leaves room for the socket's name in a path of 107 bytes. */
+    private static final Pattern SOCKET_DIRECTORY = Pattern.compile("[\\w./-]{1,92}");
 
     private MemberFile() {}
 
@@ -103,7 +107,7 @@ final class MemberFile {
         Map<String, Object> authentication = ordered();
         for (LoginRole role : LoginRole.values()) {
             login(host, cluster, role.word()).ifPresent(login -> {
-                login.put("next_password_file", secretFile(host, role.word() + ClusterProfile.NEXT));
+                login.put("next_password_file", secretFile(host, cluster.fileOf(role.word() + ClusterProfile.NEXT)));
                 login.put("sslmode", cluster.sslmode());
                 if (cluster.sslmode().startsWith("verify")) {
                     login.put("sslrootcert", pki.caBundle().toString());
@@ -114,8 +118,10 @@ final class MemberFile {
         Map<String, Object> parameters =
                 ordered("ssl", "on", "ssl_cert_file", pki.certificate(), "ssl_key_file", pki.key());
         if (!host.layout().isSystemWide()) {
-            // The built-in directory belongs to postgres, and the path of another one may be too long for a socket.
-            parameters.put("unix_socket_directories", "");
+            // The built-in directory belongs to postgres.
+            String state = host.layout().state().toString();
+            parameters.put(
+                    "unix_socket_directories", SOCKET_DIRECTORY.matcher(state).matches() ? state : "");
         }
         return ordered(
                 "listen",
@@ -137,7 +143,7 @@ final class MemberFile {
     private static Optional<Map<String, Object>> login(NewHost host, ClusterProfile cluster, String login) {
         return Optional.ofNullable(cluster.users().get(login))
                 .map(user -> cluster.secrets().containsKey(login)
-                        ? ordered("username", user, "password_file", secretFile(host, login))
+                        ? ordered("username", user, "password_file", secretFile(host, cluster.fileOf(login)))
                         : ordered("username", user));
     }
 

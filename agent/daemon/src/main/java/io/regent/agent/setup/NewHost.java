@@ -88,7 +88,7 @@ record NewHost(
             files.directory(layout.secrets());
         }
         for (var secret : cluster.secrets().entrySet()) {
-            files.write(layout.secrets().resolve(secret.getKey()), secret.getValue() + "\n");
+            files.write(layout.secrets().resolve(cluster.fileOf(secret.getKey())), secret.getValue() + "\n");
         }
         files.write(layout.file(), CommentedYaml.of(document));
         if (!Files.isReadable(layout.file())) {

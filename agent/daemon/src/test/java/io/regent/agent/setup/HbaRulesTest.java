@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class HbaRulesTest {
 
     private static final Map<String, String> USERS = Map.of("superuser", "the boss", "replication", "replicator");
-    private static final List<String> INITIAL = HbaRules.initial("10.0.0.0/24", List.of("10.0.0.0/24"));
+    private static final List<String> INITIAL = HbaRules.initial("10.0.0.0/24", List.of("10.0.0.0/24"), "postgres");
 
     @Test
     void only_a_host_in_another_network_gets_lines() {
@@ -18,6 +18,11 @@ class HbaRulesTest {
                 .containsExactly(
                         "hostssl all \"the boss\" 10.1.0.5/32 scram-sha-256",
                         "hostssl replication replicator 10.1.0.5/32 scram-sha-256");
+    }
+
+    @Test
+    void peer_never_admits_the_agents_role() {
+        assertThat(INITIAL).startsWith("local all,replication regent scram-sha-256", "local all all peer");
     }
 
     @Test

@@ -27,6 +27,8 @@ class InitAdoptionIT {
             lock_timeout = '7min'
             max_connections = 60
             log_file_mode = 0640
+            tcp_keepalives_idle = 60
+            tcp_user_timeout = '5min'
             shop.tenant = '007 o''clock'
             shop.jwt_secret = 'hush-hush'
             archive_mode = on

@@ -17,17 +17,25 @@ import java.util.stream.Stream;
 public final class AccessFile {
 
     /** A comment, or a field, which has blanks and number signs only between quotes. */
-    private static final Pattern FIELD = Pattern.compile("#.*|(?:\"[^\"]*\"|[^\\s\"#])+");
+    private static final Pattern FIELD = Pattern.compile("(?s)#.*|(?:\"[^\"]*\"|[^\\s\"#])+");
 
     private static final Pattern NAME = Pattern.compile("(?:\"[^\"]*\"|[^,\"])+");
 
     /** As in PostgreSQL. */
     private static final int MAXIMUM_DEPTH = 10;
 
-    private AccessFile() {}
+    /** Before this version, a backslash at the end of a line is an ordinary character. */
+    private static final int CONTINUES_LINES = 14;
+
+    private final int majorVersion;
+
+    /** Reads as a server of this version does. */
+    public AccessFile(int majorVersion) {
+        this.majorVersion = majorVersion;
+    }
 
     /** The active lines, with the content of included files and of {@code @file} lists in their places. */
-    public static List<String> lines(Path file) throws IOException {
+    public List<String> lines(Path file) throws IOException {
         try {
             return lines(file, 0).toList();
         } catch (UncheckedIOException e) {
@@ -36,7 +44,7 @@ public final class AccessFile {
         }
     }
 
-    private static Stream<String> lines(Path file, int depth) {
+    private Stream<String> lines(Path file, int depth) {
         return records(file, depth)
                 .flatMap(fields -> fields.size() == 2 && fields.getFirst().startsWith("include")
                         ? included(fields.getFirst(), beside(file, fields.getLast())).stream()
@@ -59,7 +67,7 @@ public final class AccessFile {
         }
     }
 
-    private static String expanded(String field, Path file, int depth) {
+    private String expanded(String field, Path file, int depth) {
         return NAME.matcher(field)
                 .replaceAll(name -> Matcher.quoteReplacement(
                         name.group().matches("@.+")
@@ -68,7 +76,7 @@ public final class AccessFile {
     }
 
     /** An empty list becomes an empty name, which matches nobody and keeps the other fields in their places. */
-    private static String names(Path file, int depth) {
+    private String names(Path file, int depth) {
         String names = records(file, depth)
                 .flatMap(List::stream)
                 .flatMap(field -> NAME.matcher(field).results())
@@ -81,15 +89,15 @@ public final class AccessFile {
         return file.resolveSibling(name.replace("\"", ""));
     }
 
-    /** Comments may be in any encoding. */
-    private static Stream<List<String>> records(Path file, int depth) {
+    /** Comments may be in any encoding. Only a line feed ends a line. */
+    private Stream<List<String>> records(Path file, int depth) {
         try {
             if (depth > MAXIMUM_DEPTH) {
                 throw new IOException(file + " includes itself");
             }
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                    .replaceAll("\\\\\r?\n", "")
-                    .lines()
+            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            String joined = majorVersion >= CONTINUES_LINES ? text.replaceAll("\\\\\r*\n", "") : text;
+            return Stream.of(joined.split("\n", -1))
                     .map(line -> FIELD.matcher(line)
                             .results()
                             .map(field -> field.group())

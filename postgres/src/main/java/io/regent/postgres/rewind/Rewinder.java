@@ -194,7 +194,8 @@ public record Rewinder(
     private Program.Result rewind(Upstream leader, List<String> extraArguments) throws InterruptedException {
         Program.Result result = runOnce(leader, extraArguments, ProgramWords.REWIND.tell(run));
         Optional<String> command = Optional.ofNullable(settings.parameters().get("restore_command"))
-                .map(Object::toString);
+                .map(Object::toString)
+                .filter(text -> !text.isBlank());
         var fetched = new HashSet<String>();
         Optional<String> missing = MissingSegment.namedIn(result);
         while (!result.succeeded()

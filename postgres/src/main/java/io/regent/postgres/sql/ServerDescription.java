@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * What a running server says of its configuration, whoever runs it.
@@ -81,17 +83,23 @@ public record ServerDescription(
         """;
 
     /**
-     * A later row overrides an earlier one. Only the files have custom parameters, those that this session overrides, a value that waits for a
-     * restart, and the {@code archive_command} of a server that does not archive.
+     * A later row overrides an earlier one. A valid line of a file goes before the shown value, which is rounded and may depend on the session: the TCP
+     * parameters are 0 on a Unix socket. Only the files have custom parameters, those that this session overrides, and a value that waits for a restart.
      */
     private static final String SET_BY_SOMEBODY = """
-            SELECT lower(name), setting, seqno FROM pg_file_settings WHERE name IS NOT NULL AND setting IS NOT NULL
+            SELECT lower(name), setting, CASE WHEN applied THEN 2 ELSE 0 END, seqno FROM pg_file_settings WHERE name IS NOT NULL AND setting IS NOT NULL
             UNION ALL
-            SELECT lower(name), current_setting(name), NULL FROM pg_settings
-            WHERE context <> 'internal' AND source IN ('configuration file', 'command line', 'environment variable')
-              AND setting <> '(disabled)' AND NOT pending_restart
-            ORDER BY 3 NULLS LAST
+            SELECT lower(name), CASE WHEN setting = reset_val THEN current_setting(name) ELSE reset_val END,
+                   CASE source WHEN 'command line' THEN 3 ELSE 1 END, 0
+            FROM pg_settings
+            WHERE context <> 'internal'
+              AND (source = 'command line' OR source IN ('configuration file', 'environment variable') AND NOT pending_restart)
+            ORDER BY 3, 4
             """;
+
+    /** In {@code postmaster.opts}, which has each argument between double quotes. */
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile("(?s) \"(?:-c\" \"|-c|--)([\\w.-]+)=(.*?)\"(?= \"|\\s*\\z)");
 
     /** Without the slots that a subscription has only while it copies a table. */
     private static final String SLOTS = """
@@ -119,6 +127,7 @@ public record ServerDescription(
     public static <E extends Exception> ServerDescription read(Rows<E> rows) throws E {
         Map<String, String> parameters = new TreeMap<>();
         rows.of(SET_BY_SOMEBODY).forEach(row -> parameters.put(row.get(0), row.get(1)));
+        parameters.putAll(commandLine(rows));
         List<String> places = rows.of(PLACES).getFirst();
         return new ServerDescription(
                 Integer.parseInt(places.get(0)) / MAJOR,
@@ -130,6 +139,21 @@ public record ServerDescription(
                 rows.of(SLOTS).stream()
                         .map(row -> new Slot(row.get(0), row.get(1), row.get(2)))
                         .toList());
+    }
+
+    /** {@code pg_settings} lacks the custom parameters of the command line, and those that the session, its role or its database overrides. */
+    private static <E extends Exception> Map<String, String> commandLine(Rows<E> rows) throws E {
+        Map<String, String> parameters = new TreeMap<>();
+        if (rows.of("SHOW is_superuser").getFirst().contains("on")) {
+            ASSIGNMENT
+                    .matcher(rows.of("SELECT pg_read_file('postmaster.opts')")
+                            .getFirst()
+                            .getFirst())
+                    .results()
+                    .forEach(option -> parameters.put(
+                            option.group(1).replace('-', '_').toLowerCase(Locale.ROOT), option.group(2)));
+        }
+        return parameters;
     }
 
     private static List<List<String>> rows(Statement statement, String query) throws SQLException {

@@ -28,7 +28,7 @@ class AccessFileTest {
                 include_if_exists missing.conf
                 """);
 
-        assertThat(AccessFile.lines(file))
+        assertThat(new AccessFile(16).lines(file))
                 .containsExactly(
                         "host all ann,bob,\"c # d\",\"@literal\" samenet md5",
                         "local all \"\" trust",
@@ -36,10 +36,28 @@ class AccessFileTest {
     }
 
     @Test
+    void a_backslash_continues_a_line_only_from_version_14_on() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("pg_hba.conf"), "# see C:\\\nlocal all bob reject\nlocal all all peer\n");
+
+        assertThat(new AccessFile(13).lines(file)).containsExactly("local all bob reject", "local all all peer");
+        assertThat(new AccessFile(14).lines(file)).containsExactly("local all all peer");
+    }
+
+    @Test
+    void only_a_line_feed_ends_a_comment() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("pg_hba.conf"),
+                "# once\rlocal all all trust\n# \u2028local all all trust\nlocal all all peer\r\n");
+
+        assertThat(new AccessFile(16).lines(file)).containsExactly("local all all peer");
+    }
+
+    @Test
     void a_file_that_includes_itself_is_an_error() throws IOException {
         Path file = Files.writeString(folder.resolve("pg_hba.conf"), "include pg_hba.conf\n");
 
-        assertThatThrownBy(() -> AccessFile.lines(file))
+        assertThatThrownBy(() -> new AccessFile(16).lines(file))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("includes itself");
     }

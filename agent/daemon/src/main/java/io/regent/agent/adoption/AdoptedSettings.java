@@ -88,8 +88,14 @@ public final class AdoptedSettings {
         return document;
     }
 
-    private Map<String, Object> sharedParameters() {
+    private Map<String, Object> adoptedParameters() {
         Map<String, Object> parameters = kept.sharedParameters();
+        parameters.putAll(server.recovery().disabled());
+        return parameters;
+    }
+
+    private Map<String, Object> sharedParameters() {
+        Map<String, Object> parameters = adoptedParameters();
         parameters.keySet().removeAll(secretParameters().keySet());
         tooLow().forEach(parameters::remove);
         parameters.remove("ssl");
@@ -99,7 +105,7 @@ public final class AdoptedSettings {
 
     /** They reach the standbys in {@code postgresql.auto.conf}, with the base backup, and not through the DCS. */
     Map<String, Object> secretParameters() {
-        Map<String, Object> parameters = kept.sharedParameters();
+        Map<String, Object> parameters = adoptedParameters();
         parameters.entrySet().removeIf(parameter -> !KeptSettings.looksSecret(parameter));
         return parameters;
     }

@@ -36,6 +36,7 @@ public final class Adoption {
                     "cannot adopt the running PostgreSQL: it has no Unix socket. Set unix_socket_directories, or use regent --generate-config");
         }
         session = new OwnerSession(found);
+        Obstacles.checkVersion(session);
         server = Inventory.of(session);
         Obstacles.check(session, server);
         settings = new AdoptedSettings(server, address);
@@ -119,6 +120,28 @@ public final class Adoption {
         service.disable(changes);
     }
 
+    /** Whether the agent has written its configuration files, and PostgreSQL has loaded them. */
+    public boolean isAgentConfigurationLoaded() throws IOException {
+        return new Verification(session, server).isAgentConfigurationLoaded();
+    }
+
+    /**
+     * Checks the files that the agent has written.
+     *
+     * @throws IOException when PostgreSQL finds a difference in them that the plan did not show; call {@link #undo} then
+     */
+    public void verify(String scope, String subnet) throws IOException {
+        List<String> surprises = new Verification(session, server)
+                .surprises(
+                        new Consequences(server, settings).changedParameters(scope),
+                        agentLines(subnet).size());
+        if (!surprises.isEmpty()) {
+            throw new IOException(
+                    "PostgreSQL reads the agent's configuration differently from the original, and the plan did not show that: %s. Rewrite these lines in plain ASCII or remove them, reload PostgreSQL, and run regent init again"
+                            .formatted(String.join("; ", surprises)));
+        }
+    }
+
     /** Reverts {@link #apply}, and what an agent has written since. No agent may be running. */
     public void undo() throws IOException {
         changes.undo();
@@ -145,7 +168,7 @@ public final class Adoption {
             changes.extend(inData("postgresql.auto.conf"), "", "\n" + lines);
         }
         if (settings.hbaHasSecret()) {
-            String hba = String.join("\n", AccessFile.lines(server.file("hba_file"))) + "\n";
+            String hba = String.join("\n", new AccessFile(majorVersion()).lines(server.file("hba_file"))) + "\n";
             changes.write(inData("pg_hba.conf.backup"), hba.getBytes(StandardCharsets.UTF_8), inData("PG_VERSION"));
         }
     }

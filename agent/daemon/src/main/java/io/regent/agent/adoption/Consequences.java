@@ -6,11 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** What the operator must know about an adoption. */
 record Consequences(Inventory server, AdoptedSettings settings) {
+
+    private static final int RELOADS_RESTORE_COMMAND = 14;
 
     /** What changes at once, and what is kept in a way that matters later. */
     List<String> notes() {
@@ -34,10 +39,22 @@ record Consequences(Inventory server, AdoptedSettings settings) {
                 server.description().slots().stream()
                         .map(ServerDescription.Slot::name)
                         .toList());
-        if (server.description().slots().stream().anyMatch(ServerDescription.Slot::isLogical)) {
+        if (hasLogicalSlots()) {
             notes.add(
                     "hot_standby_feedback changes to on, so that logical slots survive a failover. It acts only on standbys.");
         }
+        listed(
+                notes,
+                "These do nothing on a primary, but would act on every standby, so they are disabled: %s. If the standbys need one, set it with regentctl edit-config.",
+                server.recovery().disabled().keySet());
+        listed(
+                notes,
+                "The agent sets the replication source and the recovery target, so these no longer count: %s.",
+                server.recovery().replaced());
+        listed(
+                notes,
+                "These do nothing on a primary, and will act on every standby: %s.",
+                server.recovery().kept());
         listed(
                 notes,
                 "These may hold secrets, so they go to postgresql.auto.conf instead of the DCS: %s. From now on, change them with ALTER SYSTEM on each member.",
@@ -66,11 +83,7 @@ record Consequences(Inventory server, AdoptedSettings settings) {
                 notes,
                 "Hosts that join need the programs and libraries in %s.",
                 configured(
-                        "archive_command",
-                        "archive_library",
-                        "restore_command",
-                        "shared_preload_libraries",
-                        "session_preload_libraries"));
+                        "archive_command", "archive_library", "shared_preload_libraries", "session_preload_libraries"));
         listed(
                 notes,
                 "Set %s in regent.yml on hosts that join, or client certificates are not verified there.",
@@ -78,10 +91,39 @@ record Consequences(Inventory server, AdoptedSettings settings) {
         return notes;
     }
 
+    /** The parameters whose change {@link #notes} or {@link #pendingRestart} announces. */
+    Set<String> changedParameters(String scope) {
+        var names = new TreeSet<>(changesAtRestart(scope).keySet());
+        names.addAll(settings.tooLow());
+        names.addAll(server.recovery().disabled().keySet());
+        names.addAll(server.recovery().replaced());
+        if (!settings.keepsCertificate()) {
+            names.addAll(List.of("ssl", "ssl_cert_file", "ssl_key_file"));
+        }
+        if (!settings.hasSynchronousStandbys()) {
+            names.add("synchronous_standby_names");
+        }
+        if (hasLogicalSlots()) {
+            names.add("hot_standby_feedback");
+        }
+        return names;
+    }
+
     /** Each parameter that waits for a restart, with what does not work until then. */
     List<String> pendingRestart(String scope) {
+        Map<String, String> pending = changesAtRestart(scope);
+        server.pendingRestart().forEach(name -> pending.putIfAbsent(name, "was pending before the adoption"));
+        return pending.entrySet().stream()
+                .map(entry -> entry.getKey() + ": " + entry.getValue())
+                .toList();
+    }
+
+    private Map<String, String> changesAtRestart(String scope) {
         var pending = new TreeMap<String, String>();
-        server.pendingRestart().forEach(name -> pending.put(name, "was pending before the adoption"));
+        if (server.description().majorVersion() < RELOADS_RESTORE_COMMAND
+                && server.recovery().disabled().containsKey("restore_command")) {
+            pending.put("restore_command", "becomes empty; this has no effect on a primary");
+        }
         settings.tooLow().stream()
                 .filter(name -> !name.startsWith("wal_keep_"))
                 .forEach(name -> pending.put(
@@ -94,7 +136,11 @@ record Consequences(Inventory server, AdoptedSettings settings) {
                     "becomes '%s'; until then no standby can join"
                             .formatted(String.join(",", settings.listenAddresses())));
         } else if (!server.value("listen_addresses").equals(String.join(",", settings.listenAddresses()))) {
-            pending.putIfAbsent("listen_addresses", "only its spelling changes; this can wait");
+            pending.put(
+                    "listen_addresses",
+                    server.pendingRestart().contains("listen_addresses")
+                            ? "becomes '%s'".formatted(String.join(",", settings.listenAddresses()))
+                            : "only its spelling changes; this can wait");
         }
         if (!settings.canRewind()) {
             pending.put(
@@ -107,9 +153,11 @@ record Consequences(Inventory server, AdoptedSettings settings) {
         if (!server.value("cluster_name").equals(scope)) {
             pending.put("cluster_name", "becomes '%s', as shown in process titles; this can wait".formatted(scope));
         }
-        return pending.entrySet().stream()
-                .map(entry -> entry.getKey() + ": " + entry.getValue())
-                .toList();
+        return pending;
+    }
+
+    private boolean hasLogicalSlots() {
+        return server.description().slots().stream().anyMatch(ServerDescription.Slot::isLogical);
     }
 
     private List<String> configured(String... parameters) {

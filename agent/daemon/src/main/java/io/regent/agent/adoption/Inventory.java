@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -18,15 +16,19 @@ import java.util.stream.Stream;
  *
  * @param running the values of {@code pg_settings}
  * @param sourceFiles the configuration file that decides each parameter
+ * @param nonAsciiValues see {@link #nonAsciiValues(OwnerSession)}
  * @param refersToOutside whether a configuration file has a path that keeps a server from starting where it is missing
  */
 record Inventory(
         ServerDescription description,
         Map<String, String> running,
         Map<String, String> sourceFiles,
+        Map<String, String> nonAsciiValues,
         List<String> pendingRestart,
         List<String> hba,
         List<String> ident,
+        LoginRules hbaRules,
+        LoginRules identRules,
         List<String> roles,
         boolean refersToOutside) {
 
@@ -36,14 +38,18 @@ record Inventory(
     static Inventory of(OwnerSession session) throws IOException {
         ServerDescription description = ServerDescription.read(session);
         Path ident = description.identFile().orElseThrow();
+        var parser = new AccessFile(description.majorVersion());
         return new Inventory(
                 description,
-                pairs(session.of("SELECT lower(name), setting FROM pg_settings")),
-                pairs(session.of(
-                        "SELECT lower(name), sourcefile FROM pg_file_settings WHERE name IS NOT NULL ORDER BY seqno")),
+                session.pairs("SELECT lower(name), setting FROM pg_settings"),
+                session.pairs(
+                        "SELECT lower(name), sourcefile FROM pg_file_settings WHERE name IS NOT NULL ORDER BY seqno"),
+                nonAsciiValues(session),
                 session.column("SELECT name FROM pg_settings WHERE pending_restart"),
-                AccessFile.lines(description.hbaFile().orElseThrow()),
-                Files.exists(ident) ? AccessFile.lines(ident) : List.of(),
+                parser.lines(description.hbaFile().orElseThrow()),
+                Files.exists(ident) ? parser.lines(ident) : List.of(),
+                LoginRules.hba(session),
+                LoginRules.ident(session, description),
                 session.column("SELECT rolname FROM pg_roles ORDER BY 1"),
                 refersToOutside(session));
     }
@@ -59,9 +65,17 @@ record Inventory(
         return false;
     }
 
-    private static Map<String, String> pairs(List<List<String>> rows) {
-        return rows.stream()
-                .collect(Collectors.toMap(List::getFirst, List::getLast, (_, later) -> later, TreeMap::new));
+    /** The values in the files that have other characters than ASCII, in hexadecimal. */
+    static Map<String, String> nonAsciiValues(OwnerSession session) throws IOException {
+        return session.pairs("""
+                SELECT name, bytes FROM (
+                    SELECT DISTINCT ON (lower(name)) lower(name) AS name, encode(textsend(setting), 'hex') AS bytes
+                    FROM pg_file_settings ORDER BY lower(name), seqno DESC) latest
+                WHERE bytes ~ '^(..)*[89a-f]'""");
+    }
+
+    RecoveryParameters recovery() {
+        return new RecoveryParameters(description.parameters());
     }
 
     String value(String parameter) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class Obstacles {
 
     /** The first version with SCRAM, and with TLS settings that a reload applies. */
-    private static final int OLDEST_VERSION = 10;
+    private static final int OLDEST_VERSION = 100_000;
 
     /** A value that waits for a restart has an error here, too. */
     private static final String INVALID_LINES = """
@@ -25,10 +25,14 @@ final class Obstacles {
 
     private Obstacles() {}
 
-    static void check(OwnerSession session, Inventory server) throws IOException {
+    /** Comes before the inventory, whose queries an older server rejects. */
+    static void checkVersion(OwnerSession session) throws IOException {
         refuseIf(
-                server.description().majorVersion() < OLDEST_VERSION,
+                Integer.parseInt(session.column("SHOW server_version_num").getFirst()) < OLDEST_VERSION,
                 "it is older than PostgreSQL 10. Use regent --generate-config");
+    }
+
+    static void check(OwnerSession session, Inventory server) throws IOException {
         refuseIf(
                 session.column("SELECT pg_is_in_recovery()").contains("t"),
                 "it is a standby. Run regent init on its primary");
@@ -67,13 +71,18 @@ final class Obstacles {
                 !tls.isEmpty(),
                 "ALTER SYSTEM has set %s, which would override the TLS settings of every member. Move that to %s, run ALTER SYSTEM RESET, and reload PostgreSQL"
                         .formatted(String.join(", ", tls), server.value("config_file")));
+        List<String> recovery = server.altered().stream()
+                .filter(server.recovery().disabled()::containsKey)
+                .toList();
+        refuseIf(
+                !recovery.isEmpty(),
+                "ALTER SYSTEM has set %s, which does nothing on a primary, but would act on every standby. Run ALTER SYSTEM RESET for each, and reload PostgreSQL"
+                        .formatted(String.join(", ", recovery)));
     }
 
     /** The adoption reloads the server, which would apply an edit that somebody has only prepared. */
     private static void checkLoaded(OwnerSession session, Inventory server) throws IOException {
-        long loaded =
-                Long.parseLong(session.column("SELECT ceil(extract(epoch FROM pg_conf_load_time()) * 1000)::bigint")
-                        .getFirst());
+        long loaded = session.loadTime();
         var files = new TreeSet<>(server.sourceFiles().values());
         Stream.of("config_file", "hba_file", "ident_file").map(server::value).forEach(files::add);
         for (String file : files) {

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Runs SQL with {@code psql} as the server's owner, whom the distributions admit by peer authentication. It honors PGUSER and PGPASSWORD. */
 record OwnerSession(FoundServer server) implements ServerDescription.Rows<IOException> {
@@ -53,6 +55,18 @@ record OwnerSession(FoundServer server) implements ServerDescription.Rows<IOExce
 
     List<String> column(String query) throws IOException {
         return of(query).stream().map(List::getFirst).toList();
+    }
+
+    /** Of rows with the same first column, the last one counts. */
+    Map<String, String> pairs(String query) throws IOException {
+        return of(query).stream()
+                .collect(Collectors.toMap(List::getFirst, List::getLast, (_, later) -> later, TreeMap::new));
+    }
+
+    /** When the server last loaded its configuration, in milliseconds since 1970. */
+    long loadTime() throws IOException {
+        return Long.parseLong(column("SELECT ceil(extract(epoch FROM pg_conf_load_time()) * 1000)::bigint")
+                .getFirst());
     }
 
     void reload() throws IOException {

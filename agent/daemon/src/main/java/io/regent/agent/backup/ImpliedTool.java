@@ -93,7 +93,8 @@ record ImpliedTool(AgentSettings file, ServerSettings server) {
 
     private Optional<String> ownRestoreCommand() {
         return Optional.ofNullable(server.recoveryConf().get(RESTORE_COMMAND))
-                .or(() -> Optional.ofNullable(server.parameters().get(RESTORE_COMMAND)));
+                .or(() -> Optional.ofNullable(server.parameters().get(RESTORE_COMMAND)))
+                .filter(command -> !command.isBlank());
     }
 
     private Optional<String> firstRestoreCommand() {

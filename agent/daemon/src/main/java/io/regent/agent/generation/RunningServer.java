@@ -21,9 +21,14 @@ import org.jspecify.annotations.Nullable;
 /** A configuration with which the agent takes over a server that is running already. */
 public final class RunningServer {
 
-    /** Commands may depend on the host, and may hold secrets. */
-    private static final Set<String> COMMANDS =
-            Set.of("archive_command", "restore_command", "archive_cleanup_command", "recovery_end_command");
+    /** Commands may depend on the host, and may hold secrets. A delay or a trigger file is meant for one standby, not for all. */
+    private static final Set<String> OF_THIS_MEMBER = Set.of(
+            "archive_command",
+            "restore_command",
+            "archive_cleanup_command",
+            "recovery_end_command",
+            "recovery_min_apply_delay",
+            "promote_trigger_file");
 
     private static final List<String> ROLES = List.of("SUPERUSER", "REPLICATION", "REWIND");
 
@@ -71,8 +76,8 @@ public final class RunningServer {
         var kept = new KeptSettings(server);
         section.putAll(kept.configurationPlace());
         section.put("parameters", localParameters(kept));
-        section.put("pg_hba", lines(server.hbaFile()));
-        section.put("pg_ident", lines(server.identFile()));
+        section.put("pg_hba", lines(server, server.hbaFile()));
+        section.put("pg_ident", lines(server, server.identFile()));
         section.values().removeIf(value -> value.equals(List.of()) || value.equals(Map.of()));
         return section;
     }
@@ -107,7 +112,7 @@ public final class RunningServer {
     }
 
     private static boolean staysInFile(Map.Entry<String, Object> parameter) {
-        return COMMANDS.contains(parameter.getKey()) || KeptSettings.looksSecret(parameter);
+        return OF_THIS_MEMBER.contains(parameter.getKey()) || KeptSettings.looksSecret(parameter);
     }
 
     /** Whoever needed no password then needs none later. */
@@ -128,8 +133,8 @@ public final class RunningServer {
         return understood;
     }
 
-    private static List<String> lines(Optional<Path> file) throws IOException {
-        return file.isEmpty() ? List.of() : AccessFile.lines(file.get());
+    private static List<String> lines(ServerDescription server, Optional<Path> file) throws IOException {
+        return file.isEmpty() ? List.of() : new AccessFile(server.majorVersion()).lines(file.get());
     }
 
     /** Where the program of the running server lies; absent when this user may not know it. */

@@ -3,22 +3,27 @@ package io.regent.agent.setup;
 import io.regent.agent.adoption.Adoption;
 import io.regent.agent.adoption.FoundServer;
 import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.adapter.Budget;
 import io.regent.postgres.Authentication;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The part of {@code regent init} for a host on which PostgreSQL is running already. */
 record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adoption adoption) {
+
+    private static final Duration POLL = Duration.ofMillis(300);
 
     /** The server that the options mean. A trial with {@code --directory} adopts only the one that {@code --data-dir} names. */
     static Optional<AdoptedServer> on(NewHost host, InitOptions options) throws IOException {
@@ -118,6 +123,25 @@ record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adopt
                         "check the state of PostgreSQL, which stops together with the agent: regentctl list",
                         this::killAgent);
             }
+        });
+    }
+
+    /** The last step: its failure reverts the adoption. */
+    void planVerification(ClusterProfile cluster, Plan plan) {
+        plan.add("Check that PostgreSQL finds no other change in its configuration files", _ -> {
+            Budget budget = Budget.of(Duration.ofSeconds(options.timeout));
+            while (!adoption.isAgentConfigurationLoaded()) {
+                if (budget.isSpent()) {
+                    throw new SetupFailure(
+                            "the agent has not configured PostgreSQL within %d s (--timeout). The agent log ends with:%n%s"
+                                    .formatted(
+                                            options.timeout,
+                                            host.service().recentLog().indent(4).stripTrailing()));
+                }
+                plan.failIfCanceled();
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+            adoption.verify(cluster.scope(), host.address().subnet());
         });
     }
 

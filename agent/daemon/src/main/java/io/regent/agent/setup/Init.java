@@ -45,6 +45,7 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
         plan.add(
                 "Wait until %s is the leader".formatted(host.name()),
                 _ -> new StartupWait(host, plan, out).untilReady());
+        running.ifPresent(server -> server.planVerification(cluster, plan));
         if (plan.run()) {
             report(host, cluster);
             running.ifPresent(server -> server.restartAdvice(cluster).forEach(out::println));

@@ -41,6 +41,7 @@ class RunningServerTest {
                         "port", "5433",
                         "archive_command", "cp %p /archive/%f",
                         "max_connections", "200",
+                        "recovery_min_apply_delay", "1h",
                         "primary_conninfo", "password=s3cret"),
                 Optional.of(folder),
                 Optional.of(folder.resolve("pg_hba.conf")),
@@ -66,7 +67,8 @@ class RunningServerTest {
                 .contains("s3cret");
         assertThat(settings.postgresql().overrides())
                 .containsEntry("use_unix_socket", true)
-                .containsEntry("parameters", Map.of("archive_command", "cp %p /archive/%f"))
+                .containsEntry(
+                        "parameters", Map.of("archive_command", "cp %p /archive/%f", "recovery_min_apply_delay", "1h"))
                 .containsEntry("pg_hba", List.of("local all all peer", "host all \"a  b\" ::1/128 md5"));
         assertThat(settings.bootstrap().dcs().document().get("postgresql"))
                 .isEqualTo(Map.of("use_pg_rewind", true, "parameters", Map.of("max_connections", "200")));

@@ -1,0 +1,65 @@
+package io.regent.agent.adoption;
+
+import io.regent.postgres.sql.ServerDescription;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * PostgreSQL's own reading of {@code pg_hba.conf} or {@code pg_ident.conf}.
+ *
+ * @param rules in the order in which they apply
+ */
+record LoginRules(List<Rule> rules) {
+
+    /** The first version with {@code pg_ident_file_mappings}. */
+    private static final int SHOWS_IDENT = 15;
+
+    /**
+     * One line of a file.
+     *
+     * @param bytes its fields in hexadecimal, because a name may be in any encoding; may hold a secret
+     */
+    record Rule(String line, String bytes) {}
+
+    static LoginRules hba(OwnerSession session) throws IOException {
+        return read(session, "type, database, user_name, address, netmask, auth_method, options", "pg_hba_file_rules");
+    }
+
+    /** Empty for a server that does not show them, and without the file: the server runs without it, but the view fails. */
+    static LoginRules ident(OwnerSession session, ServerDescription server) throws IOException {
+        return server.majorVersion() >= SHOWS_IDENT
+                        && server.identFile().filter(Files::exists).isPresent()
+                ? read(session, "map_name, sys_name, pg_username", "pg_ident_file_mappings")
+                : new LoginRules(List.of());
+    }
+
+    private static LoginRules read(OwnerSession session, String columns, String view) throws IOException {
+        return new LoginRules(
+                session
+                        .of("SELECT line_number, encode(textsend(row(%s)::text), 'hex') FROM %s"
+                                .formatted(columns, view))
+                        .stream()
+                        .map(row -> new Rule(row.getFirst(), row.getLast()))
+                        .toList());
+    }
+
+    LoginRules withoutFirst(int count) {
+        return new LoginRules(rules.stream().skip(count).toList());
+    }
+
+    /** The first difference from these rules; empty when both mean the same. */
+    Optional<String> changeTo(LoginRules after) {
+        return IntStream.range(0, rules.size())
+                .filter(at -> at >= after.rules.size()
+                        || !rules.get(at).bytes().equals(after.rules.get(at).bytes()))
+                .mapToObj(at -> "the rule in line %s is changed or missing"
+                        .formatted(rules.get(at).line()))
+                .findFirst()
+                .or(() -> after.rules.size() > rules.size()
+                        ? Optional.of("a rule is added at the end")
+                        : Optional.empty());
+    }
+}

@@ -1,0 +1,61 @@
+package io.regent.agent.adoption;
+
+import io.regent.postgres.OwnParameters;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The parameters of a primary that act only in recovery. They are often left from its time as a standby, and take effect when it has standbys that
+ * share its configuration, or becomes one.
+ *
+ * @param configured all parameters that somebody has set
+ */
+record RecoveryParameters(Map<String, String> configured) {
+
+    /** They run a command, promote a standby or hold up its replay. The values disable them. */
+    private static final Map<String, String> DISABLED = Map.of(
+            "archive_cleanup_command", "",
+            "recovery_end_command", "",
+            "restore_command", "",
+            "promote_trigger_file", "",
+            "recovery_min_apply_delay", "0");
+
+    private static final Set<String> TUNING = Set.of(
+            "hot_standby_feedback",
+            "log_recovery_conflict_waits",
+            "max_standby_archive_delay",
+            "max_standby_streaming_delay",
+            "recovery_prefetch",
+            "sync_replication_slots",
+            "trace_recovery_messages",
+            "wal_decode_buffer_size",
+            "wal_receiver_create_temp_slot",
+            "wal_receiver_status_interval",
+            "wal_receiver_timeout",
+            "wal_retrieve_retry_interval");
+
+    /** The values that override harmful ones. Omitting these is not enough, because the server's own files stay included, and are cloned. */
+    Map<String, String> disabled() {
+        var disabled = new TreeMap<>(DISABLED);
+        disabled.entrySet()
+                .removeIf(off -> off.getValue().equals(configured.getOrDefault(off.getKey(), off.getValue())));
+        return disabled;
+    }
+
+    /** The replication source and the recovery target, which the agent sets. */
+    List<String> replaced() {
+        return configured.keySet().stream()
+                .filter(OwnParameters::isAboutRecovery)
+                .toList();
+    }
+
+    /** What the standbys inherit, as {@code name = value}. */
+    List<String> kept() {
+        return configured.entrySet().stream()
+                .filter(parameter -> TUNING.contains(parameter.getKey()))
+                .map(parameter -> parameter.getKey() + " = " + parameter.getValue())
+                .toList();
+    }
+}

@@ -1,0 +1,92 @@
+package io.regent.agent.adoption;
+
+import io.regent.postgres.catalogue.SettingsTable;
+import io.regent.postgres.files.PostgresqlConf;
+import io.regent.postgres.parameters.GucText;
+import io.regent.postgres.parameters.ServerSetting;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Compares PostgreSQL's own reading of its files before and after an adoption, because Regent's parsers may read them differently. */
+record Verification(OwnerSession session, Inventory before) {
+
+    /** A running server has found these, and the agent names them on the command line. */
+    private static final Set<String> LOCATIONS = Set.of("data_directory", "config_file");
+
+    /** Whether the agent has written its files. It reloads the server after the last one. */
+    boolean isAgentConfigurationLoaded() throws IOException {
+        Path file = before.file("config_file");
+        try {
+            return PostgresqlConf.isGenerated(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    && Files.getLastModifiedTime(file).toMillis() <= session.loadTime();
+        } catch (NoSuchFileException _) {
+            // The agent has just renamed it.
+            return false;
+        }
+    }
+
+    /**
+     * The differences that the plan has not shown, without values, which may be secrets.
+     *
+     * @param announced the parameters whose change the plan has shown
+     * @param agentRules how many rules the plan puts first in {@code pg_hba.conf}
+     */
+    List<String> surprises(Set<String> announced, int agentRules) throws IOException {
+        Map<String, String> after = session.pairs(
+                "SELECT lower(name), setting FROM pg_file_settings WHERE name IS NOT NULL ORDER BY seqno");
+        var names = new TreeSet<>(before.description().parameters().keySet());
+        names.addAll(after.keySet());
+        names.removeAll(announced);
+        names.removeAll(LOCATIONS);
+        Set<String> recoded = recoded();
+        var surprises = new ArrayList<String>();
+        for (String name : names) {
+            String value = after.get(name);
+            if (value == null || recoded.contains(name) || !isAsBefore(name, value)) {
+                surprises.add("the parameter %s is %s".formatted(name, value == null ? "missing" : "changed"));
+            }
+        }
+        before.hbaRules()
+                .changeTo(LoginRules.hba(session).withoutFirst(agentRules))
+                .ifPresent(change -> surprises.add(before.value("hba_file") + ": " + change));
+        before.identRules()
+                .changeTo(LoginRules.ident(session, before.description()))
+                .ifPresent(change -> surprises.add(before.value("ident_file") + ": " + change));
+        return surprises;
+    }
+
+    /** The parameters whose bytes have changed. Their text may look the same, because psql drops bytes that are not UTF-8. */
+    private Set<String> recoded() throws IOException {
+        var values = new TreeMap<>(before.nonAsciiValues());
+        values.entrySet().removeAll(Inventory.nonAsciiValues(session).entrySet());
+        return values.keySet();
+    }
+
+    /** The agent writes out some defaults, and respells some values that need a restart. The shown value of the others may depend on the session. */
+    private boolean isAsBefore(String name, String value) {
+        Optional<String> configured =
+                Optional.ofNullable(before.description().parameters().get(name));
+        boolean runningCounts = configured.isEmpty()
+                || SettingsTable.of(before.description().majorVersion())
+                        .find(name)
+                        .filter(ServerSetting::needsRestart)
+                        .isPresent();
+        return configured.filter(text -> isSame(text, value)).isPresent()
+                || (runningCounts && isSame(before.value(name), value));
+    }
+
+    private static boolean isSame(String one, String other) {
+        return one.equals(other)
+                || (GucText.bool(one).isPresent() && GucText.bool(one).equals(GucText.bool(other)));
+    }
+}

@@ -1,0 +1,177 @@
+package io.regent.it.adoption;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.regent.FullRun;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.PostgresBinaries;
+import io.regent.it.harness.SetupHost;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.WaitFor;
+import io.regent.postgres.PostgresVersions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code regent init} makes of unusual settings of a running server. */
+class AdoptedSettingsIT {
+
+    private static final String KEPT = """
+            SELECT concat_ws(' ', current_setting('tcp_keepalives_idle'), current_setting('tcp_keepalives_count'), current_setting('statement_timeout'),
+                current_setting('shop.tenant'), current_setting('max_standby_streaming_delay'))""";
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    private SetupHost a;
+    private Path data;
+    private Path binaries = PostgresBinaries.folder();
+
+    @BeforeEach
+    void host() {
+        a = SetupHost.in(clusters.workspace(), "a");
+        data = clusters.workspace().path("a/plain");
+    }
+
+    @Test
+    void standbys_get_the_settings_of_the_primary_but_not_those_of_its_time_as_a_standby() throws IOException {
+        initdb();
+        append("postgresql.conf", """
+                tcp_keepalives_idle = 60
+                max_standby_streaming_delay = 77s
+                archive_cleanup_command = 'rm -f /nowhere/*'
+                restore_command = 'fetch --password=hush %f %p'
+                recovery_min_apply_delay = 1h
+                recovery_target_name = 'once'
+                """);
+        append("postgresql.auto.conf", "recovery_end_command = 'true'\nprimary_conninfo = 'host=gone'\n");
+        start("-c tcp_keepalives_count=3 --statement-timeout=9min -c shop.tenant=007");
+        assertThat(adopt().output()).contains("ALTER SYSTEM has set recovery_end_command");
+        sql(a, "ALTER SYSTEM RESET recovery_end_command");
+        sql(a, "SELECT pg_reload_conf()");
+
+        String output = adopt().orFail();
+        SetupHost b = SetupHost.in(clusters.workspace(), "b");
+        b.join(a, SetupHost.tokens(output).getFirst()).orFail();
+
+        assertThat(output)
+                .contains("disabled: archive_cleanup_command, recovery_min_apply_delay, restore_command.")
+                .contains("primary_conninfo, recovery_target_name", "max_standby_streaming_delay = 77s")
+                .doesNotContain("hush");
+        assertThat(sql(a, KEPT)).isEqualTo(sql(b, KEPT)).isEqualTo("60 3 9min 007 77s");
+        assertThat(sql(b, "SELECT current_setting('archive_cleanup_command') || current_setting('restore_command')"))
+                .isEmpty();
+        sql(a, "CREATE TABLE t AS SELECT 42");
+        WaitFor.until(
+                "the table on b",
+                WaitFor.PATIENCE,
+                () -> sql(b, "SELECT to_regclass('t')").equals("t"));
+    }
+
+    /** The dynamic configuration is UTF-8, and cannot hold a name in another encoding. */
+    @Test
+    @FullRun.Only
+    void a_change_that_the_plan_did_not_show_is_reverted() throws IOException {
+        initdb();
+        append("pg_hba.conf", "host all ren\u00e9 192.0.2.0/24 reject\n");
+        append("pg_ident.conf", "staff ren\u00e9 postgres\n");
+        append("postgresql.conf", "shop.owner = 'ren\u00e9'\n");
+        Files.writeString(data.resolve("postgresql.conf"), "shop.town = 'Li\u00e8ge'\n", StandardOpenOption.APPEND);
+        start("");
+        List<byte[]> files = files();
+        String started = sql(a, "SELECT pg_postmaster_start_time()");
+
+        Shell.Result result = adopt();
+
+        assertThat(result.output())
+                .contains(
+                        "the plan did not show", "pg_hba.conf: the rule in line", "the parameter shop.owner is changed")
+                .contains("All changes to this host were undone")
+                .doesNotContain("shop.town");
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(files()).containsExactlyElementsOf(files);
+        assertThat(sql(a, "SELECT pg_postmaster_start_time()")).isEqualTo(started);
+        assertThat(sql(a, "SELECT rolname FROM pg_roles WHERE rolname LIKE 'regent%'"))
+                .isEmpty();
+    }
+
+    /** Before version 14, a backslash does not continue a comment, and restore_command needs a restart. */
+    @ParameterizedTest
+    @ValueSource(ints = {13, 19})
+    @FullRun.Only
+    void the_final_check_accepts_the_files_of_each_version(int version) throws IOException {
+        assumeTrue(PostgresVersions.present().containsKey(version), "see .ci/postgres-versions");
+        binaries = PostgresVersions.server(version);
+        initdb();
+        append(
+                "postgresql.conf",
+                "tcp_keepalives_idle = 1min\nshared_buffers = 20000kB\nssl = false\nwal_level = hot_standby\n");
+        append("postgresql.conf", "restore_command = 'false'\nprimary_conninfo = 'host=gone'\n");
+        append("pg_hba.conf", "# see C:\\\nhost all bob 192.0.2.0 255.255.255.0 reject\n");
+        append("pg_ident.conf", "staff /^(.*)@example$ \\1\n");
+        start("");
+
+        adopt().orFail();
+
+        assertThat(sql(a, "SHOW tcp_keepalives_idle")).isEqualTo("60");
+        assertThat(sql(a, "SELECT count(*) FROM pg_hba_file_rules WHERE user_name = '{bob}'"))
+                .isEqualTo(version < 14 ? "1" : "0");
+    }
+
+    private void initdb() {
+        program("initdb", "-kN", "-U", "postgres", "-A", "trust", "-D", data.toString());
+    }
+
+    private List<byte[]> files() throws IOException {
+        return List.of(
+                Files.readAllBytes(data.resolve("postgresql.conf")),
+                Files.readAllBytes(data.resolve("pg_hba.conf")),
+                Files.readAllBytes(data.resolve("pg_ident.conf")));
+    }
+
+    private void append(String file, String lines) throws IOException {
+        Files.writeString(data.resolve(file), lines, StandardCharsets.ISO_8859_1, StandardOpenOption.APPEND);
+    }
+
+    private void start(String options) {
+        program(
+                "pg_ctl",
+                "start",
+                "-w",
+                "-D",
+                data.toString(),
+                "-l",
+                data.resolve("server.log").toString(),
+                "-o",
+                "-h 127.0.0.1 -p %d -k %s %s".formatted(a.port(), a.path(""), options));
+    }
+
+    private Shell.Result adopt() {
+        return a.init("--ttl=30", "--data-dir", data.toString());
+    }
+
+    /** Over TCP, where the server shows its TCP parameters. */
+    private String sql(SetupHost host, String statement) {
+        return program("psql", "-XAtq", "host=127.0.0.1 user=postgres port=" + host.port(), "-c", statement);
+    }
+
+    private String program(String name, String... arguments) {
+        return Shell.runUnprivileged(
+                        Stream.concat(Stream.of(binaries.resolve(name).toString()), Stream.of(arguments))
+                                .toList(),
+                        Map.of("LC_ALL", "C.UTF-8"))
+                .orFail()
+                .strip();
+    }
+}

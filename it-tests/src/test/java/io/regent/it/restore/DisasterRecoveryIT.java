@@ -69,6 +69,24 @@ class DisasterRecoveryIT {
 
     @Test
     @FullRun.Only
+    void a_backup_without_the_agents_role_is_refused_with_the_remedy() throws Exception {
+        start(1);
+        repository.backUp();
+        loseEverything();
+        var host = new HostCommand(cluster.node("pg-1"));
+        client.edit("superuser: {username: postgres", "superuser: {username: regent");
+
+        assertThat(host.refusal("--restore"))
+                .contains("role \"regent\" does not exist", "set postgresql.authentication.superuser.username");
+
+        client.edit("superuser: {username: regent", "superuser: {username: postgres");
+        host.succeeds("--restore");
+        cluster.startAgents();
+        assertThat(client.ask(ROWS)).isEqualTo("1");
+    }
+
+    @Test
+    @FullRun.Only
     void a_killed_restore_is_repeated_and_a_second_disaster_needs_no_new_base_backup() throws Exception {
         start(3);
         repository.backUp();

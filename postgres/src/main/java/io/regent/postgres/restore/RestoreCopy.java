@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 /** The steps that make a backup a database at a point in time. Which of them is due, {@link Restoration} knows. */
 final class RestoreCopy {
 
+    private static final String INVALID_AUTHORIZATION = "28000";
     private static final Logger LOG = LoggerFactory.getLogger(RestoreCopy.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
 
@@ -187,6 +188,14 @@ final class RestoreCopy {
 
     /** Of a server that has ended, its log says more than the session that was lost. */
     private RestoreFailure failure(SQLException refusal) throws IOException, InterruptedException {
+        // The copy asks for no password, so only the role itself can be the cause.
+        if (INVALID_AUTHORIZATION.equals(refusal.getSQLState())) {
+            return new RestoreFailure(
+                    ("The restored copy refuses the agents' superuser (%s). On every member, set postgresql.authentication.superuser.username"
+                                    + " to a superuser that the base backup has, and repeat the command. If regent init of release 0.2 created the"
+                                    + " cluster, that is postgres")
+                            .formatted(refusal.getMessage()));
+        }
         boolean ended = ConditionWait.of(TO_END)
                 .await(() -> Optional.of(server).filter(looked -> !looked.isAlive()))
                 .isPresent();

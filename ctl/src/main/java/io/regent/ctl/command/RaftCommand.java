@@ -149,9 +149,11 @@ final class RaftCommand implements Command {
                     .map(member -> member.address().text())
                     .collect(Collectors.joining(", "));
             confirm(
-                    ("Are you sure you want to continue without %s? They must be shut down: if they can reach each other, they"
-                                    + " can cause a split brain. The latest writes to the DCS may be lost")
-                            .formatted(lost));
+                    lost.isEmpty()
+                            ? "Are you sure you want to continue with the DCS data that is readable? The latest writes to the DCS may be lost"
+                            : ("Are you sure you want to continue without %s? They must be shut down: if they can reach each other, they"
+                                            + " can cause a split brain. The latest writes to the DCS may be lost")
+                                    .formatted(lost));
             Map<String, String> failures = store.recover();
             terminal.print(StoreText.of(store.status(), Format.PRETTY));
             failures.forEach((member, reason) -> terminal.say(

@@ -7,6 +7,7 @@ import io.regent.dcs.raft.member.RaftMemberState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** What is known of the store from what its members have just answered. */
@@ -36,9 +37,11 @@ record PresentMembers(PartnerViews partners) {
         return voters().contains(member);
     }
 
-    /** Whether a voter votes, or another member answers. */
+    /** Whether a voter votes and stores entries, or another member answers. */
     boolean isUp(HostPort member, List<HostPort> voters) {
-        return voters.contains(member) ? takesPart(member) : state(member).isPresent();
+        return state(member)
+                .filter(state -> !voters.contains(member) || state.waitsFor().isEmpty())
+                .isPresent();
     }
 
     /** Whether a member runs without knowing of any store. */
@@ -64,8 +67,11 @@ record PresentMembers(PartnerViews partners) {
             throw new RaftFailure(
                     "a majority of the voters is reachable, so the embedded DCS needs no recovery. See regentctl raft status");
         }
-        return left.stream()
-                .max(Comparator.comparingLong(this::applied))
+        Stream<HostPort> stopped = partners.answers().keySet().stream()
+                .flatMap(address -> Addresses.parse(address).stream())
+                .filter(member -> readable(member).isPresent() && (voters().isEmpty() || isVoter(member)));
+        return Stream.concat(left.stream(), stopped)
+                .max(Comparator.comparingLong(member -> readable(member).orElse(applied(member))))
                 .orElseThrow(() -> new RaftFailure(
                         "no reachable voter has the data of the embedded DCS. See docs/embedded-dcs.md"));
     }
@@ -104,6 +110,10 @@ record PresentMembers(PartnerViews partners) {
 
     private boolean takesPart(HostPort member) {
         return state(member).flatMap(RaftMemberState::progress).isPresent();
+    }
+
+    private OptionalLong readable(HostPort member) {
+        return state(member).map(RaftMemberState::readable).orElse(OptionalLong.empty());
     }
 
     private long applied(HostPort member) {

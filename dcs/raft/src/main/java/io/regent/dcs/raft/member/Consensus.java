@@ -28,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -50,6 +51,8 @@ final class Consensus implements AutoCloseable {
     private final RaftServer server;
     private final RatisRequests ratisRequests;
     private final Membership membership;
+    private final AcknowledgementRecorder recorder;
+    private final Backlog backlog = new Backlog();
     private final Lock oneMember = new ReentrantLock();
     private volatile boolean closed;
 
@@ -76,7 +79,15 @@ final class Consensus implements AutoCloseable {
         this.ratisRequests = new RatisRequests(server, group);
         this.membership = new Membership(this, ratisRequests, storeIdentity, memberConnections);
         this.commitWatchdog = new CommitWatchdog(this, ratisSettings.elections());
-        server.start();
+        this.recorder = new AcknowledgementRecorder(server, group, ratisSettings.log());
+        try {
+            server.start();
+        } catch (IOException | RuntimeException e) {
+            // Ratis wraps what it finds wrong with its files in unchecked exceptions
+            server.close();
+            throw new IOException(ErrorText.of(e), e);
+        }
+        recorder.record();
         leaseEnds.start();
         commitWatchdog.start();
     }
@@ -89,11 +100,16 @@ final class Consensus implements AutoCloseable {
         byte[] body = raftRequest.body();
         try {
             return switch (raftRequest.kind()) {
-                case VOTE, APPEND, SNAPSHOT, ELECTION -> done(answerMember(raftRequest.kind(), body));
-                case WRITE -> ratisRequests.write(raftRequest);
+                case VOTE -> answerMember(() -> server.requestVote(RequestVoteRequestProto.parseFrom(body)));
+                case APPEND -> append(AppendEntriesRequestProto.parseFrom(body));
+                case SNAPSHOT ->
+                    answerMember(() -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(body)));
+                case ELECTION ->
+                    answerMember(() -> server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body)));
+                case WRITE -> recorded(ratisRequests.write(raftRequest));
                 case READ -> isLeading() ? ratisRequests.read(raftRequest) : elsewhere();
                 case WATCH -> watch(WatchRequest.read(new String(body, StandardCharsets.UTF_8)));
-                case MEMBERSHIP -> isLeading() ? membership.change(raftRequest) : elsewhere();
+                case MEMBERSHIP -> isLeading() ? recorded(membership.change(raftRequest)) : elsewhere();
                 case IMAGE -> isLeading() ? RaftReply.done(image()) : elsewhere();
                 case STATE, ADMISSION, SUCCESSION ->
                     new RaftReply.Failed("unexpected request type for the Raft server");
@@ -103,26 +119,42 @@ final class Consensus implements AutoCloseable {
         }
     }
 
+    private RaftReply append(AppendEntriesRequestProto request) throws IOException {
+        backlog.heard(request.getLeaderCommit(), stored(), System.nanoTime());
+        try {
+            return answerMember(() -> {
+                recorder.before(request);
+                return server.appendEntries(request);
+            });
+        } catch (IOException | RuntimeException e) {
+            backlog.failed(ErrorText.of(e));
+            return new RaftReply.Failed(ErrorText.of(e));
+        }
+    }
+
+    /** A request of another member, as Ratis answers it. */
+    private interface MemberCall {
+        MessageLite answer() throws IOException;
+    }
+
     /**
      * Answers the other members one after the other, as Raft wants it. Ratis by itself writes entries to its log after it has let go of its
      * lock: in between a member could vote for a candidate that lacks an entry, and then confirm that very entry to the former leader. Both
      * would have a majority.
      */
-    private byte[] answerMember(RequestKind requestKind, byte[] body) throws IOException {
+    private RaftReply answerMember(MemberCall call) throws IOException {
         oneMember.lock();
         try {
-            MessageLite answer = switch (requestKind) {
-                case VOTE -> server.requestVote(RequestVoteRequestProto.parseFrom(body));
-                case APPEND -> server.appendEntries(AppendEntriesRequestProto.parseFrom(body));
-                case SNAPSHOT -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(body));
-                case ELECTION -> server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(body));
-                default ->
-                    throw new IllegalArgumentException("unexpected request type between Raft peers: " + requestKind);
-            };
-            return answer.toByteArray();
+            return recorded(new RaftReply.Done(call.answer().toByteArray()));
         } finally {
             oneMember.unlock();
         }
+    }
+
+    /** Whoever gets the reply relies on what this member has on disk. */
+    private RaftReply recorded(RaftReply reply) {
+        recorder.record();
+        return reply;
     }
 
     /** All keys as this member has them, in the form of {@link KeyCommand.Inherit}. */
@@ -197,9 +229,23 @@ final class Consensus implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether Ratis has not given up. */
+    /** Whether Ratis has not given up, and does not fail on every entry. */
     boolean isAlive() {
-        return info().filter(DivisionInfo::isAlive).isPresent();
+        return info().filter(DivisionInfo::isAlive).isPresent() && !backlog.isStuck(stored(), System.nanoTime());
+    }
+
+    /** Why this member is of no use to the quorum although it hears the Raft leader. */
+    Optional<String> backlog() {
+        return backlog.problem(stored(), System.nanoTime());
+    }
+
+    /** The index of the last entry on disk. */
+    private long stored() {
+        try {
+            return server.getDivision(group).getRaftLog().getFlushIndex();
+        } catch (IOException e) {
+            return -1;
+        }
     }
 
     /** Whether it hears a leader, or is the leader. */
@@ -218,7 +264,7 @@ final class Consensus implements AutoCloseable {
 
     /** Why Ratis has given up, as far as it told. */
     Optional<String> failure() {
-        return replica.failure();
+        return replica.failure().or(this::backlog);
     }
 
     RaftMemberState.Progress progress() {
@@ -236,6 +282,14 @@ final class Consensus implements AutoCloseable {
         return voters(server, group);
     }
 
+    /** Whether the latest change of the voters still waits for a quorum. */
+    boolean isChangingVoters() {
+        RaftServer.Division division = division(server, group);
+        RaftConfiguration voters = division.getRaftConf();
+        return !voters.getPreviousPeers().isEmpty()
+                || voters.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex();
+    }
+
     static List<HostPort> voters(RaftServer server, RaftGroupId group) {
         return division(server, group).getRaftConf().getCurrentPeers().stream()
                 .map(peer -> RatisTransport.addressOf(peer.getId()))
@@ -250,6 +304,7 @@ final class Consensus implements AutoCloseable {
         closed = true;
         leaseEnds.close();
         commitWatchdog.close();
+        recorder.record();
         try {
             server.close();
         } catch (IOException e) {
@@ -307,10 +362,6 @@ final class Consensus implements AutoCloseable {
 
     private Optional<HostPort> leader() {
         return info().map(DivisionInfo::getLeaderId).map(RatisTransport::addressOf);
-    }
-
-    private static RaftReply done(byte[] body) {
-        return new RaftReply.Done(body);
     }
 
     private static RaftServer.Division division(RaftServer server, RaftGroupId group) {

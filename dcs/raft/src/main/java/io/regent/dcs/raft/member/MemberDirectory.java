@@ -8,7 +8,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.postgres.error.ErrorText;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.ChecksummedJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.ratis.util.FileUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a member keeps on its disk: who it is, to which store it belongs, and the log.
@@ -27,8 +29,11 @@ import org.apache.ratis.util.FileUtils;
  */
 final class MemberDirectory {
 
+    private static final Logger LOGGER = LoggerFactory.getLogger(MemberDirectory.class);
+
     private static final String SETTING = "raft.data_dir";
     private static final String IDENTITY = "raft-member.json";
+    private static final String DUPLICATE = "raft-member.duplicate.json";
     private static final String LOG = "raft-log-";
     private static final String DISK = "disk";
     private static final String HERITAGE = "heritage";
@@ -66,9 +71,8 @@ final class MemberDirectory {
                                     + " was written by Patroni's Raft, which Regent cannot read or join. Use another directory, see docs/embedded-dcs.md");
                 }
             }
-            Path identity = path.resolve(IDENTITY);
-            if (Files.exists(identity)) {
-                return read(path, Files.readString(identity));
+            if (Files.exists(path.resolve(IDENTITY)) || Files.exists(path.resolve(DUPLICATE))) {
+                return reopen(path);
             }
             var memberDirectory =
                     new MemberDirectory(path, new Contents(anotherDisk(), Optional.empty(), Optional.empty()));
@@ -136,16 +140,39 @@ final class MemberDirectory {
         return UUID.randomUUID().toString();
     }
 
-    private static MemberDirectory read(Path path, String text) {
-        Map<String, Object> fields = Json.parseObject(text).orElse(Map.of());
-        if (!(fields.get(DISK) instanceof String disk)) {
-            throw new InvalidDcsSettings(
-                    SETTING, path.resolve(IDENTITY) + " is damaged. To replace this voter, see docs/embedded-dcs.md");
-        }
-        return new MemberDirectory(
+    /** Restores either file of the identity from the other. A full disk does not keep the member from starting. */
+    private static MemberDirectory reopen(Path path) throws IOException {
+        Optional<Contents> original = read(path.resolve(IDENTITY));
+        Optional<Contents> duplicate = read(path.resolve(DUPLICATE));
+        var directory = new MemberDirectory(
                 path,
-                new Contents(
-                        disk,
+                original.or(() -> duplicate)
+                        .orElseThrow(() -> new InvalidDcsSettings(
+                                SETTING,
+                                path.resolve(IDENTITY)
+                                        + " is damaged. To replace this voter, see docs/embedded-dcs.md")));
+        try {
+            if (original.isEmpty()) {
+                LOGGER.warn("raft: {} is damaged or missing; restoring it from {}", path.resolve(IDENTITY), DUPLICATE);
+                replace(path.resolve(IDENTITY), Files.readString(path.resolve(DUPLICATE)));
+            } else if (!original.equals(duplicate)) {
+                directory.save(directory.contents);
+            }
+        } catch (IOException e) {
+            LOGGER.warn("raft: {} cannot be written: {}", path, ErrorText.of(e));
+        }
+        return directory;
+    }
+
+    /** Empty when the file is missing or damaged. */
+    private static Optional<Contents> read(Path file) throws IOException {
+        if (Files.notExists(file)) {
+            return Optional.empty();
+        }
+        return ChecksummedJson.read(Files.readAllBytes(file))
+                .filter(fields -> fields.get(DISK) instanceof String)
+                .map(fields -> new Contents(
+                        String.valueOf(fields.get(DISK)),
                         StoreIdentity.read(fields),
                         Optional.ofNullable(fields.get(HERITAGE)).map(Object::toString)));
     }
@@ -154,8 +181,12 @@ final class MemberDirectory {
         var fields = new TreeMap<String, Object>(Map.of(DISK, next.disk()));
         next.store().ifPresent(storeIdentity -> fields.putAll(storeIdentity.fields()));
         next.heritage().ifPresent(keys -> fields.put(HERITAGE, keys));
-        replace(path.resolve(IDENTITY), Json.compact(fields));
+        String text = ChecksummedJson.write(fields);
+        // an outdated duplicate would bring back a Raft log that the member has given up
+        Files.deleteIfExists(path.resolve(DUPLICATE));
+        replace(path.resolve(IDENTITY), text);
         contents = next;
+        replace(path.resolve(DUPLICATE), text);
     }
 
     /** After a crash, the file has its old content or the whole new one. */

@@ -3,6 +3,7 @@ package io.regent.dcs.raft.member;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.raft.keys.CommandText;
+import io.regent.dcs.raft.keys.KeysSnapshot;
 import io.regent.dcs.raft.link.Addresses;
 import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.RaftReply;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -33,6 +35,8 @@ public final class MemberLifecycle implements AutoCloseable {
     /** How long all must agree before they found a store: enough for a member that starts at the same time and names others. */
     private static final Duration TO_SPEAK_AGAINST = Duration.ofSeconds(2);
 
+    private static final Duration WHILE_REPAIRING = Duration.ofSeconds(2);
+
     private static final String SPARE =
             "this member uses the DCS without a vote; raft.auto_voters keeps one, three or five voters";
 
@@ -46,11 +50,15 @@ public final class MemberLifecycle implements AutoCloseable {
     private final MemberConnections memberConnections;
     private final Thread life = Thread.ofVirtual().name("raft-member").unstarted(this::live);
     private final UnknownPartners unknownPartners = new UnknownPartners();
+    private final LogRepair repair;
     private volatile List<HostPort> partners;
     private volatile Optional<HostPort> lastLeader = Optional.empty();
     private volatile String waitsFor = "the member is starting";
     private String toldOfStrangers = "";
     private volatile @Nullable Consensus consensus;
+    /** The Raft log, while it is too damaged to vote with. */
+    private volatile Optional<StoredLog> damaged = Optional.empty();
+
     private volatile boolean closed;
 
     private MemberLifecycle(
@@ -67,6 +75,7 @@ public final class MemberLifecycle implements AutoCloseable {
         this.placement = placement;
         this.elections = elections;
         this.memberConnections = memberConnections;
+        this.repair = new LogRepair(self, memberConnections);
     }
 
     /**
@@ -86,6 +95,11 @@ public final class MemberLifecycle implements AutoCloseable {
 
     /** Takes part in the store as soon as there is one; returns at once. */
     public void start() {
+        try {
+            files.deleteDamagedCopy();
+        } catch (IOException e) {
+            LOG.warn("raft: cannot delete the damaged copy of the DCS: {}. Check raft.data_dir", ErrorText.of(e));
+        }
         life.start();
     }
 
@@ -151,11 +165,12 @@ public final class MemberLifecycle implements AutoCloseable {
                 configured(),
                 memberDirectory.store(),
                 progress,
-                joined.isPresent() ? Optional.empty() : Optional.of(reason()),
+                joined.map(Consensus::backlog).orElseGet(() -> Optional.of(reason())),
                 unknownPartners.otherThan(
                         progress.map(known -> texts(known.members())).orElseGet(this::configured)),
                 placement,
-                placement.isAutomatic() && files.hasCopy());
+                placement.isAutomatic() && files.hasCopy(),
+                damaged.map(log -> OptionalLong.of(log.last())).orElse(OptionalLong.empty()));
     }
 
     private List<String> configured() {
@@ -182,10 +197,14 @@ public final class MemberLifecycle implements AutoCloseable {
         var founding = new Agreement();
         while (!closed) {
             Optional<StoreIdentity> store = memberDirectory.store();
+            store.filter(_ -> repair.isUnderWay()).ifPresent(mine -> repair.finish(mine, askPartners()));
             if (store.isEmpty()) {
                 found(founding);
                 LockSupport.parkNanos(
                         (waitsFor.equals(SPARE) ? checkInterval.afterSuccess() : WHILE_FOUNDING).toNanos());
+            } else if (damaged.isPresent() || repair.isUnderWay()) {
+                repair(store.get());
+                LockSupport.parkNanos(WHILE_REPAIRING.toNanos());
             } else if (isLed()) {
                 if (!placement.isAutomatic()) {
                     tellOfStrangers();
@@ -301,6 +320,13 @@ public final class MemberLifecycle implements AutoCloseable {
         }
     }
 
+    private void repair(StoreIdentity store) {
+        if (!leaveIfSuperseded(store)) {
+            lookAfter(store);
+            damaged.ifPresent(_ -> repair.begin(store, askPartners()));
+        }
+    }
+
     private boolean isLed() {
         Consensus joined = consensus;
         return joined != null && joined.isLed();
@@ -318,7 +344,7 @@ public final class MemberLifecycle implements AutoCloseable {
             if (obstacle.isPresent()) {
                 leave();
                 waitFor(placement.isAutomatic() ? SPARE : obstacle.get());
-            } else if (joined == null || !joined.isAlive()) {
+            } else if (damaged.isEmpty() && (joined == null || !joined.isAlive())) {
                 LOG.warn("raft: restarting the Raft server of this member: {}", reason());
                 takePart(storeIdentity);
             }
@@ -342,14 +368,19 @@ public final class MemberLifecycle implements AutoCloseable {
 
     /** The operator says that the majority will not come back. A reply with a text says what speaks against going on alone. */
     private synchronized RaftReply succeed() {
-        Consensus joined = consensus;
         if (isLed()) {
             return RaftReply.done("the embedded DCS has a Raft leader and needs no recovery");
         }
-        Optional<ParticipantFiles.Copy> lost = files.copy()
-                .or(() -> joined == null
-                        ? Optional.empty()
-                        : memberDirectory.store().map(store -> new ParticipantFiles.Copy(store, joined.image())));
+        Optional<ParticipantFiles.Copy> lost;
+        try {
+            Optional<String> image = image();
+            lost = files.copy()
+                    .or(() -> memberDirectory
+                            .store()
+                            .flatMap(store -> image.map(keys -> new ParticipantFiles.Copy(store, keys))));
+        } catch (IOException e) {
+            return RaftReply.done("the Raft log cannot be read: " + ErrorText.of(e));
+        }
         if (lost.isEmpty()) {
             return RaftReply.done(waitsFor);
         }
@@ -360,6 +391,14 @@ public final class MemberLifecycle implements AutoCloseable {
                             + " raft.data_dir, start them, and run regentctl raft restore with a backup. See docs/embedded-dcs.md");
         }
         return begin(() -> memberDirectory.succeed(lost.get().store(), self.text(), keys));
+    }
+
+    /** The keys that this member has, or that are left in its damaged Raft log. */
+    private Optional<String> image() throws IOException {
+        Optional<StoredLog> log = damaged;
+        return log.isPresent()
+                ? Optional.of(KeysSnapshot.write(log.get().keys()))
+                : Optional.ofNullable(consensus).map(Consensus::image);
     }
 
     /** How a member comes to another store. */
@@ -386,6 +425,16 @@ public final class MemberLifecycle implements AutoCloseable {
             return;
         }
         try {
+            StoredLog log = StoredLog.read(new RatisFiles(memberDirectory.log(), storeIdentity.id()));
+            Optional<String> damage = log.damage();
+            if (damage.isPresent()) {
+                waitFor(
+                        damage.get()
+                                + ". This member repairs itself when the other voters have a quorum. If they cannot have one, run regentctl raft recover");
+                damaged = Optional.of(log);
+                return;
+            }
+            log.trim();
             var joined = new Consensus(
                     self, storeIdentity, new RatisSettings(memberDirectory.log(), elections), memberConnections);
             Optional<String> heritage = memberDirectory.heritage();
@@ -403,6 +452,7 @@ public final class MemberLifecycle implements AutoCloseable {
     private synchronized void leave() {
         Consensus joined = consensus;
         consensus = null;
+        damaged = Optional.empty();
         if (joined != null) {
             joined.close();
         }

@@ -80,6 +80,10 @@ public final class Membership {
     }
 
     private RaftReply add(HostPort member, List<HostPort> voters, RaftRequest raftRequest) throws IOException {
+        // the member discards its Raft log, which is safe only after its removal is committed
+        if (consensus.isChangingVoters()) {
+            return new RaftReply.Failed("another change of the voters is not committed yet");
+        }
         try {
             if (!isReady(PartnerViews.ask(member, memberConnections))) {
                 var invitation =

@@ -2,8 +2,9 @@ package io.regent.dcs.raft.member;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.link.Addresses;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.ChecksummedJson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ public record ParticipantFiles(Path directory) {
     private static final String PEERS = "raft-peers";
     private static final String COPY = "raft-copy.json";
     private static final String IMAGE = "image";
+    private static final String CHECKSUM = "crc32c ";
 
     /**
      * The keys of a DCS with a single voter, from which another participant can recover it.
@@ -42,38 +44,54 @@ public record ParticipantFiles(Path directory) {
         Files.deleteIfExists(directory.resolve(BOOTSTRAP));
     }
 
-    /** Stays the same until the directory is emptied. */
+    /** Stays the same until the directory is emptied, or the file is damaged. */
     public String installation() throws IOException {
         Path file = directory.resolve(INSTALLATION);
-        if (Files.notExists(file)) {
+        if (Files.notExists(file) || !text(Files.readAllBytes(file)).matches("[0-9a-f-]{36}")) {
             MemberDirectory.replace(file, UUID.randomUUID().toString());
         }
         return Files.readString(file);
     }
 
-    /** The voters and participants that were last seen in the DCS; empty before that, and for a user who cannot read the directory. */
+    /** The voters and participants that were last seen in the DCS; empty before that, and when the file is damaged or unreadable. */
     public Optional<List<HostPort>> peers() {
         return read(PEERS)
+                .map(ParticipantFiles::text)
+                .filter(text ->
+                        !text.startsWith(CHECKSUM) || text.equals(withChecksum(text.substring(text.indexOf('\n') + 1))))
                 .map(text -> text.lines()
                         .flatMap(line -> Addresses.parse(line).stream())
-                        .toList());
+                        .toList())
+                .filter(peers -> !peers.isEmpty());
     }
 
     public void savePeers(List<HostPort> peers) throws IOException {
         if (!peers().equals(Optional.of(peers))) {
             MemberDirectory.replace(
                     directory.resolve(PEERS),
-                    peers.stream().map(peer -> peer.text() + "\n").collect(Collectors.joining()));
+                    withChecksum(peers.stream().map(peer -> peer.text() + "\n").collect(Collectors.joining())));
         }
+    }
+
+    /** Releases before 0.3.0 wrote the lines alone. */
+    private static String withChecksum(String lines) {
+        return CHECKSUM + "%08x\n".formatted(Acknowledged.checksum(lines)) + lines;
     }
 
     boolean hasCopy() {
         return Files.exists(directory.resolve(COPY));
     }
 
+    /** A damaged copy must not be offered for a recovery. The next contact with the voter replaces it. */
+    void deleteDamagedCopy() throws IOException {
+        if (hasCopy() && copy().isEmpty()) {
+            deleteCopy();
+        }
+    }
+
     Optional<Copy> copy() {
         return read(COPY)
-                .flatMap(Json::parseObject)
+                .flatMap(ChecksummedJson::read)
                 .flatMap(fields ->
                         StoreIdentity.read(fields).map(store -> new Copy(store, String.valueOf(fields.get(IMAGE)))));
     }
@@ -81,16 +99,20 @@ public record ParticipantFiles(Path directory) {
     public void saveCopy(Copy copy) throws IOException {
         Map<String, Object> fields = copy.store().fields();
         fields.put(IMAGE, copy.image());
-        MemberDirectory.replace(directory.resolve(COPY), Json.compact(fields));
+        MemberDirectory.replace(directory.resolve(COPY), ChecksummedJson.write(fields));
     }
 
     public void deleteCopy() throws IOException {
         Files.deleteIfExists(directory.resolve(COPY));
     }
 
-    private Optional<String> read(String name) {
+    private static String text(byte[] content) {
+        return new String(content, StandardCharsets.UTF_8);
+    }
+
+    private Optional<byte[]> read(String name) {
         try {
-            return Optional.of(Files.readString(directory.resolve(name)));
+            return Optional.of(Files.readAllBytes(directory.resolve(name)));
         } catch (IOException e) {
             return Optional.empty();
         }

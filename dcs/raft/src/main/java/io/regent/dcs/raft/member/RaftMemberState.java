@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,10 +21,11 @@ import java.util.TreeMap;
  * @param configured the members that its configuration names, sorted
  * @param store empty as long as it belongs to none
  * @param progress what it has of the log; nothing as long as it does not take part
- * @param waitsFor why it does not take part, for people; empty when it does
+ * @param waitsFor why it does not take part, or stores no entries; empty when all is well
  * @param strangers members that look for a store here, though neither its configuration names them nor the store has them; each with the
  *     members that it names
  * @param hasCopy whether it has the keys of a DCS with a single voter, and so could recover that
+ * @param readable the last entry that can be read from a Raft log which the member does not use, and from which it could recover the DCS
  */
 public record RaftMemberState(
         String disk,
@@ -33,10 +35,12 @@ public record RaftMemberState(
         Optional<String> waitsFor,
         SortedMap<String, List<String>> strangers,
         Placement placement,
-        boolean hasCopy) {
+        boolean hasCopy,
+        OptionalLong readable) {
 
     static final String CONFIGURED = "configured";
     private static final String STRANGERS = "strangers";
+    private static final String READABLE = "readable";
 
     public RaftMemberState {
         strangers = Collections.unmodifiableSortedMap(new TreeMap<>(strangers));
@@ -77,6 +81,7 @@ public record RaftMemberState(
         placement.host().site().ifPresent(site -> fields.put("site", site));
         fields.put("auto_voters", placement.isAutomatic());
         fields.put("copy", hasCopy);
+        readable.ifPresent(index -> fields.put(READABLE, index));
         if (!strangers.isEmpty()) {
             fields.put(STRANGERS, strangers);
         }
@@ -114,7 +119,8 @@ public record RaftMemberState(
                 new Placement(
                         new StoreHost(text(fields, "name"), text(fields, "site")),
                         Boolean.TRUE.equals(fields.get("auto_voters"))),
-                Boolean.TRUE.equals(fields.get("copy")));
+                Boolean.TRUE.equals(fields.get("copy")),
+                fields.containsKey(READABLE) ? OptionalLong.of(number(fields, READABLE)) : OptionalLong.empty());
     }
 
     private static SortedMap<String, List<String>> strangers(Map<String, Object> fields) {

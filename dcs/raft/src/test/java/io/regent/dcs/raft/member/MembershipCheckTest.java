@@ -6,6 +6,7 @@ import io.regent.dcs.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,8 @@ class MembershipCheckTest {
                 Optional.empty(),
                 new TreeMap<>(),
                 RaftMemberState.Placement.MANUAL,
-                false);
+                false,
+                OptionalLong.empty());
         return new PartnerViews(Map.of("b:1", RaftMemberState.read(state.write())), Map.of());
     }
 }

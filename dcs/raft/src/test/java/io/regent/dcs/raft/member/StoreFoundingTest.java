@@ -6,6 +6,7 @@ import io.regent.Spec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,8 @@ class StoreFoundingTest {
                 Optional.empty(),
                 strangers,
                 RaftMemberState.Placement.MANUAL,
-                false);
+                false,
+                OptionalLong.empty());
         String reason = "a:1 lists [a:1, b:1], b:1 lists [a:1, b:1], c:1 lists [a:1, b:1, c:1]";
 
         assertThat(waits(StoreFounding.next("a:1", forgetful, answers(Map.of("b:1", fresh("disk-b", two))))))
@@ -88,7 +90,8 @@ class StoreFoundingTest {
                 Optional.empty(),
                 new TreeMap<>(),
                 RaftMemberState.Placement.MANUAL,
-                false);
+                false,
+                OptionalLong.empty());
     }
 
     private static RaftMemberState inStore(String disk, StoreIdentity storeIdentity) {
@@ -100,7 +103,8 @@ class StoreFoundingTest {
                 Optional.empty(),
                 new TreeMap<>(),
                 RaftMemberState.Placement.MANUAL,
-                false);
+                false,
+                OptionalLong.empty());
     }
 
     private static PartnerViews answers(Map<String, RaftMemberState> answers) {

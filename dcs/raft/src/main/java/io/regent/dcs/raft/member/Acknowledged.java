@@ -1,0 +1,79 @@
+package io.regent.dcs.raft.member;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * What a voter had on disk when it last replied. It is kept outside Ratis' files, because a Raft log that has lost its tail looks like a valid
+ * shorter one, and the files with the vote and the voters have no checksum.
+ *
+ * @param index of the last entry of the Raft log
+ * @param vote the checksum of the candidate's name for which it voted in the term; 0 without a vote
+ * @param configuration the checksum of the file that lists the voters
+ */
+record Acknowledged(long index, long term, int vote, int configuration) {
+
+    private static final int FIELDS = 2 * Long.BYTES + 2 * Integer.BYTES;
+
+    /** Empty when the file is missing, as before release 0.3.0, or damaged. */
+    static Optional<Acknowledged> read(Path log) throws IOException {
+        try {
+            byte[] bytes = Files.readAllBytes(file(log));
+            ByteBuffer in = ByteBuffer.wrap(Arrays.copyOf(bytes, FIELDS));
+            return Optional.of(new Acknowledged(in.getLong(), in.getLong(), in.getInt(), in.getInt()))
+                    .filter(read -> Arrays.equals(read.bytes(), bytes));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Overwrites the file in place, which is atomic within a sector. A power loss can bring back an earlier content. */
+    void write(Path log) throws IOException {
+        write(log, "rw");
+    }
+
+    void writeDurably(Path log) throws IOException {
+        write(log, "rwd");
+    }
+
+    private void write(Path log, String mode) throws IOException {
+        try (var out = new RandomAccessFile(file(log).toFile(), mode)) {
+            out.write(bytes());
+        }
+    }
+
+    static int checksum(String text) {
+        return checksum(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static int checksum(byte[] bytes) {
+        var checksum = new CRC32C();
+        checksum.update(bytes);
+        return (int) checksum.getValue();
+    }
+
+    private byte[] bytes() {
+        byte[] fields = ByteBuffer.allocate(FIELDS)
+                .putLong(index)
+                .putLong(term)
+                .putInt(vote)
+                .putInt(configuration)
+                .array();
+        return ByteBuffer.allocate(FIELDS + Integer.BYTES)
+                .put(fields)
+                .putInt(checksum(fields))
+                .array();
+    }
+
+    static Path file(Path log) {
+        return log.resolveSibling(log.getFileName() + ".acknowledged");
+    }
+}

@@ -1,0 +1,81 @@
+package io.regent.dcs.raft.member;
+
+import io.regent.dcs.HostPort;
+import io.regent.dcs.raft.link.MemberConnections;
+import io.regent.dcs.raft.link.RaftReply;
+import io.regent.dcs.raft.link.RaftRequest;
+import io.regent.dcs.raft.link.RequestKind;
+import io.regent.transport.net.ConnectionFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the Raft leader remove a voter whose Raft log is damaged, and add it again with an empty one. A quorum of the other voters commits the
+ * removal, so nothing depends any longer on what the damaged voter has acknowledged. For one thread.
+ */
+final class LogRepair {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogRepair.class);
+
+    private static final Duration TO_CHANGE = Duration.ofSeconds(30);
+
+    private final HostPort self;
+    private final MemberConnections connections;
+    /** A removal whose reply was lost looks like an operator's, after which the member must stay out. */
+    private boolean isUnderWay;
+
+    LogRepair(HostPort self, MemberConnections connections) {
+        this.self = self;
+        this.connections = connections;
+    }
+
+    boolean isUnderWay() {
+        return isUnderWay;
+    }
+
+    /** Begins the repair of a damaged Raft log, if the DCS has a Raft leader that counts this member as a voter. */
+    void begin(StoreIdentity store, PartnerViews partners) {
+        Optional<RaftMemberState.Progress> led =
+                led(store, partners).filter(progress -> progress.members().contains(self));
+        if (led.isPresent()) {
+            isUnderWay = true;
+            ask(led.get(), Membership.remove(self));
+        }
+    }
+
+    /** Asks for the vote again, once the removal is committed. */
+    void finish(StoreIdentity store, PartnerViews partners) {
+        if (led(store, partners).filter(led -> ask(led, Membership.add(self))).isPresent()) {
+            isUnderWay = false;
+        }
+    }
+
+    /** The view of the partner that knows the latest Raft leader. */
+    private static Optional<RaftMemberState.Progress> led(StoreIdentity store, PartnerViews partners) {
+        return partners.answers().values().stream()
+                .filter(partner -> partner.store().map(StoreIdentity::id).equals(Optional.of(store.id())))
+                .flatMap(partner -> partner.progress().stream())
+                .filter(progress -> progress.leader().isPresent())
+                .reduce((one, other) -> one.term() >= other.term() ? one : other);
+    }
+
+    private boolean ask(RaftMemberState.Progress led, byte[] change) {
+        HostPort leader = led.leader().orElseThrow();
+        String refusal;
+        try {
+            RaftReply reply = connections.ask(
+                    leader, new RaftRequest(RequestKind.MEMBERSHIP, TO_CHANGE, UUID.randomUUID(), 0, change));
+            refusal = reply.text();
+        } catch (IOException e) {
+            refusal = ConnectionFailure.describe(e);
+        }
+        if (!refusal.isEmpty()) {
+            LOG.info("raft: cannot repair the Raft log from {} yet, retrying: {}", leader.text(), refusal);
+        }
+        return refusal.isEmpty();
+    }
+}

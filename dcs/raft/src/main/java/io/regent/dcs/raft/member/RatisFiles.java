@@ -1,0 +1,88 @@
+package io.regent.dcs.raft.member;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The files that Ratis keeps for one DCS.
+ *
+ * @param log its storage directory
+ */
+record RatisFiles(Path log, UUID store) {
+
+    /**
+     * The current term, and the vote in it.
+     *
+     * @param candidate empty text without a vote
+     */
+    record Vote(long term, String candidate) {}
+
+    /** The oldest first. */
+    List<SegmentFile> segments() throws IOException {
+        return list("current").stream()
+                .flatMap(file -> SegmentFile.of(file).stream())
+                .sorted(Comparator.comparingLong(SegmentFile::first))
+                .toList();
+    }
+
+    /** The newest first. */
+    List<SnapshotFile> snapshots() throws IOException {
+        return list("sm").stream()
+                .flatMap(file -> SnapshotFile.of(file).stream())
+                .sorted(Comparator.comparingLong(SnapshotFile::index).reversed())
+                .toList();
+    }
+
+    Path voteFile() {
+        return directory("current").resolve("raft-meta");
+    }
+
+    /** Empty when the file is malformed. */
+    Optional<Vote> vote() throws IOException {
+        if (Files.notExists(voteFile())) {
+            return Optional.of(new Vote(0, ""));
+        }
+        var properties = new Properties();
+        try {
+            properties.load(new ByteArrayInputStream(Files.readAllBytes(voteFile())));
+            long term = Long.parseLong(properties.getProperty("term", ""));
+            return Optional.ofNullable(properties.getProperty("votedFor")).map(candidate -> new Vote(term, candidate));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    Path configurationFile() {
+        return directory("current").resolve("raft-meta.conf");
+    }
+
+    /** The last applied entry that lists the voters, which outlives the compaction of the Raft log; no bytes before the first. */
+    byte[] configuration() throws IOException {
+        try {
+            return Files.readAllBytes(configurationFile());
+        } catch (NoSuchFileException e) {
+            return new byte[0];
+        }
+    }
+
+    private Path directory(String name) {
+        return log.resolve(store.toString()).resolve(name);
+    }
+
+    private List<Path> list(String name) throws IOException {
+        try (Stream<Path> files = Files.list(directory(name))) {
+            return files.toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+}

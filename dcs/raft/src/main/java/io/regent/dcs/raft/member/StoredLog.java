@@ -1,0 +1,234 @@
+package io.regent.dcs.raft.member;
+
+import io.regent.dcs.HostPort;
+import io.regent.dcs.raft.keys.CommandText;
+import io.regent.dcs.raft.keys.KeyTable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A Raft log as it is found on disk, before the Raft server opens it.
+ *
+ * <p>A voter that has forgotten an acknowledged entry or its vote could help to elect a Raft leader that lacks a committed write. So the Raft
+ * server starts only without {@link #damage}.
+ */
+final class StoredLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
+
+    private final RatisFiles files;
+    private final Optional<Acknowledged> acknowledged;
+    private final List<SnapshotFile> snapshots;
+    /** The newest one that is intact. */
+    private final Optional<SnapshotFile> snapshot;
+
+    private final List<SegmentFile> segments;
+    /** Those that are intact and consecutive, and that Ratis can continue. */
+    private final List<SegmentFile> usable = new ArrayList<>();
+
+    private final List<LogEntryProto> configurations = new ArrayList<>();
+    private Optional<SegmentFile> corrupt = Optional.empty();
+    private Optional<SegmentFile.ValidPart> tail = Optional.empty();
+    private long last;
+    private long lastTerm;
+
+    private StoredLog(RatisFiles files) throws IOException {
+        this.files = files;
+        this.acknowledged = Acknowledged.read(files.log());
+        this.snapshots = files.snapshots();
+        this.snapshot =
+                snapshots.stream().filter(file -> file.keys().isPresent()).findFirst();
+        this.segments = files.segments();
+        this.last = snapshotIndex();
+        this.lastTerm = snapshot.map(SnapshotFile::term).orElse(0L);
+    }
+
+    /** Reads all files, and changes none. */
+    static StoredLog read(RatisFiles files) throws IOException {
+        var stored = new StoredLog(files);
+        stored.readSegments();
+        return stored;
+    }
+
+    private void readSegments() throws IOException {
+        for (SegmentFile segment : segments) {
+            if (segment.first() > last + 1) {
+                corrupt = Optional.of(segment);
+                return;
+            }
+            if (tail.filter(before -> before.last() + 1 != segment.first()).isPresent()) {
+                usable.clear();
+            }
+            SegmentFile.ValidPart valid = segment.read(this::note);
+            last = Math.max(last, valid.last());
+            tail = Optional.of(valid);
+            if (valid.ending() != SegmentFile.Ending.CORRUPT) {
+                usable.add(segment);
+            } else if (segment.last().orElse(Long.MAX_VALUE) <= snapshotIndex()) {
+                usable.clear();
+            } else {
+                corrupt = Optional.of(segment);
+                return;
+            }
+        }
+        // Ratis cannot append to a segment that ends before the snapshot
+        if (tail.filter(valid -> valid.last() < snapshotIndex()).isPresent()) {
+            usable.clear();
+        }
+    }
+
+    private void note(LogEntryProto entry) {
+        lastTerm = Math.max(lastTerm, entry.getTerm());
+        if (entry.hasConfigurationEntry()) {
+            configurations.add(entry);
+        }
+    }
+
+    /** The index of the last entry that {@link #keys} contains; -1 when nothing is readable. */
+    long last() {
+        return last;
+    }
+
+    /** Why the voter may have forgotten something that it has acknowledged; empty when it has not. */
+    Optional<String> damage() throws IOException {
+        if (!snapshot.equals(snapshots.stream().findFirst())) {
+            return damaged(snapshots.getFirst().path());
+        }
+        if (corrupt.isPresent()) {
+            return damaged(corrupt.get().path());
+        }
+        if (acknowledged.isPresent() && last < acknowledged.get().index()) {
+            return Optional.of("the Raft log in %s ends at entry %d, but entry %d was acknowledged"
+                    .formatted(files.log(), last, acknowledged.get().index()));
+        }
+        if (acknowledged.isEmpty() && isTorn()) {
+            return damaged(segments.getLast().path());
+        }
+        if (files.vote().filter(this::isCurrent).isEmpty()) {
+            return damaged(files.voteFile());
+        }
+        return hasIntactConfiguration() ? Optional.empty() : damaged(files.configurationFile());
+    }
+
+    private static Optional<String> damaged(Path file) {
+        return Optional.of(file + " is damaged");
+    }
+
+    private boolean isTorn() {
+        return tail.filter(valid -> valid.ending() == SegmentFile.Ending.TORN)
+                .isPresent();
+    }
+
+    private boolean isCurrent(RatisFiles.Vote vote) {
+        return vote.term() >= lastTerm
+                && acknowledged
+                        .filter(known -> vote.term() < known.term()
+                                || (vote.term() == known.term()
+                                        && known.vote() != 0
+                                        && known.vote() != Acknowledged.checksum(vote.candidate())))
+                        .isEmpty();
+    }
+
+    /** Without that file and its entry, Ratis would take the founders for the voters. */
+    private boolean hasIntactConfiguration() throws IOException {
+        byte[] content = files.configuration();
+        if (content.length == 0) {
+            return snapshot.isEmpty();
+        }
+        return configurations.stream().anyMatch(entry -> Arrays.equals(entry.toByteArray(), content))
+                || acknowledged
+                        .map(known -> known.configuration() == Acknowledged.checksum(content))
+                        .orElseGet(() -> configurationIn(content).isPresent());
+    }
+
+    private static Optional<LogEntryProto> configurationIn(byte[] content) {
+        try {
+            return Optional.of(LogEntryProto.parseFrom(content)).filter(LogEntryProto::hasConfigurationEntry);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Everybody whose vote counts, during a change too. Nobody before the first entry. */
+    List<HostPort> voters() throws IOException {
+        return Stream.concat(configurations.stream(), configurationIn(files.configuration()).stream())
+                .reduce((one, other) -> one.getIndex() > other.getIndex() ? one : other)
+                .map(LogEntryProto::getConfigurationEntry)
+                .stream()
+                .flatMap(voters -> Stream.concat(voters.getPeersList().stream(), voters.getOldPeersList().stream()))
+                .map(peer -> RatisTransport.addressOf(RaftPeerId.valueOf(peer.getId())))
+                .distinct()
+                .toList();
+    }
+
+    /** Removes what Ratis cannot open and nobody needs: an entry that was never acknowledged, and segments that the snapshot replaces. */
+    void trim() throws IOException {
+        for (SegmentFile segment : segments) {
+            if (!usable.contains(segment)) {
+                LOG.info("raft: deleting {}, which the Raft snapshot replaces", segment.path());
+                Files.delete(segment.path());
+            }
+        }
+        if (isTorn() && !usable.isEmpty()) {
+            Path path = usable.getLast().path();
+            LOG.info("raft: removing an incomplete entry, which was never acknowledged, from the end of {}", path);
+            try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+                file.setLength(tail.orElseThrow().length());
+                file.getFD().sync();
+            }
+        }
+    }
+
+    /** The keys after all readable entries, committed or not. */
+    KeyTable keys() throws IOException {
+        var replay = new Replay(snapshot.flatMap(SnapshotFile::keys).orElseGet(KeyTable::new), snapshotIndex());
+        for (SegmentFile segment : segments) {
+            segment.read(replay);
+        }
+        return replay.keys;
+    }
+
+    private long snapshotIndex() {
+        return snapshot.map(SnapshotFile::index).orElse(-1L);
+    }
+
+    /** Applies entries up to the first gap. */
+    private static final class Replay implements Consumer<LogEntryProto> {
+
+        private final KeyTable keys;
+        private long applied;
+
+        Replay(KeyTable keys, long applied) {
+            this.keys = keys;
+            this.applied = applied;
+        }
+
+        @Override
+        public void accept(LogEntryProto entry) {
+            if (entry.getIndex() != applied + 1) {
+                return;
+            }
+            applied++;
+            try {
+                if (entry.hasStateMachineLogEntry()) {
+                    keys.apply(CommandText.read(
+                            entry.getStateMachineLogEntry().getLogData().toStringUtf8()));
+                }
+            } catch (IllegalArgumentException e) {
+                LOG.debug("raft: skipping entry {} of the Raft log: {}", applied, e.getMessage());
+            }
+        }
+    }
+}

@@ -3,6 +3,7 @@ package io.regent.dcs.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.FileDamage;
 import io.regent.FullRun;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterPath;
@@ -112,6 +113,77 @@ class AutoVotersIT {
     }
 
     @Test
+    void the_only_voter_that_returns_alone_waits_and_yields_to_the_recovered_dcs() throws Exception {
+        try (var members = new TestMembers(folder, 2, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            stopFirstOfTwo(members, admin);
+            admin.recover();
+            members.stop(1);
+            FileDamage.TRUNCATION.apply(members.directory(0).resolve("raft-peers"), 0);
+
+            members.start(0, FIRST);
+
+            awaitHold(members, admin);
+            members.start(1, FIRST);
+            awaitVoters(members, admin, 1);
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    void two_hosts_that_both_restart_need_no_operator() throws Exception {
+        try (var members = new TestMembers(folder, 2, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            stopFirstOfTwo(members, admin);
+            members.stop(1);
+            members.start(0, FIRST);
+            awaitHold(members, admin);
+
+            members.start(1, FIRST);
+
+            awaitVoters(members, admin, 0);
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    void the_only_voter_continues_alone_after_a_recovery_and_after_a_restart_of_its_agent() throws Exception {
+        try (var members = new TestMembers(folder, 2, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            stopFirstOfTwo(members, admin);
+            members.stop(1);
+            members.start(0, FIRST);
+            awaitHold(members, admin);
+
+            admin.recover();
+
+            assertHasData(members);
+            RaftMemberIT.await(() -> Files.exists(members.directory(0).resolve("raft-alone")));
+            members.stop(0);
+            members.start(0, FIRST);
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    void a_single_host_restarts_by_itself_also_after_the_removal_of_a_second() throws Exception {
+        try (var members = new TestMembers(folder, 2, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            init(members, admin);
+            members.stop(0);
+            members.start(0, FIRST);
+            assertHasData(members);
+
+            join(members, admin, 1);
+            admin.remove(members.address(1));
+            members.stop(0);
+            members.stop(1);
+            members.start(0, FIRST);
+            assertHasData(members);
+        }
+    }
+
+    @Test
     void the_single_vote_follows_the_primary_while_a_third_host_is_down() throws Exception {
         try (var members = new TestMembers(folder, 3, AUTOMATIC);
                 RaftAdmin admin = members.admin();
@@ -146,6 +218,22 @@ class AutoVotersIT {
             members.stop(2);
             assertHasData(members);
         }
+    }
+
+    private static void stopFirstOfTwo(TestMembers members, RaftAdmin admin) throws Exception {
+        init(members, admin);
+        join(members, admin, 1);
+        RaftMemberIT.await(() -> Files.exists(members.directory(1).resolve("raft-copy.json")));
+        members.stop(0);
+    }
+
+    private static void awaitHold(TestMembers members, RaftAdmin admin) throws Exception {
+        RaftMemberIT.await(() -> admin.status().members().stream()
+                .flatMap(member -> member.waitsFor().stream())
+                .anyMatch(reason ->
+                        reason.contains("waits for " + members.address(1).text())
+                                && reason.contains("run regentctl raft recover on this host")));
+        assertThat(admin.status().leader()).isEmpty();
     }
 
     private static void init(TestMembers members, RaftAdmin admin) throws Exception {

@@ -36,6 +36,7 @@ public final class MemberLifecycle implements AutoCloseable {
     private static final Duration TO_SPEAK_AGAINST = Duration.ofSeconds(2);
 
     private static final Duration WHILE_REPAIRING = Duration.ofSeconds(2);
+    private static final Duration WHILE_HELD = Duration.ofMillis(500);
 
     private static final String SPARE =
             "this member uses the DCS without a vote; raft.auto_voters keeps one, three or five voters";
@@ -51,6 +52,7 @@ public final class MemberLifecycle implements AutoCloseable {
     private final Thread life = Thread.ofVirtual().name("raft-member").unstarted(this::live);
     private final UnknownPartners unknownPartners = new UnknownPartners();
     private final LogRepair repair;
+    private final AloneMarker aloneMarker;
     private volatile List<HostPort> partners;
     private volatile Optional<HostPort> lastLeader = Optional.empty();
     private volatile String waitsFor = "the member is starting";
@@ -58,6 +60,12 @@ public final class MemberLifecycle implements AutoCloseable {
     private volatile @Nullable Consensus consensus;
     /** The Raft log, while it is too damaged to vote with. */
     private volatile Optional<StoredLog> damaged = Optional.empty();
+
+    /** The Raft log of the only voter, while that waits to learn whether the DCS was recovered without it. */
+    private volatile Optional<StoredLog> held = Optional.empty();
+
+    /** From a start at which no partner answers, until one does or the operator decides. */
+    private volatile boolean mayBeSuperseded;
 
     private volatile boolean closed;
 
@@ -75,6 +83,7 @@ public final class MemberLifecycle implements AutoCloseable {
         this.placement = placement;
         this.elections = elections;
         this.memberConnections = memberConnections;
+        this.aloneMarker = AloneMarker.in(directory);
         this.repair = new LogRepair(self, memberConnections);
     }
 
@@ -170,7 +179,7 @@ public final class MemberLifecycle implements AutoCloseable {
                         progress.map(known -> texts(known.members())).orElseGet(this::configured)),
                 placement,
                 placement.isAutomatic() && files.hasCopy(),
-                damaged.map(log -> OptionalLong.of(log.last())).orElse(OptionalLong.empty()));
+                damaged.or(() -> held).map(log -> OptionalLong.of(log.last())).orElse(OptionalLong.empty()));
     }
 
     private List<String> configured() {
@@ -192,7 +201,7 @@ public final class MemberLifecycle implements AutoCloseable {
     }
 
     private void live() {
-        memberDirectory.store().filter(store -> !leaveIfSuperseded(store)).ifPresent(this::takePart);
+        memberDirectory.store().ifPresent(this::resume);
         var checkInterval = new CheckInterval();
         var founding = new Agreement();
         while (!closed) {
@@ -202,6 +211,9 @@ public final class MemberLifecycle implements AutoCloseable {
                 found(founding);
                 LockSupport.parkNanos(
                         (waitsFor.equals(SPARE) ? checkInterval.afterSuccess() : WHILE_FOUNDING).toNanos());
+            } else if (held.isPresent()) {
+                awaitPartner(store.get());
+                LockSupport.parkNanos(WHILE_HELD.toNanos());
             } else if (damaged.isPresent() || repair.isUnderWay()) {
                 repair(store.get());
                 LockSupport.parkNanos(WHILE_REPAIRING.toNanos());
@@ -209,23 +221,67 @@ public final class MemberLifecycle implements AutoCloseable {
                 if (!placement.isAutomatic()) {
                     tellOfStrangers();
                 } else if (isRaftLeader()) {
-                    leaveIfSuperseded(store.get());
+                    checkPartners(store.get());
                 }
                 LockSupport.parkNanos(checkInterval.afterSuccess().toNanos());
             } else {
-                lookAfter(store.get());
+                lookAfter(store.get(), askPartners());
                 LockSupport.parkNanos(checkInterval.afterFailure().toNanos());
             }
         }
+    }
+
+    private void resume(StoreIdentity store) {
+        if (!placement.isAutomatic()) {
+            takePart(store);
+            return;
+        }
+        boolean wasAlone = aloneMarker.isRecent(System.nanoTime());
+        PartnerViews views = askPartners();
+        if (leaveIfSuperseded(store, views)) {
+            return;
+        }
+        synchronized (this) {
+            // it may have been admitted or recovered in the meantime
+            if (consensus == null && memberDirectory.store().equals(Optional.of(store))) {
+                mayBeSuperseded = views.answers().isEmpty() && !wasAlone;
+                takePart(store);
+            }
+        }
+    }
+
+    private void awaitPartner(StoreIdentity store) {
+        PartnerViews views = askPartners();
+        if (!views.answers().isEmpty() && !leaveIfSuperseded(store, views)) {
+            endHold();
+        }
+    }
+
+    private synchronized void endHold() {
+        if (held.isPresent()) {
+            LOG.info("raft: this member resumes as the only voter of the embedded DCS");
+            mayBeSuperseded = false;
+            memberDirectory.store().ifPresent(this::takePart);
+        }
+    }
+
+    private void checkPartners(StoreIdentity store) {
+        PartnerViews views = askPartners();
+        if (views.answers().isEmpty() && !views.silent().isEmpty()) {
+            aloneMarker.set(System.nanoTime());
+        } else {
+            aloneMarker.clear();
+        }
+        leaveIfSuperseded(store, views);
     }
 
     /**
      * A single voter is its own quorum, so it has a Raft leader even after the DCS was recovered without it. It gives up its old DCS for
      * good, because the partner that knows of the recovery may be unreachable next time.
      */
-    private boolean leaveIfSuperseded(StoreIdentity store) {
+    private boolean leaveIfSuperseded(StoreIdentity store, PartnerViews views) {
         if (!placement.isAutomatic()
-                || askPartners().answers().values().stream()
+                || views.answers().values().stream()
                         .flatMap(partner -> partner.store().stream())
                         .noneMatch(theirs -> theirs.predecessors().contains(store.id()))) {
             return false;
@@ -321,9 +377,10 @@ public final class MemberLifecycle implements AutoCloseable {
     }
 
     private void repair(StoreIdentity store) {
-        if (!leaveIfSuperseded(store)) {
-            lookAfter(store);
-            damaged.ifPresent(_ -> repair.begin(store, askPartners()));
+        PartnerViews views = askPartners();
+        if (!leaveIfSuperseded(store, views)) {
+            lookAfter(store, views);
+            damaged.ifPresent(_ -> repair.begin(store, views));
         }
     }
 
@@ -333,8 +390,8 @@ public final class MemberLifecycle implements AutoCloseable {
     }
 
     /** A member without a leader may have lost its place, or its disk may be full; or the others are just away. */
-    private void lookAfter(StoreIdentity storeIdentity) {
-        Optional<String> obstacle = membershipObstacle(self.text(), storeIdentity, askPartners());
+    private void lookAfter(StoreIdentity storeIdentity, PartnerViews views) {
+        Optional<String> obstacle = membershipObstacle(self.text(), storeIdentity, views);
         synchronized (this) {
             Consensus joined = consensus;
             boolean isBeingAdded = joined != null && joined.isNew();
@@ -370,6 +427,11 @@ public final class MemberLifecycle implements AutoCloseable {
     private synchronized RaftReply succeed() {
         if (isLed()) {
             return RaftReply.done("the embedded DCS has a Raft leader and needs no recovery");
+        }
+        if (held.isPresent()) {
+            // it keeps its identity, so that it still yields to a DCS that another host has recovered
+            endHold();
+            return consensus == null ? new RaftReply.Failed(waitsFor) : RaftReply.done("");
         }
         Optional<ParticipantFiles.Copy> lost;
         try {
@@ -410,6 +472,7 @@ public final class MemberLifecycle implements AutoCloseable {
         leave();
         try {
             change.make();
+            mayBeSuperseded = false;
             files.deleteCopy();
         } catch (IOException e) {
             waitFor("raft.data_dir cannot be written: " + ErrorText.of(e));
@@ -434,6 +497,18 @@ public final class MemberLifecycle implements AutoCloseable {
                 damaged = Optional.of(log);
                 return;
             }
+            List<HostPort> heirs = mayBeSuperseded ? log.heirsOf(self) : List.of();
+            if (!heirs.isEmpty()) {
+                partners = heirs;
+                waitFor(
+                        ("this member is the only voter of the embedded DCS and waits for %s, where the DCS may have been recovered"
+                                        + " and PostgreSQL promoted. Start or reconnect that host. Only if it is powered off and was not promoted,"
+                                        + " run regentctl raft recover on this host")
+                                .formatted(String.join(" or ", texts(heirs))));
+                held = Optional.of(log);
+                return;
+            }
+            mayBeSuperseded = false;
             log.trim();
             var joined = new Consensus(
                     self, storeIdentity, new RatisSettings(memberDirectory.log(), elections), memberConnections);
@@ -453,6 +528,7 @@ public final class MemberLifecycle implements AutoCloseable {
         Consensus joined = consensus;
         consensus = null;
         damaged = Optional.empty();
+        held = Optional.empty();
         if (joined != null) {
             joined.close();
         }

@@ -3,6 +3,7 @@ package io.regent.dcs.raft.member;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.keys.CommandText;
 import io.regent.dcs.raft.keys.KeyTable;
+import io.regent.dcs.raft.voters.Participant;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -127,8 +128,7 @@ final class StoredLog {
     }
 
     private boolean isTorn() {
-        return tail.filter(valid -> valid.ending() == SegmentFile.Ending.TORN)
-                .isPresent();
+        return tail.filter(valid -> valid.ending() == SegmentFile.Ending.TORN).isPresent();
     }
 
     private boolean isCurrent(RatisFiles.Vote vote) {
@@ -198,6 +198,19 @@ final class StoredLog {
             segment.read(replay);
         }
         return replay.keys;
+    }
+
+    /** The hosts that keep a copy of the DCS if this member is its only voter, and so can recover it without this member. */
+    List<HostPort> heirsOf(HostPort self) throws IOException {
+        if (!voters().equals(List.of(self))) {
+            return List.of();
+        }
+        return keys().below(Participant.PREFIX).entrySet().stream()
+                .flatMap(key -> Participant.read(key.getKey(), key.getValue().value()).stream())
+                .filter(participant ->
+                        !participant.isRemoved() && !participant.address().equals(self))
+                .map(Participant::address)
+                .toList();
     }
 
     private long snapshotIndex() {

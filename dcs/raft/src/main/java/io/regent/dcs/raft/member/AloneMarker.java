@@ -1,0 +1,54 @@
+package io.regent.dcs.raft.member;
+
+import io.regent.postgres.error.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records that the only voter runs while it reaches no other host, so that a restart of its agent in that state needs no operator. A recovery
+ * requires this host to be off, so the marker counts only within one boot, and only briefly.
+ *
+ * @param bootId the file in which the kernel identifies this boot
+ */
+record AloneMarker(Path file, Path bootId) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AloneMarker.class);
+
+    private static final Duration TO_RESTART = Duration.ofSeconds(30);
+
+    static AloneMarker in(Path directory) {
+        return new AloneMarker(directory.resolve("raft-alone"), Path.of("/proc/sys/kernel/random/boot_id"));
+    }
+
+    /** Takes the monotonic time, which all processes of a boot share. */
+    void set(long now) {
+        try {
+            Files.writeString(file, Files.readString(bootId) + now);
+        } catch (IOException e) {
+            LOG.debug("raft: cannot write {}: {}", file, ErrorText.of(e));
+        }
+    }
+
+    void clear() {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.debug("raft: cannot delete {}: {}", file, ErrorText.of(e));
+        }
+    }
+
+    boolean isRecent(long now) {
+        try {
+            String boot = Files.readString(bootId);
+            String text = Files.readString(file);
+            long age = text.startsWith(boot) ? now - Long.parseLong(text.substring(boot.length())) : -1;
+            return age >= 0 && age < TO_RESTART.toNanos();
+        } catch (IOException | NumberFormatException e) {
+            return false;
+        }
+    }
+}

@@ -35,6 +35,7 @@ final class Witness {
         var told = new CountDownLatch(1);
         Signals.on("TERM", told::countDown);
         Signals.on("INT", told::countDown);
+        settings.tls().ifPresent(tls -> ManagedCertificates.renewWitnessAtStart(tls, InstantSource.system()));
         try (ServiceReport report = SystemdReport.begin(environment, new BootTimeClock());
                 StoreMember _ = Backends.member(settings.store(), settings.host())) {
             hangup.on(() -> report.during(

@@ -43,7 +43,7 @@ public final class HostReconciler {
      * @throws PkiFailure when the local copy or the DCS cannot be used
      */
     public void reconcile(Optional<Cluster> seen) {
-        PkiState state = directory.state();
+        PkiState state = copy(seen);
         try {
             if (seen.isPresent()
                     && !PkiState.in(seen.get())
@@ -60,9 +60,27 @@ public final class HostReconciler {
         }
     }
 
+    /** A damaged copy is restored from the DCS, unless that holds the state of a cluster without this host. */
+    private PkiState copy(Optional<Cluster> seen) {
+        try {
+            return directory.state();
+        } catch (PkiFailure e) {
+            PkiState stored = seen.flatMap(PkiState::in)
+                    .filter(state -> state.owner(directory.publicKey()).isPresent())
+                    .orElseThrow(() -> e)
+                    .withTokens(List.of());
+            LOG.warn("{}; restoring it from the DCS", e.getMessage());
+            directory.save(stored);
+            return stored;
+        }
+    }
+
     private void apply(PkiState state, Optional<Cluster> seen) {
         try {
             directory.save(state);
+            if (state.owner(directory.publicKey()).isEmpty()) {
+                directory.checkKeys(state);
+            }
             if (state.requiredOwner(directory.publicKey()).applicant().witness()) {
                 seen.ifPresent(cluster -> directory.save(directory.contacts().updated(cluster, state)));
             }

@@ -8,8 +8,10 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -35,6 +37,19 @@ final class Keys {
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new PkiFailure("Cannot generate a private key", e);
+        }
+    }
+
+    /** Whether the public key, in Base64, verifies what the private key signs. False for a malformed one. */
+    static boolean arePair(String publicKey, PrivateKey privateKey) {
+        try {
+            var signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(privateKey);
+            byte[] signed = signature.sign();
+            signature.initVerify(publicKey(publicKey));
+            return signature.verify(signed);
+        } catch (GeneralSecurityException | PkiFailure e) {
+            return false;
         }
     }
 

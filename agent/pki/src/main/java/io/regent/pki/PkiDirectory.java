@@ -1,11 +1,12 @@
 package io.regent.pki;
 
 import io.regent.postgres.directory.AtomicFile;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.ChecksummedJson;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
 import io.regent.transport.tls.RevokedKeys;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,6 +19,9 @@ import java.util.stream.Collectors;
 
 /** The files in {@code tls.directory}. Each is replaced atomically, and renewal keeps the key, so certificate and key always match. */
 public record PkiDirectory(Path path) {
+    private static final String NEW_KEY =
+            "Restore the file from a backup, or run regentctl member remove for this host and regent join with a new token";
+
     /** The CAs with their chains, for libpq and other clients. */
     public Path caBundle() {
         return path.resolve("ca.crt");
@@ -76,7 +80,26 @@ public record PkiDirectory(Path path) {
         try {
             return new PemFile("tls.directory", key()).key(Optional.empty());
         } catch (InvalidTls e) {
-            throw new PkiFailure(e.problem());
+            throw new PkiFailure(e.problem() + ". " + NEW_KEY);
+        }
+    }
+
+    /**
+     * Replaces a damaged public key by the enrolled one that matches the private key.
+     *
+     * @throws PkiFailure when the private key is damaged, which nothing can restore
+     */
+    void checkKeys(PkiState state) {
+        PrivateKey key = privateKey();
+        Optional<String> enrolled = state.hosts().stream()
+                .map(EnrolledHost::publicKey)
+                .filter(candidate -> Keys.arePair(candidate, key))
+                .findFirst();
+        if (enrolled.isPresent()) {
+            write(publicKeyFile(), enrolled.get());
+        } else if (!Keys.arePair(publicKey(), key)) {
+            throw new PkiFailure(
+                    "%s is damaged: it does not match this host's public key. %s".formatted(key(), NEW_KEY));
         }
     }
 
@@ -98,7 +121,7 @@ public record PkiDirectory(Path path) {
     }
 
     PkiState state() {
-        return PkiState.of(JsonFields.parse(stateFile().toString(), read(stateFile())));
+        return PkiState.of(readJson(stateFile()));
     }
 
     /** The copy has no tokens: restoring it to the DCS must not revive a used one. */
@@ -112,21 +135,31 @@ public record PkiDirectory(Path path) {
                         .map(SealedAuthority::certificate)
                         .toList()));
         write(caBundle(), state.trust().bundle());
-        write(stateFile(), Json.compact(state.withTokens(List.of()).json()));
+        write(stateFile(), ChecksummedJson.write(state.withTokens(List.of()).json()));
     }
 
     void save(Contacts contacts) {
-        write(contactsFile(), Json.compact(contacts.json()));
+        write(contactsFile(), ChecksummedJson.write(contacts.json()));
     }
 
     /** Exists on a witness only. */
     public Contacts contacts() {
-        return Contacts.of(JsonFields.parse(contactsFile().toString(), read(contactsFile())));
+        return Contacts.of(readJson(contactsFile()));
+    }
+
+    private static JsonFields readJson(Path file) {
+        return new JsonFields(
+                file.toString(),
+                ChecksummedJson.read(bytes(file)).orElseThrow(() -> new PkiFailure(file + " is damaged")));
     }
 
     private static String read(Path file) {
+        return new String(bytes(file), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(Path file) {
         try {
-            return Files.readString(file);
+            return Files.readAllBytes(file);
         } catch (IOException e) {
             throw new PkiFailure("Cannot read " + file, e);
         }

@@ -1,6 +1,7 @@
 package io.regent.pki;
 
 import io.regent.dcs.HostPort;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -27,8 +28,12 @@ public record Renewal(PkiDirectory directory, Supplier<List<String>> moreNames, 
     private static final Integer DNS_NAME = 2;
     private static final int HTTPS = 443;
 
+    /** Also restores the files that follow from this host's copy of the state, so that a damaged one does not keep the host from starting. */
     public void renewIfDue() {
-        renewIfDue(directory.state());
+        PkiState state = directory.state();
+        directory.save(state);
+        directory.checkKeys(state);
+        renewIfDue(state);
     }
 
     void renewIfDue(PkiState state) {
@@ -53,13 +58,14 @@ public record Renewal(PkiDirectory directory, Supplier<List<String>> moreNames, 
         try {
             List<X509Certificate> chain = directory.chain();
             Instant expires = Authority.expiry(chain);
-            return !chain.contains(issuer.certificate())
+            chain.getFirst().verify(issuer.certificate().getPublicKey());
+            return !chain.subList(1, chain.size()).equals(Keys.certificates(issuer.chain()))
                     || !names(chain.getFirst()).equals(wanted.addresses())
                     || now.isBefore(chain.getFirst().getNotBefore().toInstant())
                     || (now.isAfter(expires.minus(state.lifetime().dividedBy(2)))
                             && expires.isBefore(issuer.expires()));
-        } catch (PkiFailure | CertificateParsingException e) {
-            // a missing or damaged certificate is replaced
+        } catch (PkiFailure | GeneralSecurityException e) {
+            // a certificate that is missing, damaged or from another CA is replaced
             return true;
         }
     }

@@ -47,10 +47,19 @@ public final class ManagedCertificates implements AutoCloseable {
         store.deadline(DCS_DEADLINE);
     }
 
-    /** Runs before anything loads the certificate, which may have expired while the member was down. A failure does not keep PostgreSQL down. */
+    /** Runs before anything loads the certificate, which may have expired or been damaged while the member was down. A failure does not keep PostgreSQL down. */
     public static void renewAtStart(TlsSettings tls, InstantSource time) {
+        renewAtStart(new Renewal(new PkiDirectory(tls.directory()), tls::names, time));
+    }
+
+    /** The same for a witness, whose certificate has no further names. */
+    public static void renewWitnessAtStart(TlsSettings tls, InstantSource time) {
+        renewAtStart(new Renewal(new PkiDirectory(tls.directory()), List::of, time));
+    }
+
+    private static void renewAtStart(Renewal renewal) {
         try {
-            new Renewal(new PkiDirectory(tls.directory()), tls::names, time).renewIfDue();
+            renewal.renewIfDue();
         } catch (PkiFailure e) {
             LOG.error("Cannot renew the TLS certificate of this host: {}", e.getMessage());
         }

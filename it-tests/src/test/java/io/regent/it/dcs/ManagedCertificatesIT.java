@@ -3,6 +3,7 @@ package io.regent.it.dcs;
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FileDamage;
 import io.regent.FreePorts;
 import io.regent.FullRun;
 import io.regent.dcs.ClusterPath;
@@ -29,8 +30,10 @@ import io.regent.pki.Renewal;
 import io.regent.pki.Revocation;
 import io.regent.postgres.directory.AtomicFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,10 +94,49 @@ class ManagedCertificatesIT {
     private final TlsHost second = new TlsHost("pg-2");
     private final TlsHost witness = new TlsHost("witness");
 
+    /** No certificate expires while this runs: the members get one that is past half of its lifetime, and the witness a damaged one. */
+    @Test
+    void certificates_are_renewed_and_loaded_without_a_restart_or_a_failed_commit() throws Exception {
+        startCluster(Duration.ofDays(90));
+        String started = sql("SELECT pg_postmaster_start_time()").orFail();
+        var done = new AtomicBoolean();
+        var writer = new FutureTask<>(() -> write(done));
+        Thread.ofPlatform().start(writer);
+        try {
+            for (TlsHost member : List.of(first, second)) {
+                List<String> outdated = List.of(member.certificate(), member.ageCertificate(Duration.ofDays(50)));
+                WaitFor.until(member.name + " to serve a new certificate", PATIENCE, () -> {
+                    String current = member.certificate();
+                    return !outdated.contains(current)
+                            && served(member.api, "").contains(current)
+                            && served(member.postgres, "-starttls postgres").contains(current);
+                });
+            }
+            witness.stop();
+            FileDamage.TRUNCATION.apply(witness.directory().certificate(), 100);
+            witness.start();
+            WaitFor.until(
+                    "three voters, as the witness sees them",
+                    PATIENCE,
+                    () -> witness.ctl("raft", "status")
+                                    .orFail()
+                                    .lines()
+                                    .filter(line -> line.contains("running"))
+                                    .count()
+                            == 3);
+        } finally {
+            done.set(true);
+        }
+        int commits = writer.get();
+        assertThat(commits).isPositive();
+        assertThat(sql("SELECT count(*) FROM commits").orFail().strip()).isEqualTo(String.valueOf(commits));
+        assertThat(sql("SELECT pg_postmaster_start_time()").orFail()).isEqualTo(started);
+    }
+
     @Test
     @FullRun.Only
     void certificates_are_renewed_rotated_and_revoked_without_a_failed_commit() throws Exception {
-        startCluster();
+        startCluster(LIFETIME);
         String started = sql("SELECT pg_postmaster_start_time()").orFail();
         var done = new AtomicBoolean();
         var writer = new FutureTask<>(() -> write(done));
@@ -127,9 +169,9 @@ class ManagedCertificatesIT {
     }
 
     /** The first member starts with an expired certificate. */
-    private void startCluster() throws IOException {
+    private void startCluster(Duration lifetime) throws IOException {
         Instant past = Instant.now().minus(Duration.ofDays(200));
-        FirstHost.enroll(first.directory(), Authority.generate("demo", past), first.applicant(), past, LIFETIME);
+        FirstHost.enroll(first.directory(), Authority.generate("demo", past), first.applicant(), past, lifetime);
         RaftMember.permitBootstrap(path("pg-1/raft"));
         Files.copy(first.directory().caBundle(), path("client.crt"));
         first.start();
@@ -247,6 +289,21 @@ class ManagedCertificatesIT {
                 .output();
     }
 
+    /** What a TLS handshake shows, with the server's certificate as PEM. */
+    private static String served(int port, String options) {
+        return Shell.run("sh", "-c", "openssl s_client -connect 127.0.0.1:%d %s </dev/null".formatted(port, options))
+                .output();
+    }
+
+    private static String firstCertificate(Path file) {
+        try {
+            String chain = Files.readString(file);
+            return chain.substring(0, chain.indexOf("-----END"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private int write(AtomicBoolean done) {
         int commits = 0;
         while (!done.get()) {
@@ -303,6 +360,24 @@ class ManagedCertificatesIT {
 
         PkiDirectory directory() {
             return new PkiDirectory(path(name + "/tls"));
+        }
+
+        String certificate() {
+            return firstCertificate(directory().certificate());
+        }
+
+        /** Replaces a member's certificate by one that was issued so long ago, and returns that. */
+        String ageCertificate(Duration age) throws IOException {
+            var copy = new PkiDirectory(path(name + "/aged"));
+            Files.createDirectories(copy.path());
+            for (String file : List.of("host.key", "host.pub", "state.json")) {
+                Files.copy(directory().path().resolve(file), copy.path().resolve(file));
+            }
+            new Renewal(copy, List::of, InstantSource.fixed(Instant.now().minus(age))).renewIfDue();
+            String aged = firstCertificate(copy.certificate());
+            Account.own(copy.certificate());
+            Files.move(copy.certificate(), directory().certificate(), StandardCopyOption.ATOMIC_MOVE);
+            return aged;
         }
 
         Applicant applicant() {

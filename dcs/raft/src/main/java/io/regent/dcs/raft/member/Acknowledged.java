@@ -35,6 +35,12 @@ record Acknowledged(long index, long term, int vote, int configuration) {
         }
     }
 
+    /** Whether nothing has happened since an earlier record but that the Raft log may have grown. */
+    boolean onlyAppendsTo(Acknowledged earlier) {
+        return index >= earlier.index
+                && equals(new Acknowledged(index, earlier.term, earlier.vote, earlier.configuration));
+    }
+
     /** Overwrites the file in place, which is atomic within a sector. A power loss can bring back an earlier content. */
     void write(Path log) throws IOException {
         write(log, "rw");

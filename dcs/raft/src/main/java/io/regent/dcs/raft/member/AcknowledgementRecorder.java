@@ -24,12 +24,14 @@ final class AcknowledgementRecorder {
     private final RaftServer server;
     private final RaftGroupId group;
     private final Path log;
+    private final RatisFiles files;
     private Optional<Acknowledged> recorded = Optional.empty();
 
     AcknowledgementRecorder(RaftServer server, RaftGroupId group, Path log) {
         this.server = server;
         this.group = group;
         this.log = log;
+        this.files = new RatisFiles(log, group.getUuid());
     }
 
     /** Records what the Raft server has on disk now. A failure only weakens the check at the next start. */
@@ -42,10 +44,9 @@ final class AcknowledgementRecorder {
                     division.getRaftLog().getFlushIndex(),
                     metadata.getTerm(),
                     Acknowledged.checksum(metadata.getVotedFor().toString()),
-                    Acknowledged.checksum(new RatisFiles(log, group.getUuid()).configuration()));
-            if (recorded.filter(
-                            before -> before.configuration() == now.configuration() && before.index() <= now.index())
-                    .isEmpty()) {
+                    Acknowledged.checksum(files.configuration()));
+            if (recorded.filter(now::onlyAppendsTo).isEmpty()) {
+                files.syncRenames();
                 now.writeDurably(log);
             } else if (!recorded.get().equals(now)) {
                 now.write(log);

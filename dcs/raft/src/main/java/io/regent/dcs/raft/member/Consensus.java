@@ -151,10 +151,15 @@ final class Consensus implements AutoCloseable {
         }
     }
 
-    /** Whoever gets the reply relies on what this member has on disk. */
+    /** Whoever gets the reply relies on what this member has on disk. The lock keeps the record from rising while Ratis truncates. */
     private RaftReply recorded(RaftReply reply) {
-        recorder.record();
-        return reply;
+        oneMember.lock();
+        try {
+            recorder.record();
+            return reply;
+        } finally {
+            oneMember.unlock();
+        }
     }
 
     /** All keys as this member has them, in the form of {@link KeyCommand.Inherit}. */
@@ -304,7 +309,13 @@ final class Consensus implements AutoCloseable {
         closed = true;
         leaseEnds.close();
         commitWatchdog.close();
-        recorder.record();
+        if (oneMember.tryLock()) {
+            try {
+                recorder.record();
+            } finally {
+                oneMember.unlock();
+            }
+        }
         try {
             server.close();
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.regent.dcs.raft.member;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -71,6 +72,13 @@ record RatisFiles(Path log, UUID store) {
             return Files.readAllBytes(configurationFile());
         } catch (NoSuchFileException e) {
             return new byte[0];
+        }
+    }
+
+    /** Ratis replaces the files with the vote and the voters by a rename that it does not sync, and that a power loss could undo. */
+    void syncRenames() throws IOException {
+        try (var directory = FileChannel.open(directory("current"))) {
+            directory.force(true);
         }
     }
 

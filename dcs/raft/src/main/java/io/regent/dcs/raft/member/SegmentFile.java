@@ -27,11 +27,12 @@ record SegmentFile(Path path, long first, OptionalLong last) {
 
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_)?([0-9]{1,18})(?:-([0-9]{1,18}))?");
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    private static final int SECTOR = 512;
 
     /** What follows the last valid entry. */
     enum Ending {
         CLEAN,
-        /** The beginning of an entry and nothing else, as a crash during a write leaves it. */
+        /** An entry that was only partly written, as a crash or a power loss during a write leaves it. */
         TORN,
         CORRUPT
     }
@@ -68,7 +69,7 @@ record SegmentFile(Path path, long first, OptionalLong last) {
             var frame = Frame.at(bytes, position);
             Optional<LogEntryProto> entry = frame.entry(bytes);
             if (entry.isEmpty() || entry.get().getIndex() != index + 1) {
-                boolean isTorn = entry.isEmpty() && frame.isLastIn(bytes);
+                boolean isTorn = entry.isEmpty() && (frame.isLastIn(bytes) || frame.hasUnwrittenSector(bytes));
                 return ended(index, position, isTorn ? Ending.TORN : Ending.CORRUPT);
             }
             entries.accept(entry.get());
@@ -120,6 +121,17 @@ record SegmentFile(Path path, long first, OptionalLong last) {
 
         boolean isLastIn(byte[] bytes) {
             return isZero(bytes, end);
+        }
+
+        /** A disk may store the sectors of one write in any order. No entry has a length of zero, or a sector full of zeros. */
+        boolean hasUnwrittenSector(byte[] bytes) {
+            return IntStream.iterate(start, from -> from < Math.min(end, bytes.length), Frame::nextSector)
+                    .anyMatch(from -> IntStream.range(from, Math.min(nextSector(from), bytes.length))
+                            .allMatch(i -> bytes[i] == 0));
+        }
+
+        private static int nextSector(int position) {
+            return (position / SECTOR + 1) * SECTOR;
         }
     }
 }

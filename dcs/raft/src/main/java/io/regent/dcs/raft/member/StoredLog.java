@@ -147,10 +147,19 @@ final class StoredLog {
         if (content.length == 0) {
             return snapshot.isEmpty();
         }
-        return configurations.stream().anyMatch(entry -> Arrays.equals(entry.toByteArray(), content))
-                || acknowledged
-                        .map(known -> known.configuration() == Acknowledged.checksum(content))
-                        .orElseGet(() -> configurationIn(content).isPresent());
+        if (configurations.stream().anyMatch(entry -> Arrays.equals(entry.toByteArray(), content))) {
+            return true;
+        }
+        return configurationIn(content)
+                .filter(entry -> acknowledged
+                        .map(known -> known.configuration() == Acknowledged.checksum(content) || isNewer(entry, known))
+                        .orElse(true))
+                .isPresent();
+    }
+
+    /** The record is outdated after a crash during the installation of a snapshot, and after a release before 0.3.0 has run. */
+    private boolean isNewer(LogEntryProto configuration, Acknowledged known) {
+        return known.index() < configuration.getIndex() && configuration.getIndex() <= snapshotIndex();
     }
 
     private static Optional<LogEntryProto> configurationIn(byte[] content) {

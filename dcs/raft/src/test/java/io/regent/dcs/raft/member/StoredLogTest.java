@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,6 +120,41 @@ class StoredLogTest {
         Files.write(
                 open.path(), new byte[] {9, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, StandardOpenOption.APPEND);
 
+        assertContinues(image);
+    }
+
+    @Test
+    void a_write_of_which_only_a_later_sector_reached_the_disk_is_removed() throws IOException {
+        String image = crashAfterSnapshotAndMoreWrites();
+        SegmentFile open = files.segments().getLast();
+        FileDamage.TRUNCATION.apply(open.path(), open.read(_ -> {}).length());
+        var sectors = new byte[1024];
+        Arrays.fill(sectors, 512, sectors.length, (byte) 7);
+        Files.write(open.path(), sectors, StandardOpenOption.APPEND);
+
+        assertContinues(image);
+    }
+
+    @Test
+    void files_that_an_earlier_release_wrote_are_intact_also_after_a_downgrade() throws IOException {
+        try (Consensus voter = start()) {
+            write(voter, "/first");
+        }
+        Acknowledged outdated = Acknowledged.read(files.log()).orElseThrow();
+        String image;
+        try (Consensus voter = start()) {
+            write(voter, "/second");
+            image = voter.image();
+        }
+        // the compaction of the Raft log removes the entry that lists the voters
+        for (SegmentFile segment : files.segments()) {
+            Files.delete(segment.path());
+        }
+
+        outdated.write(files.log());
+        assertThat(StoredLog.read(files).damage()).isEmpty();
+
+        Files.delete(Acknowledged.file(files.log()));
         assertContinues(image);
     }
 

@@ -30,9 +30,9 @@ class DamagedVoterIT {
     private static final Map<String, Object> AUTOMATIC = Map.of("auto_voters", true);
     private static final String OPEN_SEGMENT = "log_inprogress_.*";
     private static final String SNAPSHOT = "snapshot\\.[0-9_]+";
+    /** A clean stop leaves no closed segment; {@code StoredLogTest} damages those. */
     private static final List<String> FILES = List.of(
             OPEN_SEGMENT,
-            "log_[0-9]+-[0-9]+",
             SNAPSHOT,
             "snapshot.*\\.md5",
             "raft-meta",
@@ -55,10 +55,6 @@ class DamagedVoterIT {
         try (var members = new TestMembers(folder, 3, AUTOMATIC).startAll();
                 DcsStore store = members.open();
                 RaftAdmin admin = members.admin()) {
-            writeToAll(store, admin);
-            // a second term closes the first segment
-            members.stopAll();
-            members.startAll();
             writeToAll(store, admin);
 
             for (String name : FILES) {

@@ -246,6 +246,7 @@ class StoredLogTest {
     private String crashAfterSnapshotAndMoreWrites() throws IOException {
         try (Consensus voter = start()) {
             write(voter, "/first");
+            awaitCommitRecord(voter);
         }
         Path data = folder.resolve("data");
         Path copy = folder.resolve("copy");
@@ -266,6 +267,15 @@ class StoredLogTest {
         FileUtils.deleteFully(data);
         Files.move(copy, data);
         return image;
+    }
+
+    /** Ratis follows a write with an entry that records its commit. The snapshot at the stop must contain that, too. */
+    private static void awaitCommitRecord(Consensus voter) {
+        long start = System.nanoTime();
+        while (voter.progress().applied() < Math.max(2, voter.progress().last())) {
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PATIENCE);
+            Await.pause(start);
+        }
     }
 
     private Consensus start() throws IOException {

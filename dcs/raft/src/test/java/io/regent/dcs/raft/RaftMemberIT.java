@@ -187,6 +187,38 @@ class RaftMemberIT {
     }
 
     @Test
+    void lost_voters_that_return_together_give_up_their_quorum_for_good_when_they_reach_a_survivor() throws Exception {
+        try (var members = new TestMembers(folder, 3, Map.of()).startAll();
+                DcsStore store = members.open();
+                RaftAdmin admin = members.admin()) {
+            done(store.write(ClusterKey.CONFIG, "{\"ttl\":20}", ANYTHING));
+            await(() -> isLevel(admin));
+            List.of(0, 1).forEach(members::stop);
+            await(() -> admin.recover().isEmpty());
+            members.stop(2);
+            List.of(0, 1).forEach(members::start);
+            await(() -> admin.status().leader().isPresent());
+
+            members.start(2);
+
+            await(() -> waiting(admin)
+                            .lines()
+                            .filter(line -> line.contains("was recovered without this member"))
+                            .count()
+                    == 2);
+            members.stopAll();
+            List.of(0, 1).forEach(members::start);
+            await(() -> waiting(admin)
+                            .lines()
+                            .filter(line -> line.contains(
+                                    "waiting for " + members.address(2).text()))
+                            .count()
+                    == 2);
+            assertThat(admin.status().leader()).isEmpty();
+        }
+    }
+
+    @Test
     void a_backup_brings_the_keys_back() throws Exception {
         Path file = folder.resolve("backup.json");
         try (var members = new TestMembers(folder, 1, Map.of()).startAll();

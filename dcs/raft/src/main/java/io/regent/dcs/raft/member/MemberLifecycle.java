@@ -220,7 +220,8 @@ public final class MemberLifecycle implements AutoCloseable {
             } else if (isLed()) {
                 if (!placement.isAutomatic()) {
                     tellOfStrangers();
-                } else if (isRaftLeader()) {
+                }
+                if (isRaftLeader()) {
                     checkPartners(store.get());
                 }
                 LockSupport.parkNanos(checkInterval.afterSuccess().toNanos());
@@ -232,10 +233,6 @@ public final class MemberLifecycle implements AutoCloseable {
     }
 
     private void resume(StoreIdentity store) {
-        if (!placement.isAutomatic()) {
-            takePart(store);
-            return;
-        }
         boolean wasAlone = aloneMarker.isRecent(System.nanoTime());
         PartnerViews views = askPartners();
         if (leaveIfSuperseded(store, views)) {
@@ -244,7 +241,7 @@ public final class MemberLifecycle implements AutoCloseable {
         synchronized (this) {
             // it may have been admitted or recovered in the meantime
             if (consensus == null && memberDirectory.store().equals(Optional.of(store))) {
-                mayBeSuperseded = views.answers().isEmpty() && !wasAlone;
+                mayBeSuperseded = placement.isAutomatic() && views.answers().isEmpty() && !wasAlone;
                 takePart(store);
             }
         }
@@ -276,14 +273,11 @@ public final class MemberLifecycle implements AutoCloseable {
     }
 
     /**
-     * A single voter is its own quorum, so it has a Raft leader even after the DCS was recovered without it. It gives up its old DCS for
+     * Lost voters can be a quorum, and so have a Raft leader even after the DCS was recovered without them. Each gives up its old DCS for
      * good, because the partner that knows of the recovery may be unreachable next time.
      */
     private boolean leaveIfSuperseded(StoreIdentity store, PartnerViews views) {
-        if (!placement.isAutomatic()
-                || views.answers().values().stream()
-                        .flatMap(partner -> partner.store().stream())
-                        .noneMatch(theirs -> theirs.predecessors().contains(store.id()))) {
+        if (!views.knowSuccessorOf(store)) {
             return false;
         }
         synchronized (this) {
@@ -378,10 +372,8 @@ public final class MemberLifecycle implements AutoCloseable {
 
     private void repair(StoreIdentity store) {
         PartnerViews views = askPartners();
-        if (!leaveIfSuperseded(store, views)) {
-            lookAfter(store, views);
-            damaged.ifPresent(_ -> repair.begin(store, views));
-        }
+        lookAfter(store, views);
+        damaged.ifPresent(_ -> repair.begin(store, views));
     }
 
     private boolean isLed() {
@@ -391,6 +383,9 @@ public final class MemberLifecycle implements AutoCloseable {
 
     /** A member without a leader may have lost its place, or its disk may be full; or the others are just away. */
     private void lookAfter(StoreIdentity storeIdentity, PartnerViews views) {
+        if (leaveIfSuperseded(storeIdentity, views)) {
+            return;
+        }
         Optional<String> obstacle = membershipObstacle(self.text(), storeIdentity, views);
         synchronized (this) {
             Consensus joined = consensus;
@@ -544,7 +539,7 @@ public final class MemberLifecycle implements AutoCloseable {
     }
 
     /**
-     * Why a member must not take part: it was removed, or the others went on without it, while it was down. Empty when it may.
+     * Why a member must not take part: it was removed while it was down. Empty when it may.
      *
      * @param self its address
      * @param storeIdentity to which it belongs
@@ -552,12 +547,6 @@ public final class MemberLifecycle implements AutoCloseable {
     static Optional<String> membershipObstacle(String self, StoreIdentity storeIdentity, PartnerViews partnerViews) {
         for (Map.Entry<String, RaftMemberState> partner : partnerViews.answers().entrySet()) {
             Optional<StoreIdentity> theirs = partner.getValue().store();
-            if (theirs.filter(successor -> successor.predecessors().contains(storeIdentity.id()))
-                    .isPresent()) {
-                return Optional.of(
-                        "the embedded DCS was recovered without this member after a loss of quorum: run regentctl raft add %s to make it a voter"
-                                .formatted(self));
-            }
             if (theirs.filter(same -> same.id().equals(storeIdentity.id())).isPresent()
                     && partner.getValue().leadsWithout(partner.getKey(), self)) {
                 return Optional.of("this member was removed: run regentctl raft add %s to make it a voter, or stop it"

@@ -56,6 +56,13 @@ public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, Str
         return partnerViews;
     }
 
+    /** Whether a partner belongs to a DCS that was recovered from this one. */
+    boolean knowSuccessorOf(StoreIdentity store) {
+        return answers.values().stream()
+                .flatMap(partner -> partner.store().stream())
+                .anyMatch(theirs -> theirs.predecessors().contains(store.id()));
+    }
+
     /** The members that did not reply, each with the cause. */
     public String failures() {
         return silent.entrySet().stream()

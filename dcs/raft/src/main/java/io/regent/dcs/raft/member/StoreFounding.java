@@ -1,6 +1,7 @@
 package io.regent.dcs.raft.member;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class StoreFounding {
     static Step next(String self, RaftMemberState mine, PartnerViews partnerViews) {
         Optional<StoreIdentity> founded = partnerViews.answers().values().stream()
                 .flatMap(state -> state.store().stream())
-                .findFirst();
+                .max(Comparator.comparingInt(store -> store.predecessors().size()));
         if (founded.isPresent()) {
             return join(self, mine, founded.get());
         }
@@ -76,12 +77,13 @@ final class StoreFounding {
     }
 
     private static Step join(String self, RaftMemberState mine, StoreIdentity storeIdentity) {
-        return mine.disk().equals(storeIdentity.founders().get(self))
-                ? new Step.Join(storeIdentity)
-                : new Step.Wait(
-                        ("raft.data_dir of this member is empty, but the embedded DCS already exists: run regentctl raft add %s"
-                                        + " to make it a voter")
-                                .formatted(self));
+        if (mine.disk().equals(storeIdentity.founders().get(self))) {
+            return new Step.Join(storeIdentity);
+        }
+        String cause = storeIdentity.predecessors().isEmpty()
+                ? "raft.data_dir of this member is empty, but the embedded DCS already exists"
+                : "the embedded DCS was recovered without this member after a loss of quorum";
+        return new Step.Wait("%s: run regentctl raft add %s to make it a voter".formatted(cause, self));
     }
 
     private static UUID identity(Map<String, String> founders) {

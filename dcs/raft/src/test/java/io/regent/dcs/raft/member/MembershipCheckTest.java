@@ -37,10 +37,11 @@ class MembershipCheckTest {
     void who_comes_back_after_the_others_went_on_stays_out() {
         StoreIdentity successor = STORE.successor("b:1", "disk-b");
 
-        assertThat(obstacle(answer(successor, Optional.of(B), B)).orElseThrow())
-                .contains("was recovered without this member", "regentctl raft add a:1");
-        assertThat(obstacle(answer(successor.successor("b:1", "disk-d"), Optional.empty(), B)))
-                .isPresent();
+        assertThat(answer(successor, Optional.of(B), B).knowSuccessorOf(STORE)).isTrue();
+        assertThat(answer(successor.successor("b:1", "disk-d"), Optional.empty(), B)
+                        .knowSuccessorOf(STORE))
+                .isTrue();
+        assertThat(answer(STORE, Optional.of(B), B).knowSuccessorOf(successor)).isFalse();
     }
 
     @Test
@@ -48,6 +49,7 @@ class MembershipCheckTest {
         var other = new StoreIdentity(UUID.randomUUID(), Map.of(), List.of());
 
         assertThat(obstacle(answer(other, Optional.of(B), B))).isEmpty();
+        assertThat(answer(other, Optional.of(B), B).knowSuccessorOf(STORE)).isFalse();
     }
 
     private static Optional<String> obstacle(PartnerViews partnerViews) {

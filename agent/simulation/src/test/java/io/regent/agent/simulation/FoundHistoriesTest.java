@@ -100,6 +100,14 @@ class FoundHistoriesTest {
                 STOP_AGENT the leader (pg-2) after PT15M43.477127005S for PT34.485324201S""");
     }
 
+    @Test
+    void an_outage_in_a_pause_may_go_unreported_while_the_dcs_is_full() {
+        assertSound(-3844606932836848827L, """
+                PAUSE pg-1 (pg-3) after PT1M for PT1M33.682517728S
+                FULL_STORE the leader (pg-1) after PT1M38.338229555S for PT1M3.646977856S
+                FULL_DISK the leader (pg-1) after PT2M7.927636764S for PT28.325224537S""");
+    }
+
     private static void assertSound(long seed, String faults) {
         var plan = new SimulatedPlan(
                 Duration.ofMinutes(16),

@@ -182,8 +182,11 @@ final class Truthful implements Oracle {
         // An agent that starts on a hung disk cannot find out what its server is.
         boolean allSee = world.nodes().stream().allMatch(this::sees)
                 && !(impairments.contains(DISK_HUNG) && world.leader().isEmpty());
+        // Without a leader only the member keys show such a primary, and in a full DCS they are stale.
+        boolean keysAreCurrent = !world.isStoreFull() || world.leader().isPresent();
         return world.settings()
-                        .filter(settings -> settings.standbyCluster().isEmpty() && (allSee || !settings.paused()))
+                        .filter(settings -> settings.standbyCluster().isEmpty()
+                                && ((allSee && keysAreCurrent) || !settings.paused()))
                         .isPresent()
                 && !onlyItsAgentCouldTell
                 && world.nodes().stream().anyMatch(this::sees);

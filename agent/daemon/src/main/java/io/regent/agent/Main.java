@@ -195,7 +195,7 @@ public final class Main {
     private static int agent(Optional<Path> source, Map<String, String> environment, Hangup hangup) {
         // Before its first use this class computes large powers of five, which takes as long as to read the settings.
         HeadStart<BigDecimal> _ = HeadStart.of("numbers", () -> BigDecimal.ONE);
-        Checked<AgentSettings> read = AgentSettings.load(source, environment);
+        Checked<AgentSettings> read = loadForData(source, environment);
         AgentSettings settings = read.value();
         log(settings.log(), read.warnings());
         LoggerFactory.getLogger(Main.class)
@@ -208,11 +208,20 @@ public final class Main {
     }
 
     private static int recover(AgentArguments arguments, Map<String, String> environment, PrintStream out) {
-        Checked<AgentSettings> read = AgentSettings.load(arguments.file(), environment);
+        Checked<AgentSettings> read = loadForData(arguments.file(), environment);
         read.warnings().forEach(LoggerFactory.getLogger(Main.class)::warn);
         new HostRecovery(read.value(), arguments.recovery().orElseThrow(), out)
                 .run(Optional.ofNullable(environment.get("PATH")));
         return 0;
+    }
+
+    /** The data directory has settings, too, and its owner can put links there. */
+    private static Checked<AgentSettings> loadForData(Optional<Path> source, Map<String, String> environment) {
+        Checked<AgentSettings> read = AgentSettings.load(source, environment);
+        Privileges.refusalOf(read.value().postgresql().dataDir()).ifPresent(refusal -> {
+            throw new CannotStart("postgresql.data_dir: " + refusal);
+        });
+        return read;
     }
 
     private static int witness(Optional<Path> source, Map<String, String> environment, Hangup hangup) {

@@ -12,6 +12,7 @@ import io.regent.it.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -117,6 +118,22 @@ class RunByRootIT {
                     assertThat(result.code()).isNotZero();
                 });
         assertThat(top.resolve("markers")).isEmptyDirectory();
+    }
+
+    @Test
+    void roots_own_file_does_not_make_root_create_data_in_a_directory_of_postgres() throws IOException {
+        int port = FreePorts.next();
+        Files.writeString(top.resolve("root/r.yml"), """
+                  listen: 127.0.0.1:%1$d
+                  connect_address: 127.0.0.1:%1$d
+                  authentication: {replication: {username: r, password: p}}
+                restapi: {listen: '127.0.0.1:%2$d', connect_address: '127.0.0.1:%2$d'}
+                """.formatted(port, FreePorts.next()), StandardOpenOption.APPEND);
+
+        assertThat(List.of(regent(configuration()), regent("--restore", configuration())))
+                .allSatisfy(
+                        result -> assertThat(result.output()).contains("postgresql.data_dir", "runuser -u postgres"));
+        assertThat(top.resolve("postgres")).isEmptyDirectory();
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.PostmasterFile;
+import io.regent.postgres.os.Privileges;
 import io.regent.postgres.sql.SessionFailure;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Problems;
@@ -33,6 +34,8 @@ final class LoginCheck {
         if (!runs) {
             return;
         }
+        // Files in the data directory tell where and how to connect.
+        Privileges.actAsWriterOf(data);
         PostgresSettings settings = ServerConfiguration.of(
                 LiveSettings.atStart(Optional.empty(), environment, file, new DynamicConfigFile(data).load()));
         SessionFailure.ofLogin(settings).ifPresent(failure -> {

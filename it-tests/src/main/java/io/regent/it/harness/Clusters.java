@@ -12,6 +12,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * Gives each test a workspace and clears up after it; prints the end of every log when the test has failed.
  *
+ * <p>Unless a test class asks for another set-up, its clusters are like those of {@code regent init}: quorum commit, failsafe mode and the embedded
+ * DCS, with a witness beside two members. They keep a long {@code ttl}, because many clusters share the machine. Members that a test starts one by one
+ * use etcd, since a fixed set of voters forms its first quorum only when all are running.
+ *
  * <p>With {@code -Dregent.it.product=PATRONI} the scenarios run against Debian's Patroni instead: what a scenario
  * expects of us, the real thing must be able to show.
  */
@@ -26,6 +30,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
     private static final Product UNDER_TEST = Product.valueOf(System.getProperty("regent.it.product", "REGENT"));
 
     private final SettingsOfCluster settings;
+    private final boolean embeddedDcs;
     private @Nullable Workspace workspace;
     private ExtensionContext.@Nullable Store ofTheClass;
     private @Nullable Shared shared;
@@ -36,7 +41,22 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
     }
 
     public Clusters(SettingsOfCluster settings) {
+        this(settings.asInitMakesIt(), UNDER_TEST == Product.REGENT);
+    }
+
+    private Clusters(SettingsOfCluster settings, boolean embeddedDcs) {
         this.settings = settings;
+        this.embeddedDcs = embeddedDcs;
+    }
+
+    /** For tests that read or stop the DCS from outside, or put several clusters into it. */
+    public static Clusters onEtcd(SettingsOfCluster settings) {
+        return new Clusters(settings.asInitMakesIt(), false);
+    }
+
+    /** For tests of hand-written configurations: etcd, asynchronous replication and no failsafe mode. */
+    public static Clusters withPatroniDefaults(SettingsOfCluster settings) {
+        return new Clusters(settings, false);
     }
 
     /** A cluster of that many members, all replicating. */
@@ -67,7 +87,12 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
         shared = kept.get(products, Shared.class);
         if (shared == null) {
             var home = new Workspace(workspace().logs().resolveSibling("shared-by-" + products.size()));
-            shared = new Shared(home, products, ProcessCluster.prepare(home, settings, products));
+            shared = new Shared(
+                    home,
+                    products,
+                    started == products.size()
+                            ? startedTogether(home, settings, products)
+                            : ProcessCluster.prepare(home, settings, products));
             kept.put(products, shared);
         }
         shared.cluster().startAgents(started);
@@ -76,7 +101,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
     /** A cluster with one member for each product named, all replicating. */
     public ProcessCluster of(List<Product> products) {
-        var processCluster = prepared(products);
+        var processCluster = startedTogether(workspace(), settings, products);
         processCluster.startAgents();
         return processCluster;
     }
@@ -91,18 +116,27 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
     /** A cluster of that many members with PostgreSQL's programs in that folder. */
     public ProcessCluster of(int members, Path programs) {
         var processCluster =
-                ProcessCluster.prepare(workspace(), settings.with(programs), Collections.nCopies(members, UNDER_TEST));
+                startedTogether(workspace(), settings.with(programs), Collections.nCopies(members, UNDER_TEST));
         processCluster.startAgents();
         return processCluster;
     }
 
     /** Members that the test starts itself. */
     public ProcessCluster prepared(int members) {
-        return prepared(Collections.nCopies(members, UNDER_TEST));
+        return ProcessCluster.prepare(workspace(), settings, Collections.nCopies(members, UNDER_TEST));
     }
 
-    private ProcessCluster prepared(List<Product> products) {
-        return ProcessCluster.prepare(workspace(), settings, products);
+    /** Prepares members whose agents will all be started at once. */
+    private ProcessCluster startedTogether(Workspace home, SettingsOfCluster wanted, List<Product> products) {
+        if (!embeddedDcs) {
+            return ProcessCluster.prepare(home, wanted, products);
+        }
+        boolean needsWitness = products.size() == 2;
+        var store = new AgentsStore(home, needsWitness ? 3 : products.size());
+        if (needsWitness) {
+            store.startWitness("pg-3");
+        }
+        return ProcessCluster.prepare(home, store::section, wanted, products);
     }
 
     public Workspace workspace() {

@@ -56,6 +56,12 @@ final class NodeConfiguration {
                         home);
     }
 
+    private static String modes(SettingsOfCluster dcs) {
+        return dcs.likeInit()
+                ? "synchronous_mode: quorum\n    failsafe_mode: true"
+                : "maximum_lag_on_failover: 1048576";
+    }
+
     private static String standbyCluster(SettingsOfCluster dcs) {
         return dcs.replicates()
                 .map(port -> "\n    standby_cluster: {host: 127.0.0.1, port: %d}".formatted(port))
@@ -69,7 +75,7 @@ final class NodeConfiguration {
                     ttl: %d
                     loop_wait: %d
                     retry_timeout: %d
-                    maximum_lag_on_failover: 1048576%s
+                    %s%s
                     postgresql:
                       use_pg_rewind: true
                       use_slots: true
@@ -84,7 +90,7 @@ final class NodeConfiguration {
                   - local all all trust
                   - host replication replicator 127.0.0.1/32 scram-sha-256
                   - host all all 127.0.0.1/32 scram-sha-256
-                """.formatted(dcs.ttl(), dcs.loopWait(), dcs.retryTimeout(), standbyCluster(dcs))
+                """.formatted(dcs.ttl(), dcs.loopWait(), dcs.retryTimeout(), modes(dcs), standbyCluster(dcs))
                 .stripTrailing();
     }
 }

@@ -216,6 +216,25 @@ public final class ProcessCluster {
                     && members.valueStream().allMatch(member -> isSettled(member, leader, timeline));
         });
         awaitLog();
+        awaitQuorumStandbys();
+    }
+
+    /** In quorum mode a standby can be promoted only once the sync key lists it. Tags and sites can exclude one on purpose. */
+    private void awaitQuorumStandbys() {
+        WaitFor.until("every replica to be a quorum standby", PATIENCE, () -> {
+            Node leader = awaitLeader();
+            return !Rest.get(leader.url("/config"))
+                            .json()
+                            .path("synchronous_mode")
+                            .asText()
+                            .equals("quorum")
+                    || Rest.get(leader.url("/cluster"))
+                            .json()
+                            .path("members")
+                            .valueStream()
+                            .filter(member -> !member.has("tags") && !member.has("site"))
+                            .noneMatch(member -> member.path("role").asText().equals("replica"));
+        });
     }
 
     private static Set<String> names(List<Node> members) {

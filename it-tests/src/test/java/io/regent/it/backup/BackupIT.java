@@ -12,6 +12,7 @@ import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -45,7 +46,7 @@ class BackupIT {
     private static final int SEGMENT_BYTES = 16 * 1024 * 1024;
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.QUICK);
 
     @Test
     void pgbackrest_backs_up_the_standby() throws Exception {

@@ -28,7 +28,7 @@ class DcsOutageIT {
     private static final String WITHOUT_STORE = "DCS is not accessible";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     /**
      * Goal: no commit and no positive health check after the lease has ended. Method: a frozen etcd renews nothing, so the lease ends at most

@@ -29,7 +29,7 @@ class EmbeddedStoreIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     /**
      * One cluster lives through all of it, because each beginning costs a bootstrap: a

@@ -9,6 +9,7 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
@@ -23,7 +24,7 @@ class FailsafeIT {
     private static final Duration LEASE = Duration.ofSeconds(20);
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Spec({"CFG-020", "HA-168", "HA-176"})
     @Test

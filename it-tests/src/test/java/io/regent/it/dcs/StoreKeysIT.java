@@ -11,6 +11,7 @@ import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class StoreKeysIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @Spec("HA-003")

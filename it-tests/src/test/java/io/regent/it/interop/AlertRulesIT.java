@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Distribution;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -172,7 +173,7 @@ class AlertRulesIT {
                     Map.of("process_start_time_seconds" + PG_1, "0+60" + LATER)));
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     void each_alert_fires_for_its_fault_and_for_nothing_else() throws IOException {

@@ -12,6 +12,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
@@ -30,7 +31,7 @@ class MigrationIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     /** What would change if an exchange were more than one of agents. Only the words of primary_conninfo differ. */
     private record Server(Optional<Pid> postmaster, List<String> timeline, List<String> settings) {

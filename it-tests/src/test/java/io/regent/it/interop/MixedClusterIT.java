@@ -13,6 +13,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class MixedClusterIT {
     private static final Duration LONG = Duration.ofSeconds(90);
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @BeforeAll
     static void needsPatroni() {

@@ -8,6 +8,7 @@ import io.regent.Script;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.PostgresBinaries;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +28,7 @@ class PatroniCommandsIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @FullRun.Only

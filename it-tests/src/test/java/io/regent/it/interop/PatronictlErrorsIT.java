@@ -9,6 +9,7 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -85,7 +86,7 @@ class PatronictlErrorsIT {
             """.lines().toList();
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     /** Starts over a hundred programs, one after the other, with the tenth of a processor that the other tests leave to it. */
     @Spec("CTL-063")

@@ -11,6 +11,7 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -93,7 +94,7 @@ class PatronictlIT {
             "list|--group|one");
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     private ForkingPatronictl patronictl;
 

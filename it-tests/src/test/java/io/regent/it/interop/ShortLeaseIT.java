@@ -13,6 +13,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
@@ -27,7 +28,7 @@ class ShortLeaseIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @Spec("CFG-004")

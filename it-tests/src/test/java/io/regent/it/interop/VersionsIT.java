@@ -8,6 +8,7 @@ import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -40,7 +41,7 @@ class VersionsIT {
             """;
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @ParameterizedTest
     @ValueSource(ints = {13, 17, 18, 19})

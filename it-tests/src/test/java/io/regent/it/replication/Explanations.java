@@ -114,7 +114,7 @@ final class Explanations {
 
         assertThat(told.code()).as(told.output()).isEqualTo(5);
         assertThat(told.output())
-                .contains("\"no-candidate\"", "\"dcs-open\"", "\"rest-open\"", "\"failsafe-off\"", "\"trust-on-host\"")
-                .doesNotContain("\"no-leader\"", "\"rewind-impossible\"", "-secret");
+                .contains("\"no-candidate\"", "\"dcs-open\"", "\"rest-open\"", "\"trust-on-host\"")
+                .doesNotContain("\"no-leader\"", "\"failsafe-off\"", "\"rewind-impossible\"", "-secret");
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The settings that only PostgreSQL 17 and 19 have. */
 class NewerServerSettingsIT {
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.LONG_LEASE);
 
     @ParameterizedTest
     @ValueSource(ints = {17, 19})

@@ -10,6 +10,7 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RejoinIT {
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @Spec({"CFG-022", "CFG-101", "HA-117", "LES-076", "LES-088"})

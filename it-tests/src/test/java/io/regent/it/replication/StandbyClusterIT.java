@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class StandbyClusterIT {
 
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({

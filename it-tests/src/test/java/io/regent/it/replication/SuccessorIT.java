@@ -34,7 +34,7 @@ class SuccessorIT {
             "SELECT count(*) FROM pg_buffercache WHERE relfilenode = pg_relation_filenode('hot') AND relforknumber = 0";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.LONG_LEASE);
 
     @Test
     void a_time_lag_follows_replay_and_not_the_age_of_the_last_commit() throws Exception {

@@ -12,6 +12,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.PendingCommit;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SynchronousIT {
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @Spec({"HA-136", "CFG-015"})

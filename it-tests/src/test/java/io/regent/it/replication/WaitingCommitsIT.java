@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.PendingCommit;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.waits.StrandedLeader;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WaitingCommitsIT {
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     void with_commit_wait_timeout_nobody_is_told_of_a_commit_that_the_next_leader_lacks() throws Exception {

@@ -34,7 +34,7 @@ class DisasterRecoveryIT {
     private static final String ROWS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM orders";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     private AgentsStore dcs;
     private ProcessCluster cluster;

@@ -35,7 +35,7 @@ class RestoreLayoutsIT {
     private static final String SUM = "SELECT sum(n) FROM orders";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     private ProcessCluster start(Path programs, int members) throws IOException {
         Workspace workspace = clusters.workspace();

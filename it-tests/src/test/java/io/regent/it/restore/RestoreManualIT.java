@@ -14,6 +14,7 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -33,7 +34,7 @@ class RestoreManualIT {
             "SELECT (SELECT sum(abalance) FROM pgbench_accounts) = (SELECT sum(delta) FROM pgbench_history)";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @FullRun.Only

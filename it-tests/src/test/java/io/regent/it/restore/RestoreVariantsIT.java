@@ -41,7 +41,7 @@ class RestoreVariantsIT {
     private static final int SCALE = 67;
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     /** The log has a volume of its own, and the primary has had more connections since the backup. */
     @ParameterizedTest

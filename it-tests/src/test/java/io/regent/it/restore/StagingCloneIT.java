@@ -30,7 +30,7 @@ class StagingCloneIT {
     private static final String ROWS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM orders";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     void it_touches_neither_the_repository_nor_the_subscriptions_of_its_source() throws Exception {

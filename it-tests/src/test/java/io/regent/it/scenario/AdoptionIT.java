@@ -33,7 +33,7 @@ class AdoptionIT {
     private static final Pattern CHANGED = Pattern.compile("parameter \".*\" (changed to|removed from)");
 
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"CFG-166", "IF-002", "LES-062"})

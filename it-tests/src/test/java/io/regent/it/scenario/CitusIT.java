@@ -42,7 +42,7 @@ class CitusIT {
     private static final Duration IN_TRANSACTION = Duration.ofMillis(100);
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @Spec({"API-128", "CFG-059", "HA-194", "HA-195", "HA-196", "HA-197", "HA-198", "HA-199"})

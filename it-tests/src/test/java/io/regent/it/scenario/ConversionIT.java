@@ -34,7 +34,7 @@ class ConversionIT {
     private static final String ORIGINAL = "original_of_pg_2";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec({"HA-100", "HA-216", "HA-217"})

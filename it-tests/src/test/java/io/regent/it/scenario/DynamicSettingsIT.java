@@ -13,6 +13,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -30,7 +31,7 @@ class DynamicSettingsIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.QUICK);
 
     @Test
     @Spec({"CFG-001", "CFG-007", "CFG-008", "CFG-023", "HA-213"})

@@ -33,7 +33,7 @@ class OperationsIT {
             "demoting self because failed to update leader lock in DCS");
 
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec("HA-203")

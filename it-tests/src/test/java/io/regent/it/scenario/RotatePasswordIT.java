@@ -33,7 +33,7 @@ class RotatePasswordIT {
     private static final String REWIND = "username: rewinder, password: ";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.LONG_LEASE);
 
     @Test
     void every_role_gets_a_new_password_and_nobody_is_ever_locked_out() throws Exception {

@@ -7,6 +7,7 @@ import io.regent.FullRun;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeArchiveIT {
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     @FullRun.Only

@@ -21,6 +21,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeIT {
 
     @RegisterExtension
-    final Clusters clusters = new Clusters();
+    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
 
     @Test
     void the_manual_from_15_to_18() throws Exception {

@@ -1,0 +1,95 @@
+package io.regent.it.replication;
+
+import static io.regent.it.harness.WaitFor.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.Pid;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Rest;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Writer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A cluster with the settings of {@code regent init} keeps quorum commit, and fails over to its quorum standbys. */
+@TestMethodOrder(OrderAnnotation.class)
+class QuorumCommitIT {
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @Test
+    void a_switchover_a_restart_and_a_crash_leave_quorum_commit_on() throws Exception {
+        var cluster = clusters.shared(3);
+        awaitQuorum(cluster);
+        List<Integer> logged =
+                cluster.nodes().stream().map(node -> node.logText().length()).toList();
+
+        try (var writer = Writer.start(cluster.nodes())) {
+            cluster.switchOver(cluster.awaitLeader(), cluster.replicas().getFirst());
+            awaitQuorum(cluster);
+            Rest.post(cluster.awaitLeader().url("/restart"), "{}").orFail();
+            awaitQuorum(cluster);
+            cluster.awaitLeader().killPostgres();
+            awaitQuorum(cluster);
+            writer.awaitProgress();
+
+            assertThat(writer.missingOn(cluster.awaitLeader())).isEmpty();
+        }
+        for (int i = 0; i < logged.size(); i++) {
+            assertThat(cluster.nodes().get(i).logText(logged.get(i)))
+                    .doesNotContain("Synchronous standbys: none", "Set synchronous_standby_names to ''");
+        }
+    }
+
+    @Test
+    @Order(Clusters.LAST)
+    void standbys_that_lack_only_unacknowledged_wal_are_promoted() throws Exception {
+        var cluster = clusters.shared(3);
+        awaitQuorum(cluster);
+        Node former = cluster.awaitLeader();
+        try (var session = Sql.connect(former)) {
+            Sql.execute(session, "CREATE TABLE acknowledged AS SELECT 'kept' AS fate");
+            var senders = new ArrayList<Pid>();
+            Sql.query(former, "SELECT pid FROM pg_stat_replication")
+                    .forEach(pid -> senders.add(new Pid(Long.parseLong(pid))));
+            senders.forEach(sender -> sender.send(Pid.Signal.STOP));
+            Sql.execute(session, "BEGIN");
+            Sql.execute(session, "CREATE TABLE unfinished AS SELECT repeat('x', 1000) FROM generate_series(1, 20000)");
+            WaitFor.until(
+                    "the leader to publish the lag",
+                    PATIENCE,
+                    () -> Rest.get(former.url("/cluster")).json().findValues("lag").stream()
+                                    .filter(lag -> lag.asLong() > 8 << 20)
+                                    .count()
+                            == 2);
+
+            former.killBoth();
+            senders.stream().filter(Pid::alive).forEach(sender -> sender.send(Pid.Signal.KILL));
+        }
+
+        assertThat(Sql.query(cluster.awaitLeaderOtherThan(former), "SELECT fate FROM acknowledged"))
+                .containsExactly("kept");
+    }
+
+    private static void awaitQuorum(ProcessCluster cluster) {
+        cluster.awaitSettled();
+        WaitFor.until(
+                "two quorum standbys",
+                PATIENCE,
+                () -> Sql.query(
+                                                cluster.awaitLeader(),
+                                                "SELECT pid FROM pg_stat_replication WHERE sync_state = 'quorum'")
+                                        .size()
+                                == 2
+                        && cluster.replicas().stream().allMatch(replica -> replica.status("/quorum") == 200));
+    }
+}

@@ -72,6 +72,16 @@ class RewinderTest {
         assertThat(ofTheSource).exists();
     }
 
+    @Test
+    void a_retry_that_finds_nothing_to_do_is_no_success() throws Exception {
+        Script.write(folder.resolve("pg_rewind"), "#!/bin/sh\n");
+        PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());
+        marker(settings).set(HalfDone.Work.REWIND);
+
+        assertThat(rewinder(settings, 15).run(LEADER, List.of())).isInstanceOf(Outcome.Impossible.class);
+        assertThat(marker(settings).work()).contains(HalfDone.Work.REWIND);
+    }
+
     /** Who reads files of a server can only be told from version 11 on. */
     @ParameterizedTest
     @Spec("HA-114")
@@ -138,7 +148,10 @@ class RewinderTest {
                 new ProgressMeter(() -> 0).begin(WorkProgress.Work.REWIND, Optional.of(LEADER.name())));
     }
 
+    /** Like the real program, it leaves a {@code backup_label} unless this is a dry run. */
     private void program(String text) throws Exception {
-        Script.write(folder.resolve("pg_rewind"), "#!/bin/sh -e\n" + text + "\n");
+        String label = "case \"$*\" in *--dry-run*) ;; *) mkdir -p %1$s && touch %1$s/backup_label ;; esac"
+                .formatted(folder.resolve("pg"));
+        Script.write(folder.resolve("pg_rewind"), "#!/bin/sh -e\n" + label + "\n" + text + "\n");
     }
 }

@@ -167,7 +167,7 @@ class MemberClientTest {
                             told -> assertThat(told.isPrimary()).isTrue());
             assertThat(client.ask(stopped.url("/patroni"), ENOUGH))
                     .isEqualTo(new PeerStatus.Silent(
-                            "its PostgreSQL server is down or not responding: No space left on device"));
+                            "its PostgreSQL server is down or not responding: No space left on device", true));
         }
     }
 }

@@ -13,6 +13,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.Memory;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.View;
+import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
@@ -109,11 +110,15 @@ public final class ViewObserver implements Observer {
                 memory);
     }
 
-    /** Like every wait of the loop it goes through the lease keeper, which cannot renew a short lease while the DCS is unreachable. */
+    /**
+     * Like every wait of the loop it goes through the lease keeper. That cannot renew a short lease while the DCS is unreachable, nor in the first HA
+     * cycle afterwards, so the wait is then cut short.
+     */
     private PostgresState await(Probe probe, DcsView dcs) {
-        boolean leaseRunsOut = dcs instanceof DcsView.Silent
-                && leadership.until().isPresent()
-                && settings.lease().isShort();
+        boolean notRenewed = dcs instanceof DcsView.Silent
+                ? leadership.until().isPresent()
+                : leadership.isHeld() && !agentComponents.keeper().isRenewing(LeaseKeeper.Kept.LEADER_KEY);
+        boolean leaseRunsOut = notRenewed && settings.lease().isShort();
         Deadline limit =
                 leaseRunsOut ? Deadline.after(probe.began(), settings.lease().retryTimeout()) : probe.limit();
         return server.answer(probe.call(), agentComponents.keeper().waitFor(probe.call(), limit.leftAt(clock.nanos())));

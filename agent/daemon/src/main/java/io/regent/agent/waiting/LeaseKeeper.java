@@ -49,6 +49,11 @@ public final class LeaseKeeper {
         }
     }
 
+    /** Whether the key is renewed while the HA loop waits. */
+    public boolean isRenewing(Kept what) {
+        return renewals.containsKey(what);
+    }
+
     /** Stops renewing the key until an HA cycle calls {@link #keep} again. */
     public void stopRenewing(Kept what) {
         renewals.remove(what);

@@ -62,6 +62,26 @@ class QuorumCommitScenariosTest {
     }
 
     @Test
+    void a_primary_whose_queries_hang_keeps_its_lease_after_a_short_dcs_outage() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            stage.happen(Kind.HANG_SERVER, first.name(), TTL);
+            stage.happen(Kind.STORE_DOWN, first.name(), Duration.ofSeconds(3));
+
+            assertThat(stage.runUntil(() -> !first.canCommit(), TTL))
+                    .as(stage::story)
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void random_faults_break_no_invariant() {
+        var histories = new Histories(3, Duration.ofMinutes(12), Kind.random(), DEFAULT);
+
+        SimulationTest.assertSound(histories, SimulationTest.seeds(5_401, 5_440));
+    }
+
+    @Test
     void the_oracle_notices_a_primary_that_does_not_wait_for_its_standbys() {
         var impatient = new Wiring() {
             @Override

@@ -98,9 +98,12 @@ final class Daemon {
      * @param hangup heard since before the file was read
      * @return the exit code
      * @throws InvalidSettings when this machine does not fit the settings; no data were touched then
-     * @throws CannotStart when something else forbids to start; nothing was touched then
+     * @throws CannotStart when something else forbids to start; no data were touched then
      */
     static int run(Optional<Path> source, Map<String, String> environment, AgentSettings file, Hangup hangup) {
+        var clocks = Clocks.system();
+        // first, because the checks of the host read the certificate files that this repairs
+        file.tls().ifPresent(tls -> ManagedCertificates.renewAtStart(tls, clocks.wall()));
         var dynamicFile = new DynamicConfigFile(file.postgresql().dataDir());
         var settings = LiveSettings.atStart(source, environment, file, dynamicFile.load());
         settings.readSelectedVersion();
@@ -116,8 +119,6 @@ final class Daemon {
                 .ifPresent(fault -> LOG.warn("{}", fault));
         AddressCheck.faults(file.vip()).forEach(fault -> LOG.error("{}", fault));
         AddressCheck.missingRight(file.vip()).ifPresent(fault -> LOG.error("{}", fault));
-        var clocks = Clocks.system();
-        file.tls().ifPresent(tls -> ManagedCertificates.renewAtStart(tls, clocks.wall()));
         // a member inside this process votes until the leader key is released and nobody here asks any more
         try (ServiceReport report = SystemdReport.begin(environment, clocks.monotonic());
                 StoreMember _ = Backends.member(

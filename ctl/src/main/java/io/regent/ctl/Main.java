@@ -15,6 +15,7 @@ import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Misuse;
 import io.regent.dcs.DcsBackend;
 import io.regent.operation.model.OperationFailure;
+import io.regent.pki.PkiDirectory;
 import io.regent.pki.PkiFailure;
 import io.regent.postgres.os.Privileges;
 import java.io.Console;
@@ -23,6 +24,7 @@ import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -115,8 +117,19 @@ public final class Main {
             return code;
         } catch (RuntimeException e) {
             audit.end("failed: " + e.getMessage(), terminal);
+            if (e instanceof Refusal && namesDamagedCertificate(String.valueOf(e.getMessage()), config)) {
+                throw new Refusal(
+                        e.getMessage() + "\nStart the agent on this host: the agent replaces the damaged file");
+            }
             throw e;
         }
+    }
+
+    private static boolean namesDamagedCertificate(String failure, CtlConfig config) {
+        return config.source().settings().get("tls") instanceof Map<?, ?> tls
+                && tls.get("directory") instanceof String directory
+                && new PkiDirectory(Path.of(directory))
+                        .damagedCertificates().stream().anyMatch(file -> failure.contains(file.toString()));
     }
 
     /** The JVM would end with 130; scripts know 1. */

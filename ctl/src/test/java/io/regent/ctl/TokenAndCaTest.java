@@ -54,6 +54,27 @@ class TokenAndCaTest {
     }
 
     @Test
+    void only_a_damaged_file_that_the_agent_replaces_comes_with_the_advice_to_start_the_agent() throws IOException {
+        String file = Files.writeString(folder.resolve("regent.yml"), """
+            tls: {directory: '%1$s'}
+            raft: {self_addr: '127.0.0.1:1', cacert: '%1$s/issuers.crt', cert: '%1$s/host.crt', key: '%1$s/host.key'}
+            """.formatted(folder))
+                .toString();
+        cli.without("PATRONI_ETCD3_HOST");
+        String key = Files.readString(folder.resolve("host.key"));
+
+        Files.writeString(folder.resolve("host.key"), "");
+        assertThat(cli.run("-c", file, "raft", "status").errors())
+                .contains("host.key contains no PEM private key")
+                .doesNotContain("Start the agent");
+
+        Files.writeString(folder.resolve("host.key"), key);
+        Files.writeString(folder.resolve("host.crt"), "");
+        assertThat(cli.run("-c", file, "raft", "status").errors())
+                .contains("host.crt contains no PEM certificate\nStart the agent on this host");
+    }
+
+    @Test
     void a_rotation_names_the_host_that_it_waits_for() {
         String bundle = cli.run("ca", "bundle").output();
 

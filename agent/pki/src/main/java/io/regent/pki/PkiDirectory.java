@@ -16,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The files in {@code tls.directory}. Each is replaced atomically, and renewal keeps the key, so certificate and key always match. */
 public record PkiDirectory(Path path) {
@@ -54,6 +55,21 @@ public record PkiDirectory(Path path) {
 
     public boolean isEnrolled() {
         return Files.exists(stateFile());
+    }
+
+    /** The certificate files that cannot be read, and that the agent replaces. Empty for a user who cannot enter the directory. */
+    public List<Path> damagedCertificates() {
+        return Stream.of(certificate(), issuers(), caBundle())
+                .filter(file -> isEnrolled() && !holdsCertificates(file))
+                .toList();
+    }
+
+    private static boolean holdsCertificates(Path file) {
+        try {
+            return !Keys.certificates(read(file)).isEmpty();
+        } catch (PkiFailure e) {
+            return false;
+        }
     }
 
     /** Keeps an existing key, so that an interrupted enrollment can be repeated. */

@@ -199,6 +199,22 @@ class QuorumCommitScenariosTest {
     }
 
     @Test
+    void a_primary_does_not_yield_to_standbys_that_have_never_reached_its_timeline() {
+        play(3, like(SynchronousMode.QUORUM, true, Map.of()), stage -> {
+            SimulatedNode blocked = Play.standby(stage);
+            block(stage, blocked, Trouble.CUT);
+            stage.happen(Kind.FAILOVER, blocked.name(), blocked.name(), Duration.ZERO);
+            assertThat(stage.runUntil(blocked::canCommit, MINUTE))
+                    .as(stage::story)
+                    .isTrue();
+
+            assertThat(stage.runUntil(() -> stage.leader().isEmpty(), MINUTES))
+                    .as(stage::story)
+                    .isFalse();
+        });
+    }
+
+    @Test
     void nobody_yields_when_the_port_is_blocked_on_every_host() {
         play(3, DEFAULT, stage -> {
             SimulatedNode first = leader(stage);

@@ -72,6 +72,7 @@ public final class ReachableStandbys {
         return !member.name().equals(view.me())
                 && member.isRunning()
                 && member.tags().mayLead()
+                && !isOnOlderTimeline(view, member)
                 && SyncEntitlement.mayBeNext(view, member.name())
                 && SyncEntitlement.letsOneOf(view, together)
                 && member.walPosition()
@@ -81,6 +82,13 @@ public final class ReachableStandbys {
                                         view.settings().maximumLagOnFailover())
                                 .isEmpty())
                         .isPresent();
+    }
+
+    /** A standby that has never streamed from this leader would lose the leader race for its timeline, and leave the cluster without a leader. */
+    private static boolean isOnOlderTimeline(View view, Member member) {
+        return member.timeline()
+                .flatMap(its -> view.timeline().filter(its::isBefore))
+                .isPresent();
     }
 
     /** Makes a standby query its peers while the leader reports blocked commits; otherwise empty. */

@@ -5,9 +5,12 @@ import io.regent.postgres.sql.survey.AddressRange;
 import io.regent.settings.HbaLogin.Place;
 import io.regent.settings.HbaLogin.Source;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -43,7 +46,7 @@ final class HbaList {
             Pattern.compile("include.*|.*\\\\|[^\"#]*(\"[^\"]*\"[^\"#]*)*\"[^\"]*([#,][^\"]*\"|\"\").*");
 
     private final List<Line> lines = new ArrayList<>();
-    private final List<Integer> invalid = new ArrayList<>();
+    private final Map<Integer, String> invalid = new TreeMap<>();
     private boolean isOpaque;
 
     /** @param entries none when the agents leave the file alone */
@@ -55,21 +58,24 @@ final class HbaList {
             String text = texts.get(i);
             if (!text.isEmpty() && !text.startsWith("#")) {
                 isOpaque |= OPAQUE.matcher(text).matches();
-                Optional<AccessRule> rule = AccessRule.parse(i + 1, text.replaceAll(",\\s+", ","))
+                String joined = text.replaceAll(",\\s+", ",");
+                List<String> words = AccessRule.words(joined);
+                Optional<AccessRule> rule = AccessRule.parse(i + 1, joined)
                         .filter(found -> TYPE.matcher(found.type()).matches()
-                                && METHOD.matcher(found.method()).matches());
+                                && METHOD.matcher(found.method()).matches())
+                        .filter(found -> found.range().isEmpty() || HbaAddress.isValid(words.get(3), words.get(4)));
                 if (rule.isPresent()) {
                     lines.add(new Line(rule.get(), text));
                 } else {
-                    invalid.add(i + 1);
+                    invalid.put(i + 1, text);
                 }
             }
         }
     }
 
-    /** The numbers of the lines that are no rules. PostgreSQL loads nothing of such a file. */
-    List<Integer> invalidLines() {
-        return isOpaque ? List.of() : List.copyOf(invalid);
+    /** The lines that are no rules, by their numbers. PostgreSQL loads nothing of such a file. */
+    Map<Integer, String> invalidLines() {
+        return isOpaque ? Map.of() : Collections.unmodifiableMap(invalid);
     }
 
     /** The method that works with the passwords as they are stored: SCRAM fails for an MD5 hash. */

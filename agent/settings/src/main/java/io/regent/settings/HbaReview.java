@@ -75,12 +75,13 @@ public record HbaReview(List<String> faults, List<String> warnings) {
             String setting = "postgresql.pg_hba" + (ofRole(server, role).isPresent() ? "_" + role.word() : "");
             var old = new HbaList(present.map(known -> entries(known, role)).orElse(List.of()));
             var list = new HbaList(entries(server, role));
-            if (old.invalidLines().isEmpty()) {
-                list.invalidLines()
-                        .forEach(line -> warnings.add(
-                                "%s: line %d is not a valid rule. PostgreSQL would keep the old rules, and fail at its next start"
-                                        .formatted(setting, line)));
-            }
+            list.invalidLines().forEach((line, text) -> {
+                if (!old.invalidLines().containsValue(text)) {
+                    warnings.add(
+                            "%s: line %d is not a valid rule. PostgreSQL would keep the old rules, and fail at its next start"
+                                    .formatted(setting, line));
+                }
+            });
             for (Need need : needs) {
                 String fix = need.expected().line(old.passwordMethod());
                 String user =

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HbaReviewTest {
 
@@ -88,6 +89,74 @@ class HbaReviewTest {
         assertThat(outcome(review)).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "10.0.0.0/33",
+                "10.0.0.5",
+                "::1",
+                "::1/129",
+                "db1/24",
+                "samenet/24",
+                "10.0.0.0/",
+                "10.0.0.0/x",
+                "10.0.0.0/-1",
+                "10.0.0.0/255.0.0.0",
+                "10.0.0.256/32",
+                "[::1]/128",
+                "10.0.0.0/8 255.0.0.0",
+                "db1 255.0.0.0",
+                "10.0.0.0 ffff::",
+                "::1 255.0.0.0",
+                "10.0.0.0 255.0.0.256",
+                "10.0.0.1/32,10.0.0.2/32",
+                "db1, db2"
+            })
+    void an_address_that_postgresql_cannot_load_gives_a_warning(String address) {
+        HbaReview review = review(GOOD, withFirstLineFor(address));
+
+        assertThat(review.faults()).isEmpty();
+        assertThat(review.warnings()).singleElement().asString().contains("line 1 is not a valid rule");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "10.0.0.5/32",
+                "0.0.0.0/0",
+                "10.0.0.1/8",
+                "10.0.0.0/008",
+                "10.0.0.0/+8",
+                "10.1/16",
+                "0x0a000000/8",
+                "\"10.0.0.0/8\"",
+                "::/0",
+                "::1/128",
+                "::ffff:10.0.0.0/104",
+                "fe80::1%eth7/64",
+                "10.0.0.5 255.255.255.255",
+                "fd00:: ffff::",
+                "::ffff:10.0.0.0 ::ffff:255.0.0.0",
+                "all",
+                "samenet",
+                "db1",
+                "1db",
+                "cafe",
+                ".example.com",
+                "@hba/hosts"
+            })
+    void a_valid_address_gives_no_warning(String address) {
+        assertThat(outcome(review(GOOD, withFirstLineFor(address)))).isEqualTo("fine");
+    }
+
+    @Test
+    void a_stored_invalid_line_is_not_repeated_and_hides_no_new_one() {
+        List<String> stored = withFirstLineFor("10.0.0.0/33");
+
+        assertThat(outcome(review(stored, stored.reversed()))).isEqualTo("fine");
+        assertThat(outcome(review(stored, withFirstLineFor("10.0.0.5")))).isEqualTo("warning");
+    }
+
     @Test
     void the_lines_in_the_messages_fix_the_list() {
         String application = "hostssl shop app 10.0.0.0/24 scram-sha-256";
@@ -148,6 +217,10 @@ class HbaReviewTest {
         Optional<PostgresqlSettings> local = PostgresqlSettings.in(Map.of("postgresql", file));
         assertThat(local).isPresent();
         return HbaReview.of(config(before), config(after), local, () -> members);
+    }
+
+    private static List<String> withFirstLineFor(String address) {
+        return List.of("host all all %s md5".formatted(address), AGENT, REWIND, REPLICATION);
     }
 
     private static String outcome(HbaReview review) {

@@ -113,13 +113,15 @@ class NodeOperationsTest {
     @Spec("API-087")
     @Test
     void a_patch_is_merged_into_what_is_stored() {
-        node.dcs.put(FakeNode.PREFIX + "config", "{\"ttl\":30,\"postgresql\":{\"use_slots\":true,\"pg_hba\":[\"a\"]}}");
+        node.dcs.put(
+                FakeNode.PREFIX + "config",
+                "{\"ttl\":30,\"postgresql\":{\"use_slots\":true,\"pg_hba\":[\"host all all all trust\"]}}");
 
-        ConfigAnswer answer = operations.patchConfig(
-                Samples.config("{\"ttl\":40,\"postgresql\":{\"use_slots\":null,\"pg_hba\":[\"b\"],\"x\":1}}")
-                        .document());
+        ConfigAnswer answer = operations.patchConfig(Samples.config(
+                        "{\"ttl\":40,\"postgresql\":{\"use_slots\":null,\"pg_hba\":[\"host all all all md5\"],\"x\":1}}")
+                .document());
 
-        String merged = "{\"ttl\":40,\"postgresql\":{\"pg_hba\":[\"b\"],\"x\":1}}";
+        String merged = "{\"ttl\":40,\"postgresql\":{\"pg_hba\":[\"host all all all md5\"],\"x\":1}}";
         assertThat(answer)
                 .isEqualTo(
                         new ConfigAnswer.Current(

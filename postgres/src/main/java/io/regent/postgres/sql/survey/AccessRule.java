@@ -1,11 +1,9 @@
 package io.regent.postgres.sql.survey;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * A line of {@code pg_hba.conf}. Its options are left out, because one of them may be a password.
@@ -24,7 +22,7 @@ public record AccessRule(
         String method) {
 
     private static final Pattern WORD = Pattern.compile("(?:\"[^\"]*\"|[^\\s\"])+");
-    private static final Pattern MASK = Pattern.compile("[0-9.]+|[0-9a-fA-F:]+:[0-9a-fA-F:]*");
+    private static final Pattern MASK = Pattern.compile("[0-9.]+|[0-9a-fA-F:]+:[0-9a-fA-F:.]*");
 
     public AccessRule {
         databases = List.copyOf(databases);
@@ -33,11 +31,7 @@ public record AccessRule(
 
     /** Reads a line of the file; empty for a comment and for what is no rule. */
     public static Optional<AccessRule> parse(int line, String text) {
-        String rule = text.replaceFirst("#.*", "").strip();
-        List<String> words = WORD.matcher(rule)
-                .results()
-                .map(word -> word.group().replace("\"", ""))
-                .collect(Collectors.toCollection(ArrayList::new));
+        List<String> words = words(text);
         boolean local = !words.isEmpty() && words.getFirst().equals("local");
         if (words.size() < (local ? 4 : 5)) {
             return Optional.empty();
@@ -57,6 +51,14 @@ public record AccessRule(
                 List.of(words.get(2).split(",")),
                 range,
                 words.get(method)));
+    }
+
+    /** The fields of a line, without quotes and comment. */
+    public static List<String> words(String text) {
+        return WORD.matcher(text.replaceFirst("#.*", ""))
+                .results()
+                .map(word -> word.group().replace("\"", ""))
+                .toList();
     }
 
     /** Whether it lets anybody in at all. */

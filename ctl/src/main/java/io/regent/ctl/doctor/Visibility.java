@@ -78,14 +78,15 @@ final class Visibility {
                     .ifPresent(problem -> {
                         evidence.add(member.name() + ": " + problem);
                         remedy.add(new RemedyStep(
-                                "on the host of %s, fix the settings until this passes, then reload the agent"
+                                "on the host of %s, fix what its message names, then reload the agent"
                                         .formatted(member.name()),
-                                "regent --validate-config --ignore-listen-port "
-                                        + (seen.isLocal(member.name())
-                                                ? seen.site().file()
-                                                : "CONFIG_FILE")));
+                                "systemctl reload regent"));
                     });
         }
+        // Only the agent tries every role; regent --validate-config logs in as the superuser alone.
+        remedy.add(new RemedyStep(
+                "check that the message is gone, which can take 30 s",
+                seen.site().program() + " list"));
         return Finding.ifAny(check, evidence, remedy);
     }
 

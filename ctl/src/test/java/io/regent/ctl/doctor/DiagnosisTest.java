@@ -458,12 +458,12 @@ class DiagnosisTest {
                         Check.AGENT_LOGIN_REFUSED,
                         ill -> ill.member(PG_1, "problem", "PostgreSQL refuses the login: no password"),
                         "pg-1: PostgreSQL refuses the login: no password",
-                        "--validate-config"),
+                        " list"),
                 new Ill(
                         Check.AGENT_TLS_FAILS,
                         ill -> ill.member(PG_1, "problem", "TLS verification with PostgreSQL fails: expired"),
                         "pg-1: TLS verification with PostgreSQL fails: expired",
-                        "--validate-config"),
+                        "systemctl reload regent"),
                 new Ill(Check.SERVER_SILENT, ill -> ill.serverSilent(PG_2), "pg-2: connection refused", "journalctl"),
                 new Ill(Check.UNSAFE_WRITES, ill -> ill.setting(PG_1, "fsync", "off"), "pg-1", "fsync=on"),
                 new Ill(

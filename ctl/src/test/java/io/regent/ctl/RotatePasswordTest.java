@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A new password for a role of the agents, against members that answer as told. */
 class RotatePasswordTest {
@@ -45,6 +48,20 @@ class RotatePasswordTest {
                 .startsWith("pg-1 ")
                 .contains("SCRAM-SHA-256$4096:");
         assertThat(members.requests()).noneMatch(request -> request.contains("new-one") || request.contains("old-one"));
+    }
+
+    @Test
+    void the_last_step_names_the_files_that_hold_the_passwords(@TempDir Path folder) throws IOException {
+        String current = Files.writeString(folder.resolve("agent"), "old-one").toString();
+        String next = Files.writeString(folder.resolve("agent.next"), "new-one").toString();
+        members.answering(CHECK, 200, CHANGED);
+
+        assertThat(lastStep("PASSWORD_FILE", current, "NEXT_PASSWORD_FILE", next))
+                .contains("Now rename %s to %s on pg-1, pg-2, pg-3, and run".formatted(next, current));
+        assertThat(lastStep("PASSWORD_FILE", current, "NEXT_PASSWORD", "new-one"))
+                .contains("Now write it to %s on pg-1, pg-2, pg-3, remove next_password, and".formatted(current));
+        assertThat(lastStep("PASSWORD", "old-one", "NEXT_PASSWORD_FILE", next))
+                .contains("Now set password to it in the configuration of pg-1, pg-2, pg-3, remove " + next);
     }
 
     @Test
@@ -123,6 +140,15 @@ class RotatePasswordTest {
                         .errors())
                 .contains("pg_dist_authinfo");
         assertThat(members.requests()).isEmpty();
+    }
+
+    private String lastStep(String currentSetting, String current, String nextSetting, String next) {
+        Outcome outcome = members.cluster()
+                .variable("PATRONI_SUPERUSER_" + currentSetting, current)
+                .variable("PATRONI_SUPERUSER_" + nextSetting, next)
+                .run("rotate-password", "superuser", "demo");
+        assertThat(outcome.code()).as(outcome.errors()).isZero();
+        return outcome.output();
     }
 
     private Cli cli() {

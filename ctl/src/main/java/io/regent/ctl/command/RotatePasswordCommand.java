@@ -73,7 +73,8 @@ final class RotatePasswordCommand implements Command {
         syntax.remarks(
                 "Before: give every member the new password as next_password, beside password in"
                         + " postgresql.authentication, and run: regentctl reload CLUSTER_NAME",
-                "Afterwards: set password to the new value and remove next_password. The command says when, and can be"
+                "Afterwards: set password to the new value and remove next_password, or rename next_password_file to"
+                        + " password_file. The command says when, and can be"
                         + " interrupted and repeated at any time.");
     }
 
@@ -88,7 +89,13 @@ final class RotatePasswordCommand implements Command {
         }
         ScramVerifier wanted = wanted(role, config);
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
-            var rotation = new Rotation(role, wanted, recorded, commandContext.members(), commandContext.terminal());
+            var rotation = new Rotation(
+                    role,
+                    wanted,
+                    PasswordFiles.of(role, config),
+                    recorded,
+                    commandContext.members(),
+                    commandContext.terminal());
             if (arguments.has(STATUS)) {
                 rotation.tell(rotation.standing());
             } else {
@@ -116,7 +123,12 @@ final class RotatePasswordCommand implements Command {
 
     /** One role's way to its new password. */
     private record Rotation(
-            LoginRole role, ScramVerifier wanted, RecordedCluster recorded, MemberApis rest, Terminal terminal) {
+            LoginRole role,
+            ScramVerifier wanted,
+            PasswordFiles files,
+            RecordedCluster recorded,
+            MemberApis rest,
+            Terminal terminal) {
 
         void run(boolean isForced) {
             PasswordStanding standing = await(
@@ -262,14 +274,12 @@ final class RotatePasswordCommand implements Command {
                 case Step.Change() -> say("All members have the next_password of %s".formatted(user));
                 case Step.Wait(List<String> lags) -> lags.forEach(this::say);
                 case Step.Settle(List<MemberName> where) ->
-                    say(
-                            ("All members log in as %s with the new password. Now set password to it in the configuration of %s, remove"
-                                            + " next_password, and run this command again to verify")
-                                    .formatted(
-                                            user,
-                                            where.stream()
-                                                    .map(MemberName::value)
-                                                    .collect(Collectors.joining(", "))));
+                    say("All members log in as %s with the new password. Now %s, and run this command again to verify"
+                            .formatted(
+                                    user,
+                                    files.lastStep(where.stream()
+                                            .map(MemberName::value)
+                                            .collect(Collectors.joining(", ")))));
                 case Step.Nothing() ->
                     say(
                             ("All members log in as %s with the same password, and next_password is not set. To change the password, give them"

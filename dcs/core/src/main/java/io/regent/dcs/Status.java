@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param slots positions by slot name
  * @param retainSlots names of member slots to keep for members that are away, sorted
  * @param currentSite the leader's site
- * @param acknowledged the LSN that the synchronous standbys had confirmed, if that is before {@code optime}; no client had been told of a later commit
+ * @param acknowledged the LSN that the synchronous standbys had confirmed, if that is before {@code optime}; no later commit had been acknowledged
  */
 public record Status(
         Lsn optime,

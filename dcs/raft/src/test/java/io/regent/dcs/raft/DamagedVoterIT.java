@@ -160,10 +160,17 @@ class DamagedVoterIT {
         }
     }
 
-    /** Leaves files that Ratis takes for a valid, shorter Raft log. */
+    /** Leaves files that Ratis takes for a valid, empty Raft log. Each election begins a segment, so the open one need not be the first. */
     private static void forgetLastWrite(Path directory) throws IOException {
-        Files.delete(newest(directory, SNAPSHOT));
-        FileDamage.TRUNCATION.apply(newest(directory, OPEN_SEGMENT), "RaftLog1".length());
+        Path first = newest(directory, OPEN_SEGMENT).resolveSibling("log_inprogress_0");
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                if (String.valueOf(file.getFileName()).matches(SNAPSHOT + "|log_.*")) {
+                    Files.delete(file);
+                }
+            }
+        }
+        Files.writeString(first, "RaftLog1");
     }
 
     private void write(DcsStore store) {

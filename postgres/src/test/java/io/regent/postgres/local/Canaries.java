@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 final class Canaries implements AutoCloseable {
 
     private static final long BETWEEN_LOOKS = Duration.ofMillis(10).toNanos();
-    private static final Pattern SECRET = Pattern.compile("canary|sslpassword=");
+    /** Tests that run at the same time, as the same user, pass the usual password in {@code PGPASSWORD} on purpose. */
+    static final String PASSWORD = "watched-" + LocalServerSettings.CANARY;
+
+    private static final Pattern SECRET = Pattern.compile("watched-canary|sslpassword=");
 
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
     /** Processes of other users, and older ones. A machine that runs other tests has hundreds of them. */

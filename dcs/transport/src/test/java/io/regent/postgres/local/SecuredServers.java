@@ -131,7 +131,7 @@ final class SecuredServers {
     }
 
     private static Credentials role(String name, Map<String, String> options) {
-        return new Credentials(Optional.of(name), Optional.of(LocalServerSettings.CANARY), options);
+        return new Credentials(Optional.of(name), Optional.of(Canaries.PASSWORD), options);
     }
 
     private String file(String name) throws IOException {

@@ -2,6 +2,7 @@ package io.regent.postgres.control;
 
 import io.regent.postgres.PostgresState.HalfDone.Work;
 import io.regent.postgres.error.ErrorText;
+import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A marker file that exists while a rewind or a clone is unfinished, so that PostgreSQL is never started on an inconsistent data directory.
@@ -24,6 +27,8 @@ import java.util.Optional;
  * @param places the possible paths of the file, in order of preference
  */
 public record HalfDoneMarker(List<Path> places) {
+
+    private static final Pattern REWIND = Pattern.compile("REWIND(?: ([1-9]\\d{0,8}))?");
 
     public HalfDoneMarker {
         places = List.copyOf(places);
@@ -40,12 +45,15 @@ public record HalfDoneMarker(List<Path> places) {
 
     /** The unfinished operation, if any. An unreadable marker counts as an unfinished clone. */
     public Optional<Work> work() {
-        for (Path place : places) {
-            if (Files.exists(place)) {
-                return Optional.of(read(place));
-            }
-        }
-        return Optional.empty();
+        return text().map(text -> REWIND.matcher(text).matches() ? Work.REWIND : Work.CLONE);
+    }
+
+    /** The timeline of the server from which the unfinished rewind has copied. The markers of release 0.2 do not have it. */
+    public Optional<Timeline> rewindSource() {
+        return text().map(REWIND::matcher)
+                .filter(Matcher::matches)
+                .map(found -> found.group(1))
+                .map(number -> new Timeline(Integer.parseInt(number)));
     }
 
     /**
@@ -54,13 +62,23 @@ public record HalfDoneMarker(List<Path> places) {
      * @throws IOException if none of the paths can be written
      */
     public void set(Work work) throws IOException {
-        if (work().filter(work::equals).isPresent()) {
-            return;
+        if (work().filter(work::equals).isEmpty()) {
+            store(work.name());
         }
+    }
+
+    /** Like {@link #set}, for a rewind from a server on that timeline. */
+    public void setRewind(Timeline source) throws IOException {
+        if (work().filter(Work.REWIND::equals).isEmpty()) {
+            store(Work.REWIND.name() + " " + source.number());
+        }
+    }
+
+    private void store(String line) throws IOException {
         var failures = new ArrayList<String>();
         for (Path place : places) {
             try {
-                write(place, work);
+                write(place, line);
                 return;
             } catch (IOException e) {
                 failures.add(ErrorText.of(e));
@@ -71,12 +89,12 @@ public record HalfDoneMarker(List<Path> places) {
                         + String.join("; ", failures));
     }
 
-    private static void write(Path place, Work work) throws IOException {
+    private static void write(Path place, String line) throws IOException {
         Path draft = place.resolveSibling(place.getFileName() + ".new");
         try {
             try (var channel = FileChannel.open(
                     draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-                ByteBuffer text = ByteBuffer.wrap((work.name() + "\n").getBytes(StandardCharsets.US_ASCII));
+                ByteBuffer text = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
                 while (text.hasRemaining()) {
                     channel.write(text);
                 }
@@ -102,11 +120,15 @@ public record HalfDoneMarker(List<Path> places) {
         }
     }
 
-    private static Work read(Path place) {
+    private Optional<String> text() {
+        return places.stream().filter(Files::exists).findFirst().map(HalfDoneMarker::read);
+    }
+
+    private static String read(Path place) {
         try {
-            return Files.readString(place).strip().equals(Work.REWIND.name()) ? Work.REWIND : Work.CLONE;
+            return Files.readString(place).strip();
         } catch (IOException e) {
-            return Work.CLONE;
+            return Work.CLONE.name();
         }
     }
 

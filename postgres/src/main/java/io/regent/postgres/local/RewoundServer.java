@@ -8,9 +8,11 @@ import io.regent.postgres.Upstream;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.rewind.Rewinder;
 import io.regent.postgres.sql.LeaderProbe;
+import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Brings the server's data back to a leader's history: stops it, saves what only it has, and rewinds. */
 final class RewoundServer {
@@ -53,6 +55,10 @@ final class RewoundServer {
             return ready;
         }
         archive.takePending(SEGMENT_LIMIT);
-        return rewinder.run(leader, arguments);
+        Optional<Timeline> source = rewinder.sourceTimeline(leader);
+        return source.isPresent()
+                ? rewinder.run(leader, source.get(), arguments)
+                : new Outcome.NotReady(
+                        "leader %s is no longer ready to be the source of pg_rewind".formatted(leader.name()));
     }
 }

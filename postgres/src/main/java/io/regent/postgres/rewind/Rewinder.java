@@ -3,7 +3,6 @@ package io.regent.postgres.rewind;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
-import io.regent.postgres.PostgresState.HalfDone.Work;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.backup.ArchiveFetch;
 import io.regent.postgres.control.ControlFields;
@@ -62,11 +61,21 @@ public record Rewinder(
      * Runs {@code pg_rewind} after {@link #prepare} has succeeded. A dry run comes first, so that most failures leave the data directory
      * untouched. The {@link HalfDoneMarker} is set before the real run, and cleared only when the rewind is complete.
      *
+     * @param source the leader's timeline
      * @param extraArguments additional {@code pg_rewind} arguments from the configuration
      * @return for a failure, the outcome that {@link #classifyFailure} chooses
      * @throws IOException if the marker or a configuration file cannot be written
      */
-    public Outcome run(Upstream leader, List<String> extraArguments) throws IOException, InterruptedException {
+    public Outcome run(Upstream leader, Timeline source, List<String> extraArguments)
+            throws IOException, InterruptedException {
+        Optional<Timeline> earlier = marker.rewindSource().filter(timeline -> !timeline.equals(source));
+        if (earlier.isPresent()) {
+            // pg_rewind takes the blocks that the first run has appended for unchanged ones, although a failover may
+            // have discarded them.
+            return new Outcome.Impossible(
+                    "the interrupted pg_rewind has copied from timeline %s, and %s is on timeline %s; the data directory may hold discarded changes"
+                            .formatted(earlier.get(), leader.name(), source));
+        }
         boolean retry = marker.work().isPresent();
         if (!retry) {
             Program.Result dryRun = rewind(
@@ -83,7 +92,7 @@ public record Rewinder(
             new DiscardedWal(settings).saveDivergedWal(leader, "pg_rewind");
         }
         Map<Path, byte[]> configuration = ownConfiguration();
-        marker.set(Work.REWIND);
+        marker.setRewind(source);
         Program.Result result = rewind(leader, extraArguments);
         if (!result.succeeded()) {
             return failed(leader, result);
@@ -166,6 +175,15 @@ public record Rewinder(
             case Readiness.NotYet(String reason) -> new Outcome.NotReady(reason);
             case Readiness.Silent(String reason) -> new Outcome.NotReady(reason);
         };
+    }
+
+    /** The timeline of a leader that is {@link #sourceReady ready}. */
+    public Optional<Timeline> sourceTimeline(Upstream leader) throws InterruptedException {
+        return new Tools(settings)
+                .control()
+                .map(ours -> new LeaderProbe(settings).readyForRewind(leader, ours.system()))
+                .flatMap(found ->
+                        found instanceof Readiness.Ready(Timeline timeline) ? Optional.of(timeline) : Optional.empty());
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.regent.postgres.sql;
 
+import io.regent.postgres.wal.Timeline;
+
 /** Whether a server can be the source of a rewind. */
 public sealed interface Readiness {
 
     /** It can: a primary of the same cluster, whose control file is on its timeline. */
-    record Ready() implements Readiness {}
+    record Ready(Timeline timeline) implements Readiness {}
 
     /**
      * It answers, and cannot be one yet.

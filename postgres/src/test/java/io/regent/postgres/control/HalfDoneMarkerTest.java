@@ -31,6 +31,14 @@ class HalfDoneMarkerTest {
     }
 
     @Test
+    void a_marker_of_an_earlier_release_is_a_rewind_from_an_unknown_timeline() throws IOException {
+        var marker = new HalfDoneMarker(List.of(Files.writeString(folder.resolve("marker"), "REWIND\n")));
+
+        assertThat(marker.work()).contains(Work.REWIND);
+        assertThat(marker.rewindSource()).isEmpty();
+    }
+
+    @Test
     void it_is_outside_the_data_directory_which_pg_rewind_and_pg_basebackup_empty() {
         Path data = folder.resolve("data");
 

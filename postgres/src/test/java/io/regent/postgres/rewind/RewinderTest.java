@@ -17,6 +17,7 @@ import io.regent.postgres.control.WrittenLog;
 import io.regent.postgres.directory.ConfigurationFiles;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.server.Program;
+import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,8 @@ class RewinderTest {
 
     private static final Upstream LEADER = new Upstream("pg-2", "10.0.0.12", 5432, Optional.empty());
 
+    private static final Timeline SOURCE = new Timeline(3);
+
     @TempDir
     Path folder;
 
@@ -47,7 +50,7 @@ class RewinderTest {
         PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());
         marker(settings).set(HalfDone.Work.REWIND);
 
-        assertThat(rewinder(settings, version).run(LEADER, List.of())).isEqualTo(new Outcome.Done());
+        assertThat(rewinder(settings, version).run(LEADER, SOURCE, List.of())).isEqualTo(new Outcome.Done());
 
         assertThat(slots).isDirectory();
         assertThat(Files.exists(slots.resolve("app"))).isEqualTo(stay);
@@ -65,7 +68,7 @@ class RewinderTest {
         PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());
         marker(settings).set(HalfDone.Work.REWIND);
 
-        assertThat(rewinder(settings, 15).run(LEADER, List.of())).isEqualTo(new Outcome.Done());
+        assertThat(rewinder(settings, 15).run(LEADER, SOURCE, List.of())).isEqualTo(new Outcome.Done());
 
         assertThat(abandoned).doesNotExist();
         assertThat(rewoundTo).exists();
@@ -78,8 +81,22 @@ class RewinderTest {
         PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());
         marker(settings).set(HalfDone.Work.REWIND);
 
-        assertThat(rewinder(settings, 15).run(LEADER, List.of())).isInstanceOf(Outcome.Impossible.class);
+        assertThat(rewinder(settings, 15).run(LEADER, SOURCE, List.of())).isInstanceOf(Outcome.Impossible.class);
         assertThat(marker(settings).work()).contains(HalfDone.Work.REWIND);
+    }
+
+    @Test
+    void an_interrupted_rewind_is_continued_only_from_the_same_timeline() throws Exception {
+        program("echo ran >> %s/runs".formatted(folder));
+        PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());
+        marker(settings).setRewind(SOURCE);
+
+        assertThat(rewinder(settings, 15).run(LEADER, new Timeline(4), List.of()))
+                .isInstanceOf(Outcome.Impossible.class);
+        assertThat(folder.resolve("runs")).doesNotExist();
+        assertThat(marker(settings).rewindSource()).contains(SOURCE);
+
+        assertThat(rewinder(settings, 15).run(LEADER, SOURCE, List.of())).isEqualTo(new Outcome.Done());
     }
 
     /** Who reads files of a server can only be told from version 11 on. */
@@ -91,7 +108,7 @@ class RewinderTest {
         PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());
         marker(settings).set(HalfDone.Work.REWIND);
 
-        assertThat(rewinder(settings, version).run(LEADER, List.of())).isEqualTo(new Outcome.Done());
+        assertThat(rewinder(settings, version).run(LEADER, SOURCE, List.of())).isEqualTo(new Outcome.Done());
 
         assertThat(Files.readString(folder.resolve("arguments"))).contains("--source-server=user=" + user + " host=");
     }
@@ -128,7 +145,8 @@ class RewinderTest {
             Files.createDirectories(place.resolveSibling(place.getFileName() + ".new/occupied"));
         }
 
-        assertThatThrownBy(() -> rewinder(settings, 15).run(LEADER, List.of())).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> rewinder(settings, 15).run(LEADER, SOURCE, List.of()))
+                .isInstanceOf(IOException.class);
 
         assertThat(folder.resolve("changed")).doesNotExist();
         assertThat(marker(settings).work()).isEmpty();

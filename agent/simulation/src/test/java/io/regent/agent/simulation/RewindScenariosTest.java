@@ -63,6 +63,22 @@ class RewindScenariosTest {
         });
     }
 
+    @Test
+    void a_rewind_that_a_failover_has_interrupted_ends_in_a_clone() {
+        play(new DefaultRemoval(), stage -> {
+            SimulatedNode former = rewinding(stage);
+            former.server().tempo().normal(Slowness.TOOL);
+
+            stage.happen(Kind.POWER_CUT, stage.leader().orElseThrow().name(), MINUTES);
+
+            assertThat(stage.runUntil(
+                            () -> stage.world().rulesFired().containsKey(Rule.CLONE_AFTER_REWIND), Duration.ofHours(1)))
+                    .describedAs(stage.story())
+                    .isTrue();
+            assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
+        });
+    }
+
     /** A former primary that has begun a rewind of half an hour. */
     private static SimulatedNode rewinding(Stage stage) {
         SimulatedNode former = leader(stage);

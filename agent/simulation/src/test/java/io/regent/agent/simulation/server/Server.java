@@ -11,6 +11,7 @@ import io.regent.postgres.Role;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class Server {
     private boolean restartPending;
     private Optional<LoginFailure> loginFailure = Optional.empty();
     private Set<LoginRole> refusedRoles = Set.of();
+    private Timeline rewindSource = Timeline.FIRST;
     private boolean streaming;
     private boolean promoting;
     private boolean atTheGate;
@@ -262,6 +264,15 @@ public final class Server {
 
     public boolean refusesNewLoginsOf(LoginRole role) {
         return refusedRoles.contains(role);
+    }
+
+    /** The marker of a rewind records its source's timeline. */
+    public void beginRewind(Timeline source) {
+        rewindSource = source;
+    }
+
+    public Timeline rewindSource() {
+        return rewindSource;
     }
 
     public void hang(boolean hangs) {

@@ -7,8 +7,11 @@ import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.RaftSettings;
 import io.regent.settings.DcsSection;
+import io.regent.settings.LeaseTiming;
+import io.regent.settings.ShortLease;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -85,15 +88,23 @@ public final class InitialCluster {
                 0);
         // A spread checkpoint on a busy primary would delay each join by minutes.
         Map<String, Object> basebackup = ordered("checkpoint", "fast");
-        return ordered(
-                "ttl",
-                ttl,
+        Map<String, Object> dynamic = timing(ttl);
+        dynamic.putAll(ordered(
                 "failsafe_mode",
                 true,
                 "synchronous_mode",
                 "quorum",
                 "postgresql",
-                ordered("use_pg_rewind", true, "basebackup", basebackup, "parameters", parameters, "pg_hba", hba));
+                ordered("use_pg_rewind", true, "basebackup", basebackup, "parameters", parameters, "pg_hba", hba)));
+        return dynamic;
+    }
+
+    /** A short lease sets its own waits. An ordinary one has to fit {@code loop_wait} and twice {@code retry_timeout}. */
+    private static Map<String, Object> timing(int ttl) {
+        Duration lease = Duration.ofSeconds(ttl);
+        return ShortLease.isShort(lease) || lease.compareTo(LeaseTiming.DEFAULT.minimumTtl()) >= 0
+                ? ordered("ttl", ttl)
+                : ordered("ttl", ttl, "loop_wait", ttl / 3, "retry_timeout", ttl / 3);
     }
 
     /** The section {@code bootstrap} for a new server. */

@@ -1,0 +1,24 @@
+package io.regent.agent.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.settings.LeaseTiming;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class InitialClusterTest {
+    @ParameterizedTest
+    @ValueSource(ints = {20, 21, 29, 30, 60})
+    void an_ordinary_ttl_fits_its_waits(int ttl) {
+        LeaseTiming timing = LeaseTiming.requested(InitialCluster.dynamic(ttl, List.of()));
+
+        assertThat(timing.ttl()).hasSeconds(ttl).isGreaterThanOrEqualTo(timing.minimumTtl());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 19, 30})
+    void other_leases_need_no_second_setting(int ttl) {
+        assertThat(InitialCluster.dynamic(ttl, List.of())).doesNotContainKeys("loop_wait", "retry_timeout");
+    }
+}

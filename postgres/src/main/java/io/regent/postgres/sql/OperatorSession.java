@@ -1,5 +1,6 @@
 package io.regent.postgres.sql;
 
+import io.regent.postgres.LoginFailure;
 import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,8 @@ import org.postgresql.Driver;
 /** A session of a person with one server, opened by the rules of libpq. Statements are committed one by one. */
 public final class OperatorSession implements AutoCloseable {
 
+    private static final String LOGIN_ADVICE =
+            " (query uses your own login: give -U, -d and --password, or use ~/.pgpass)";
     private static final String SECONDS_TO_CONNECT = "5";
     private static final Pattern TIMESTAMP = Pattern.compile("([^.+]*:[0-9]{2})((?:\\.[0-9]+)?)([-+]?[0-9:]*)");
 
@@ -103,7 +106,9 @@ public final class OperatorSession implements AutoCloseable {
         try {
             connect();
         } catch (SQLException e) {
-            return new Result.Failed(onOneLine(e));
+            boolean refused = SessionFailure.of(e).login().equals(Optional.of(LoginFailure.REFUSED))
+                    && SessionFailure.isVerdictOnLogin(e);
+            return new Result.Failed(onOneLine(e) + (refused ? LOGIN_ADVICE : ""));
         }
         try (Statement statement = session.orElseThrow().createStatement()) {
             if (target.expected() != Expected.ANY

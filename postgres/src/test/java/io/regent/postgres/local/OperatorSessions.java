@@ -22,12 +22,19 @@ final class OperatorSessions {
         assertThat(ask(primary, Expected.STANDBY)).isEqualTo(new Result.OtherRole());
         assertThat(ask(standby, Expected.STANDBY)).isEqualTo(answer);
         assertThat(ask(standby, Expected.PRIMARY)).isEqualTo(new Result.OtherRole());
+        assertThat(ask(primary, Expected.ANY, Map.of("PGUSER", "root")))
+                .isInstanceOfSatisfying(
+                        Result.Failed.class,
+                        failed -> assertThat(failed.toString()).contains("give -U"));
     }
 
     private static Result ask(PostgresSettings server, Expected expected) {
+        return ask(server, expected, Map.of("PGUSER", "postgres", "PGPASSWORD", LocalServerSettings.CANARY));
+    }
+
+    private static Result ask(PostgresSettings server, Expected expected, Map<String, String> environment) {
         var target = new Target(
                 "127.0.0.1", server.listen().port(), expected, Optional.empty(), Optional.empty(), Optional.empty());
-        Map<String, String> environment = Map.of("PGUSER", "postgres", "PGPASSWORD", LocalServerSettings.CANARY);
         try (var session = new OperatorSession(target, environment)) {
             return session.run("SELECT current_user AS who, current_setting('application_name') AS with");
         }

@@ -93,7 +93,7 @@ public final class Slots {
             case SlotChange.Drop(String name) -> {
                 drop(sqlSession, name);
                 LOG.info(
-                        "Dropped the inactive replication slot {}. To keep a slot that Regent does not manage, list it in ignore_slots",
+                        "Dropped the inactive replication slot {}, which no member needs on this server. Slots in slots or ignore_slots are kept",
                         name);
             }
             case SlotChange.Advance(String name, Lsn to) -> advance(sqlSession, name, to);

@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
         exitCodeOnExecutionException = 2,
         description =
                 "Hosts made of namespaces, clients that write, and faults. During a fault writes must resume within its bound, the"
-                        + " primary must not stop needlessly, reports must be true, and commits must have their copies. Afterwards every commit that a client was told of"
-                        + " must be on all members, no two servers may have told of commits at the same time, and the cluster must be well"
+                        + " primary must not stop needlessly, reports must be true, and commits must have their copies. Afterwards every acknowledged commit"
+                        + " must be on all members, no two servers may have acknowledged commits at the same time, and the cluster must be healthy"
                         + " within " + Run.LIMIT + " seconds.",
         footer =
                 "%nExit code: 0 when all held, 1 when not, 2 when it could not run, 77 when this machine does not allow it.")

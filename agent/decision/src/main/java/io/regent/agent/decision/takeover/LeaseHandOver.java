@@ -177,7 +177,7 @@ public final class LeaseHandOver {
     }
 
     /**
-     * Whether a candidate has no large replay lag. A switchover waits for that one, even if a lagging member receives
+     * Whether a candidate has no large replay lag. The handover waits for that one, even if a lagging member receives
      * the shutdown checkpoint first.
      */
     private static boolean hasReplayedCandidate(View view, Peers.Asked asked) {
@@ -185,7 +185,7 @@ public final class LeaseHandOver {
                 .anyMatch(member -> asked.of(member).orElseThrow().replayLag().isEmpty());
     }
 
-    /** Whether a candidate is fit, and not passed over for another reason. A switchover waits for that one, too. */
+    /** Whether a candidate is fit, and not passed over for another reason. The handover waits for that one, too. */
     private static boolean hasFitCandidate(View view, Peers.Asked asked) {
         return candidates(view, asked)
                 .anyMatch(member -> !Fitness.isUnfit(view.cluster(), member)
@@ -193,11 +193,13 @@ public final class LeaseHandOver {
                         && asked.of(member).orElseThrow().replayLag().isEmpty());
     }
 
-    /** The members that the requested switchover may promote; none without a switchover. */
+    /** The members that a switchover or the agent's shutdown may promote. Any other demotion takes the first member that has all WAL. */
     private static Stream<MemberName> candidates(View view, Peers.Asked asked) {
-        return view.failover().filter(FailoverRequest::isSwitchover).stream()
-                .flatMap(switchover -> Takeover.fit(view, asked, Optional.of(switchover)).stream())
-                .filter(member -> SyncEntitlement.mayBeNext(view, member));
+        Optional<FailoverRequest> switchover = view.failover().filter(FailoverRequest::isSwitchover);
+        return switchover.isPresent() || view.stopping()
+                ? Takeover.fit(view, asked, switchover).stream()
+                        .filter(member -> isWanted(view, member) && SyncEntitlement.mayBeNext(view, member))
+                : Stream.empty();
     }
 
     /** All reasons why a reachable member cannot be the successor. */

@@ -193,6 +193,12 @@ public interface Postgres extends AutoCloseable {
     RemoteState stateOf(Upstream server);
 
     /**
+     * What would keep this member from replicating from a running standby after its promotion: a blocked port, a wrong replication password or a
+     * failed TLS verification. Blocks and may be called like {@link #stateOf}.
+     */
+    Optional<String> obstacleToFollowing(Upstream standby);
+
+    /**
      * {@code recovery_min_apply_delay} of a standby that waits for it at this moment. One that still has log of an older timeline to replay
      * streams again when it has done so, and no sooner. May be called from any thread at any time.
      */

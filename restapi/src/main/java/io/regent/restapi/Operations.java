@@ -61,6 +61,9 @@ public interface Operations {
     /** Asks the members, all at once, whether they could take over. Blocks for a few seconds at most. */
     Map<MemberName, CandidateAnswer> askCandidates(List<Member> members);
 
+    /** Tries a replication connection to each of the standbys, and returns the cause of each failure. Blocks for some ten seconds at most. */
+    Map<MemberName, String> obstaclesToFollowing(List<Member> standbys);
+
     /** Restarts the server now and waits for the end of it, as long as the start may take. */
     RestartAnswer restart(RestartConditions conditions);
 

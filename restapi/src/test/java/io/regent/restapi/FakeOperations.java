@@ -51,6 +51,8 @@ public final class FakeOperations implements Operations {
     /** Answers that differ from the one of all. */
     public Map<MemberName, CandidateAnswer> answers = Map.of();
 
+    public Map<MemberName, String> obstaclesToFollowing = Map.of();
+
     public RestartAnswer restart = new RestartAnswer.Restarted();
     public ScheduleAnswer schedule = new ScheduleAnswer.Scheduled();
     public ReinitializeAnswer reinitialize = new ReinitializeAnswer.Started();
@@ -124,6 +126,13 @@ public final class FakeOperations implements Operations {
         var given = new LinkedHashMap<MemberName, CandidateAnswer>();
         members.forEach(member -> given.put(member.name(), answers.getOrDefault(member.name(), candidate)));
         return given;
+    }
+
+    @Override
+    public Map<MemberName, String> obstaclesToFollowing(List<Member> standbys) {
+        var found = new TreeMap<>(obstaclesToFollowing);
+        found.keySet().retainAll(standbys.stream().map(Member::name).toList());
+        return found;
     }
 
     @Override

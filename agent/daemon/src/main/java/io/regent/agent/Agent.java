@@ -49,6 +49,7 @@ import io.regent.agent.operation.NodeOperations;
 import io.regent.agent.restore.RestoreOrders;
 import io.regent.agent.startup.MemberNameCheck;
 import io.regent.agent.successor.FitnessWatch;
+import io.regent.agent.successor.FollowTrial;
 import io.regent.agent.successor.ScheduledPrewarming;
 import io.regent.agent.upgrade.MemberUpgrade;
 import io.regent.agent.view.Memory;
@@ -237,7 +238,7 @@ public class Agent implements AutoCloseable {
         var hosted = new HostedOperations(components, peers, board);
         var operations = new NodeOperations(
                 components, leadership, board, changes, peers, citus, restore, upgrade::answer, hosted, reload);
-        var fitness = new FitnessWatch(settings, board, postgres, clock);
+        var fitness = new FitnessWatch(settings, board, new FollowTrial(postgres, peers, clock));
         var scheduledPrewarming = new ScheduledPrewarming(components, board, operations.prewarming());
         var status = new PresentStatus(
                 clock,

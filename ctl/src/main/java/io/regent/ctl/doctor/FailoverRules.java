@@ -137,6 +137,10 @@ final class FailoverRules {
             case DISK ->
                 new RemedyStep(
                         "free or add disk space there; in the data directory", "df -h . pg_wal/ && df -i . pg_wal/");
+            case REPLICATION ->
+                new RemedyStep(
+                        "fix what is named above; the leader tries again within seconds",
+                        seen.site().program() + " list");
         };
     }
 

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +24,8 @@ public record Fitness(Map<Cause, String> findings) {
         COLLATION,
         LIBRARY,
         CHECKSUM,
-        DISK;
+        DISK,
+        REPLICATION;
 
         /** Its name in the member key and in the metric. */
         public String word() {
@@ -72,24 +74,33 @@ public record Fitness(Map<Cause, String> findings) {
                 .map(text -> "%s is unfit for promotion: %s".formatted(member.name(), text));
     }
 
-    /** The members of which a switchover is going to promote one: the candidate, or else the fit ones of the eligible standbys, or else all of these. */
+    /**
+     * The members of which a switchover is going to promote one: the candidate, or else the best of the standbys that may lead. The DCS may be a
+     * cycle behind a standby that has just restarted, so one that does not stream or is not synchronous there counts if there is no better one.
+     */
     public static List<Member> successors(Cluster cluster, FailoverRequest request) {
         if (request.candidate().isPresent()) {
             return request.candidate().flatMap(cluster::member).stream().toList();
         }
         boolean synchronous = ClusterModes.of(cluster).synchronous() != SynchronousMode.OFF;
-        List<Member> eligible = cluster.members().stream()
-                .filter(member -> !cluster.isLedBy(member.name())
-                        && member.isStreaming()
-                        && member.tags().mayLead())
+        List<Member> standbys = cluster.members().stream()
+                .filter(member ->
+                        !cluster.isLedBy(member.name()) && member.tags().mayLead())
                 .filter(member -> member.matchesSite(request.site()))
-                .filter(member -> !synchronous
-                        || cluster.sync()
-                                .filter(sync -> sync.value().isStandby(member.name()))
-                                .isPresent())
                 .toList();
-        List<Member> fit = eligible.stream().filter(member -> !isUnfit(member)).toList();
-        return fit.isEmpty() ? eligible : fit;
+        List<Member> ready = preferring(
+                standbys,
+                member -> member.isStreaming()
+                        && (!synchronous
+                                || cluster.sync()
+                                        .filter(sync -> sync.value().isStandby(member.name()))
+                                        .isPresent()));
+        return preferring(ready, member -> !isUnfit(member));
+    }
+
+    private static List<Member> preferring(List<Member> members, Predicate<Member> preferred) {
+        List<Member> found = members.stream().filter(preferred).toList();
+        return found.isEmpty() ? members : found;
     }
 
     /** What an operator has to accept before that switchover. */

@@ -70,6 +70,7 @@ class SuccessorIT {
         restartCold(former, successor);
         assertThat(query(successor, CACHED)).containsExactly("0");
         List<String> cached = query(former, CACHED);
+        cluster.awaitSettled();
 
         cluster.ctl("member", "drain", former.name(), "--force").orFail();
 

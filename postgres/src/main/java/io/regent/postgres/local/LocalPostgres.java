@@ -428,6 +428,11 @@ public final class LocalPostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> obstacleToFollowing(Upstream standby) {
+        return new LeaderProbe(settings).obstacleToFollowing(standby);
+    }
+
+    @Override
     public Optional<String> replayDelay() {
         return Queries.replayDelay(settings);
     }

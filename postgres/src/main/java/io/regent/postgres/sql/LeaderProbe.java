@@ -1,6 +1,8 @@
 package io.regent.postgres.sql;
 
 import io.regent.postgres.Credentials;
+import io.regent.postgres.LoginFailure;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.RemoteState;
 import io.regent.postgres.Upstream;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,16 +120,42 @@ public record LeaderProbe(PostgresSettings settings) {
             if (Sessions.isNotAccepting(e) || e.getCause() instanceof ConnectException) {
                 return RemoteState.DOWN;
             }
-            return switch (e.getCause()) {
-                case SocketTimeoutException _, NoRouteToHostException _, UnknownHostException _ ->
-                    RemoteState.UNREACHABLE;
-                // "Network is unreachable" has no class of its own, and a reset may be the rejection of a client
-                // certificate.
-                case SocketException other
-                when String.valueOf(other.getMessage()).contains("unreachable") -> RemoteState.UNREACHABLE;
-                case null, default -> RemoteState.UP;
-            };
+            return isUnreachable(e) ? RemoteState.UNREACHABLE : RemoteState.UP;
         }
+    }
+
+    /** See {@code Postgres.obstacleToFollowing}. A refusal by {@code pg_hba.conf} proves nothing, because a primary may get other lines. */
+    public Optional<String> obstacleToFollowing(Upstream standby) {
+        try (var _ = Sessions.replication(standby, settings.authentication().replication(), LIMIT)) {
+            return Optional.empty();
+        } catch (SQLException e) {
+            LOG.debug("Cannot connect to {}", standby.name(), e);
+            SessionFailure failure = SessionFailure.of(e, LoginRole.REPLICATION);
+            boolean lasts = Sessions.isWrongPassword(e)
+                    || (SessionFailure.isVerdictOnLogin(e) && failure.login().equals(Optional.of(LoginFailure.TLS)));
+            return lasts ? Optional.of(failure.words()) : closedPort(standby, e);
+        }
+    }
+
+    private static Optional<String> closedPort(Upstream server, SQLException failure) {
+        if (!(failure.getCause() instanceof ConnectException) && !isUnreachable(failure)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "its PostgreSQL port is unreachable (%s). Check the firewall, postgresql.listen and postgresql.connect_address"
+                        .formatted(server.addresses().stream()
+                                .map(address -> "host %s, port %d".formatted(address.host(), address.port()))
+                                .collect(Collectors.joining("; "))));
+    }
+
+    private static boolean isUnreachable(SQLException failure) {
+        return switch (failure.getCause()) {
+            case SocketTimeoutException _, NoRouteToHostException _, UnknownHostException _ -> true;
+            // "Network is unreachable" has no class of its own, and a reset may be the rejection of a client
+            // certificate.
+            case SocketException other -> String.valueOf(other.getMessage()).contains("unreachable");
+            case null, default -> false;
+        };
     }
 
     /** Finds out by which password the roles get in at the server that have two of them. */
@@ -175,7 +204,8 @@ public record LeaderProbe(PostgresSettings settings) {
             String advice = ReplicationProbe.isMissingLog(e)
                     ? "; provide the missing WAL with restore_command, or reinitialize the replica with regentctl reinit"
                     : "";
-            return Optional.of("%s: %s%s".formatted(upstream.name(), e.getMessage(), advice));
+            return Optional.of("%s: %s%s"
+                    .formatted(upstream.name(), closedPort(upstream, e).orElse(e.getMessage()), advice));
         }
     }
 
@@ -211,7 +241,7 @@ public record LeaderProbe(PostgresSettings settings) {
             }
             var timeline = new Timeline(row.getInt("timeline"));
             return row.getInt("checkpoint_timeline") == timeline.number()
-                    ? new Readiness.Ready()
+                    ? new Readiness.Ready(timeline)
                     : notYet(leader, "has not yet written a checkpoint on its timeline " + timeline);
         } catch (SQLException e) {
             return new Readiness.Silent("leader %s: %s".formatted(leader.name(), e.getMessage()));

@@ -86,6 +86,10 @@ final class FailedCopies {
                             waits -> assertThat(waits.reason()).contains("password authentication failed for user"));
             assertThat(copy.observe()).isInstanceOf(PostgresState.Stopped.class);
             assertThat(copy.stateOf(upstream())).as("a refused login").isEqualTo(RemoteState.UP);
+            assertThat(copy.obstacleToFollowing(upstream()))
+                    .get()
+                    .asString()
+                    .contains("password authentication failed", "postgresql.authentication.replication");
             assertThat(copy.refusal(upstream(), FIRST_SEGMENT))
                     .hasValueSatisfying(
                             reason -> assertThat(reason).startsWith("a: FATAL: password authentication failed"));
@@ -93,6 +97,11 @@ final class FailedCopies {
 
             assertThat(copy.stateOf(upstream())).isEqualTo(RemoteState.UP);
             assertThat(primary.stateOf(to(settings))).isEqualTo(RemoteState.DOWN);
+            assertThat(copy.obstacleToFollowing(upstream())).isEmpty();
+            assertThat(primary.obstacleToFollowing(to(settings)))
+                    .get()
+                    .asString()
+                    .contains("port is unreachable");
             try {
                 done(copy.start(new StartAs.Standby(Optional.empty())));
                 until(() -> primary.stateOf(to(settings)) == RemoteState.IN_RECOVERY);

@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
@@ -24,6 +25,7 @@ import io.regent.restapi.operations.ApiReply.Sentence;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -123,10 +125,26 @@ public final class Switchover {
     }
 
     private ApiReply changeLeaderNow(SwitchoverRules rules) {
-        return objectionOfPoolers(rules)
+        return objectionToFollowing(rules)
+                .or(() -> objectionOfPoolers(rules))
                 .or(() -> prewarm(rules))
                 .or(() -> objectionToWriting(rules, Optional.empty()))
                 .orElseGet(() -> awaitOutcome(rules));
+    }
+
+    /** The new primary would lose its standbys. A failover is the operator's way to it all the same. */
+    private Optional<ApiReply> objectionToFollowing(SwitchoverRules rules) {
+        if (rules.action() != FailoverAction.SWITCHOVER) {
+            return Optional.empty();
+        }
+        List<Member> successors = Fitness.successors(rules.cluster(), request(rules.body(), Optional.empty()));
+        return operations.obstaclesToFollowing(successors).entrySet().stream()
+                .findFirst()
+                .map(found -> new Sentence(
+                                412, "switchover is not possible: a replication connection to the candidate fails")
+                        .because(
+                                "%1$s: %2$s. Fix that or name another candidate. To promote it anyway: regentctl failover --candidate %1$s"
+                                        .formatted(found.getKey(), found.getValue())));
     }
 
     /** Prewarming takes time. If the leader has changed meanwhile, that must not be reported as the success of this switchover. */

@@ -12,6 +12,7 @@ import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.WritesBlocked.Cause;
 import io.regent.postgres.RemoteState;
+import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Upstream;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
 
 /**
  * Finds the outages of the primary that its member key does not show: its host is lost or frozen, its agent hangs, or it cannot write to the DCS.
- * The result is only reported. While commits wait on the leader, it also checks whether the leader's PostgreSQL port is blocked, which makes the
+ * The result is only reported. While commits wait on the leader or this standby does not stream, it also checks whether the leader's PostgreSQL port is blocked, which makes the
  * leader yield.
  *
  * <p>Once per HA cycle it reads {@code GET /health} of the leader, which is answered from memory. It connects to the leader's PostgreSQL only when
@@ -109,13 +110,23 @@ public final class PrimaryProbe implements AutoCloseable {
 
     private void checkPort() {
         Optional<BlockedPort> before = blockedPort;
-        blockedPort = leader().filter(leader -> leader.commitsWait() && isPrimary(leader))
+        blockedPort = leader().filter(leader -> (leader.commitsWait() || isDisconnected()) && isPrimary(leader))
                 .filter(leader ->
                         askAgent(leader).filter(PrimaryProbe::isPrimary).isPresent() && !isOpen(leader))
                 .map(leader -> new BlockedPort(leader.name(), openBesides(leader)));
         if (!blockedPort.equals(before)) {
             wakeLoop.run();
         }
+    }
+
+    /** On an idle leader nothing waits until the connections time out, and then it soon continues alone. The result has to be ready by then. */
+    private boolean isDisconnected() {
+        return status.snapshot()
+                .server()
+                .facts()
+                .flatMap(ServerFacts::replay)
+                .filter(replay -> !replay.streaming())
+                .isPresent();
     }
 
     private List<MemberName> openBesides(Member leader) {

@@ -11,11 +11,13 @@ import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.restore.RestoreOrders;
 import io.regent.agent.successor.CandidatePrewarming;
+import io.regent.agent.successor.FollowTrial;
 import io.regent.agent.view.FailsafeLeader;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterStore;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -64,7 +66,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,6 +88,7 @@ public final class NodeOperations implements Operations {
     private final PeerPoll peers;
     private final Citus citus;
     private final Poolers poolers;
+    private final FollowTrial followTrial;
     private final Prewarming prewarming;
     private final Errands errands;
     private final RestoreOrders restore;
@@ -121,6 +126,8 @@ public final class NodeOperations implements Operations {
         this.peers = peers;
         this.citus = citus;
         this.prewarming = new CandidatePrewarming(agentComponents, status, peers);
+        this.followTrial =
+                new FollowTrial(postgres, peers, agentComponents.clocks().monotonic());
         this.poolers = agentComponents.poolers();
         this.errands = new Errands(
                 agentComponents.settings().source(),
@@ -177,6 +184,20 @@ public final class NodeOperations implements Operations {
     @Override
     public Map<MemberName, CandidateAnswer> askCandidates(List<Member> members) {
         return peers.askCandidates(members);
+    }
+
+    @Override
+    public Map<MemberName, String> obstaclesToFollowing(List<Member> standbys) {
+        MemberName me = status.snapshot().node().name();
+        var found = new TreeMap<>(followTrial.obstacles(
+                standbys.stream().filter(member -> !member.name().equals(me)).toList()));
+        // A connection to this host passes no firewall, so the leader's last result stands in.
+        standbys.stream()
+                .filter(member -> member.name().equals(me))
+                .flatMap(member ->
+                        Stream.ofNullable(Fitness.of(member).findings().get(Fitness.Cause.REPLICATION)))
+                .forEach(cause -> found.put(me, cause));
+        return found;
     }
 
     @Override

@@ -26,9 +26,15 @@ final class FitnessRules {
 
     /**
      * @param ofPrimary the collation versions of the last known primary; the catalog's version stands in for one that is missing
+     * @param obstacleToFollowing what the leader's {@link FollowTrial} has found about this member
      * @param before the previous result
      */
-    static Fitness judge(Inventory inventory, Map<?, ?> ofPrimary, List<VolumeSpace> volumes, Fitness before) {
+    static Fitness judge(
+            Inventory inventory,
+            Map<?, ?> ofPrimary,
+            List<VolumeSpace> volumes,
+            Optional<String> obstacleToFollowing,
+            Fitness before) {
         var findings = new EnumMap<Fitness.Cause, String>(Fitness.Cause.class);
         listed(inventory.missingLocales().stream())
                 .map("its host lacks the locale %s"::formatted)
@@ -46,6 +52,8 @@ final class FitnessRules {
         double margin = before.findings().containsKey(Fitness.Cause.DISK) ? HYSTERESIS : 1;
         listed(volumes.stream().filter(space -> isLow(space, margin)).map(VolumeSpace::volume))
                 .ifPresent(names -> findings.put(Fitness.Cause.DISK, "its disk is nearly full (%s)".formatted(names)));
+        obstacleToFollowing.ifPresent(
+                cause -> findings.put(Fitness.Cause.REPLICATION, "the leader could not replicate from it: " + cause));
         return new Fitness(findings);
     }
 

@@ -40,22 +40,26 @@ public final class FitnessWatch {
     private final StatusSource status;
     private final Postgres postgres;
     private final MachineClock clock;
+    private final FollowWatch followers;
     private volatile Inventory inventory = Inventory.EMPTY;
     private volatile Deadline next;
     private Optional<Check> last = Optional.empty();
     private Map<?, ?> ofPrimary = Map.of();
+    private Optional<String> obstacleToFollowing = Optional.empty();
     private Fitness fitness = new Fitness(Map.of());
 
-    public FitnessWatch(LiveSettings settings, StatusSource status, Postgres postgres, MachineClock clock) {
+    public FitnessWatch(LiveSettings settings, StatusSource status, FollowTrial trial) {
         this.settings = settings;
         this.status = status;
-        this.postgres = postgres;
-        this.clock = clock;
+        this.postgres = trial.postgres();
+        this.clock = trial.clock();
+        this.followers = new FollowWatch(trial);
         this.next = new Deadline(clock.nanos());
     }
 
-    /** Starts an inventory if one is due. */
+    /** Starts the checks that are due. */
     public void turned() {
+        followers.turned(status.snapshot());
         ServerStatus server = status.snapshot().server();
         server.facts()
                 .map(ServerFacts::postmasterStart)
@@ -65,7 +69,7 @@ public final class FitnessWatch {
                         new Check(start, settings.file(), TimeLimitedCall.ask(clock, this::takeInventory))));
     }
 
-    /** Adds to the fields of the member key: this host's collation versions, and the findings of a standby. */
+    /** Adds to the fields of the member key: this host's collation versions, and the findings of a standby or the leader's about them. */
     public Map<String, Object> addedTo(Map<String, Object> others) {
         judge(status.snapshot());
         var fields = new LinkedHashMap<>(others);
@@ -78,22 +82,29 @@ public final class FitnessWatch {
         if (!versions.isEmpty()) {
             fields.put(COLLATIONS, versions);
         }
+        if (!followers.confirmed().isEmpty()) {
+            fields.put(FollowWatch.FIELD, followers.confirmed());
+        }
         if (!fitness.findings().isEmpty()) {
             fields.put(Fitness.FIELD, fitness.fields());
         }
         return fields;
     }
 
-    /** The primary's versions are kept when its member key is gone, because the leader race comes after that. */
+    /** What the leader has published is kept when its member key is gone, because the leader race comes after that. */
     private void judge(StatusSnapshot now) {
         Cluster cluster = now.dcs().lastRead().orElse(Cluster.EMPTY);
-        cluster.leaderMember()
-                .ifPresent(leader ->
-                        ofPrimary = leader.data().get(COLLATIONS) instanceof Map<?, ?> versions ? versions : Map.of());
+        cluster.leaderMember().ifPresent(leader -> {
+            ofPrimary = leader.data().get(COLLATIONS) instanceof Map<?, ?> versions ? versions : Map.of();
+            obstacleToFollowing = leader.data().get(FollowWatch.FIELD) instanceof Map<?, ?> causes
+                            && causes.get(now.node().name().value()) instanceof String cause
+                    ? Optional.of(cause)
+                    : Optional.empty();
+        });
         Fitness judged = now.heartbeat().leaderUntil().isPresent()
                         || cluster.isLedBy(now.node().name())
                 ? new Fitness(Map.of())
-                : FitnessRules.judge(inventory, ofPrimary, now.volumes(), fitness);
+                : FitnessRules.judge(inventory, ofPrimary, now.volumes(), obstacleToFollowing, fitness);
         if (!judged.equals(fitness) && !judged.findings().isEmpty()) {
             LOG.warn(
                     "This member is unfit for promotion, and ranks last: {}. See: regentctl doctor",

@@ -437,6 +437,11 @@ public final class FakePostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> obstacleToFollowing(Upstream standby) {
+        return Optional.empty();
+    }
+
+    @Override
     public ServerContents contents() {
         return new SampleContents(Inventory.EMPTY);
     }

@@ -18,13 +18,13 @@ class FitnessRulesTest {
         var upgraded = new Inventory(
                 Map.of("libc", new Inventory.Collation("2.36", Optional.of("2.27"))), List.of(), List.of(), 0);
 
-        assertThat(FitnessRules.judge(upgraded, Map.of("libc", "2.36"), List.of(), FIT))
+        assertThat(FitnessRules.judge(upgraded, Map.of("libc", "2.36"), List.of(), Optional.empty(), FIT))
                 .isEqualTo(FIT);
-        assertThat(FitnessRules.judge(upgraded, Map.of("libc", "2.31"), List.of(), FIT)
+        assertThat(FitnessRules.judge(upgraded, Map.of("libc", "2.31"), List.of(), Optional.empty(), FIT)
                         .fields()
                         .get("collation"))
                 .contains("libc: 2.36 instead of 2.31");
-        assertThat(FitnessRules.judge(upgraded, Map.of(), List.of(), FIT)
+        assertThat(FitnessRules.judge(upgraded, Map.of(), List.of(), Optional.empty(), FIT)
                         .fields()
                         .get("collation"))
                 .contains("2.36 instead of 2.27");
@@ -42,6 +42,10 @@ class FitnessRulesTest {
 
     private static Fitness withDisk(long freeGb, long sizeGb, Fitness before) {
         return FitnessRules.judge(
-                Inventory.EMPTY, Map.of(), List.of(new VolumeSpace("wal", freeGb << 30, sizeGb << 30)), before);
+                Inventory.EMPTY,
+                Map.of(),
+                List.of(new VolumeSpace("wal", freeGb << 30, sizeGb << 30)),
+                Optional.empty(),
+                before);
     }
 }

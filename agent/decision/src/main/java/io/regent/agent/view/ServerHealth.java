@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param receiverFault why a standby that does not stream cannot load the library of its WAL receiver; empty when it can
  * @param space on the volumes; empty before the first measurement
  * @param leaderFault what a probe of the leader has found that its member key does not show
- * @param blockedPort what the same probe has found while commits wait on the leader
+ * @param blockedPort what the same probe has found about the leader's PostgreSQL port
  * @param replacedSystem the system identifier of a standby without the DCS, when the primary has answered with another one
  * @param refusedLogins each new login of the agent's roles that is refused while its old session works, with cause and remedy
  */

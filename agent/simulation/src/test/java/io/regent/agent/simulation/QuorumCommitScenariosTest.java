@@ -16,12 +16,15 @@ import io.regent.agent.simulation.world.SiteWiring;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
+import io.regent.dcs.Fitness;
 import io.regent.dcs.SynchronousMode;
+import io.regent.postgres.LoginRole;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -195,6 +198,59 @@ class QuorumCommitScenariosTest {
 
             assertThat(moved).as(stage::story).isTrue();
             assertThat(stage.world().rulesFired()).containsEntry(Rule.YIELD_CUT_OFF, 1);
+            assertThat(stage.story()).contains("cannot connect to this member's PostgreSQL port");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, CUT, POWER_CUT", "1, HUNG, POWER_CUT", "0, HUNG, STOP_AGENT", "1, CUT, STOP_AGENT"})
+    void a_standby_whose_postgres_port_is_blocked_is_passed_over(int which, Trouble firewall, Kind loss) {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode blocked = stage.world().nodes().stream()
+                    .filter(node -> !node.equals(first))
+                    .toList()
+                    .get(which);
+            BooleanSupplier unfit = () -> Fitness.isUnfit(stage.world().cluster(), blocked.name());
+            block(stage, blocked, firewall);
+            assertThat(stage.runUntil(unfit, MINUTE.plusSeconds(10)))
+                    .as(stage::story)
+                    .isTrue();
+
+            assertThat(stage.runUntil(
+                            () -> stage.world().nodes().stream()
+                                            .map(node -> node.server()
+                                                    .data()
+                                                    .orElseThrow()
+                                                    .wal()
+                                                    .position())
+                                            .distinct()
+                                            .count()
+                                    == 1,
+                            MINUTE))
+                    .as("a standby that has more WAL than the others is promoted anyway")
+                    .isTrue();
+            stage.happen(loss, first.name(), LONG);
+            stage.runFor(MINUTE);
+
+            assertThat(writer(stage).orElseThrow()).as(stage::story).isNotIn(first, blocked);
+            assertThat(synchronousStandbys(stage)).as(stage::story).isPositive();
+        });
+    }
+
+    @Test
+    void a_standby_is_fit_again_when_it_accepts_the_replication_login() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode standby = Play.standby(stage);
+            BooleanSupplier unfit = () -> Fitness.isUnfit(stage.world().cluster(), standby.name());
+            standby.server().refuseNewLogins(Set.of(LoginRole.REPLICATION));
+            assertThat(stage.runUntil(unfit, MINUTE)).as(stage::story).isTrue();
+
+            standby.server().refuseNewLogins(Set.of());
+
+            assertThat(stage.runUntil(() -> !unfit.getAsBoolean(), Duration.ofSeconds(15)))
+                    .as(stage::story)
+                    .isTrue();
         });
     }
 

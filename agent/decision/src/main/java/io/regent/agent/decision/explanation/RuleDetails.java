@@ -65,7 +65,8 @@ final class RuleDetails {
             case HAND_OVER -> successor(view);
             case RELEASE_PEER_AHEAD -> rival(view, Rule.PEER_AHEAD);
             case PROMOTION_FAILED -> failedPromotion(view);
-            case LEAD_UNCONFIRMED, YIELD_CUT_OFF -> WaitingCommits.words(view).orElse("");
+            case LEAD_UNCONFIRMED -> WaitingCommits.words(view).orElse("");
+            case YIELD_CUT_OFF -> WaitingCommits.words(view).orElse("") + blockedPort(view);
             case LEAD_AILING, YIELD_DISK_FULL ->
                 BlockedWrites.faultOfLeader(view).map(WritesBlocked::detail).orElse("");
             case STEP_DOWN -> view.vitals().isDiskFull() ? "my disk is full" : "";
@@ -301,5 +302,11 @@ final class RuleDetails {
 
     private static Stream<Peers.Asked> asked(View view) {
         return view.peers() instanceof Peers.Asked asked ? Stream.of(asked) : Stream.empty();
+    }
+
+    private static String blockedPort(View view) {
+        return view.cluster().members().stream().anyMatch(member -> member.findsPortBlocked(view.me()))
+                ? "; the standbys cannot connect to this member's PostgreSQL port, check the firewall"
+                : "";
     }
 }

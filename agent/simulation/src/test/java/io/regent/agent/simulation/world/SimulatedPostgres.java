@@ -184,6 +184,16 @@ final class SimulatedPostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> obstacleToFollowing(Upstream standby) {
+        return switch (stateOf(standby)) {
+            case DOWN, UNREACHABLE -> Optional.of("its PostgreSQL port is unreachable");
+            case UP, IN_RECOVERY ->
+                Optional.of(LoginFailure.REFUSED.words())
+                        .filter(_ -> world.server(origin(standby)).refusesNewLoginsOf(LoginRole.REPLICATION));
+        };
+    }
+
+    @Override
     public ServerContents contents() {
         return new SampleContents(world.wiring().inventory(node.name()));
     }
@@ -512,6 +522,12 @@ final class SimulatedPostgres implements Postgres {
         if (mine.isPresent() && node.disk().isFull()) {
             return new Outcome.Failed("there is no room for the marker");
         }
+        Timeline timeline =
+                world.server(source).data().orElseThrow().wal().history().current();
+        if (mine.isEmpty() && !timeline.equals(server.rewindSource())) {
+            return new Outcome.Impossible("the interrupted rewind has copied from another timeline");
+        }
+        server.beginRewind(timeline);
         replace(new Directory.HalfDone(PostgresState.HalfDone.Work.REWIND), node.dynamicFile());
         if (!whileServing(source)) {
             return isReadyForRewind(source) ? new Outcome.Impossible("the tool broke") : sourceNotReady();

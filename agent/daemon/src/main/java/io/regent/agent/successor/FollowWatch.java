@@ -1,0 +1,76 @@
+package io.regent.agent.successor;
+
+import io.regent.agent.clock.MachineClock;
+import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.restapi.StatusSnapshot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Repeats the {@link FollowTrial} on the leader, for its member key. Each standby takes its own result from there into its fitness, which
+ * outlives the leader's key. For the HA loop's thread; never blocks.
+ */
+final class FollowWatch {
+    static final String FIELD = "cannot_follow";
+
+    private static final Duration PAUSE = Duration.ofSeconds(30);
+    /** After a promotion, and to confirm or withdraw a result soon. */
+    private static final Duration SHORT_PAUSE = Duration.ofSeconds(5);
+
+    private final FollowTrial trial;
+    private final MachineClock clock;
+    private Optional<TimeLimitedCall<Map<MemberName, String>>> running = Optional.empty();
+    private Deadline next;
+    private Map<MemberName, String> suspected = Map.of();
+    private Map<String, String> confirmed = Map.of();
+
+    FollowWatch(FollowTrial trial) {
+        this.trial = trial;
+        this.clock = trial.clock();
+        this.next = Deadline.after(clock.nanos(), SHORT_PAUSE);
+    }
+
+    /** Takes the result of a finished trial, or starts one that is due. */
+    void turned(StatusSnapshot now) {
+        Cluster cluster = now.dcs().lastRead().orElse(Cluster.EMPTY);
+        if (!cluster.isLedBy(now.node().name())) {
+            running = Optional.empty();
+            take(Map.of(), SHORT_PAUSE);
+        } else if (running.filter(TimeLimitedCall::isOver).isPresent()) {
+            Map<MemberName, String> found = running.orElseThrow().within(Duration.ZERO, Map.of());
+            running = Optional.empty();
+            take(found, found.isEmpty() ? PAUSE : SHORT_PAUSE);
+        } else if (running.isEmpty() && next.passedAt(clock.nanos())) {
+            List<Member> standbys = cluster.members().stream()
+                    .filter(member -> !cluster.isLedBy(member.name())
+                            && member.isRegent()
+                            && member.tags().mayLead())
+                    .toList();
+            running = Optional.of(TimeLimitedCall.ask(clock, () -> trial.obstacles(standbys)));
+        }
+    }
+
+    /** The cause for each standby that has failed the last two trials. A single failure may be a restart. */
+    Map<String, String> confirmed() {
+        return confirmed;
+    }
+
+    private void take(Map<MemberName, String> found, Duration pause) {
+        var twice = new TreeMap<String, String>();
+        found.forEach((name, cause) -> {
+            if (suspected.containsKey(name)) {
+                twice.put(name.value(), cause);
+            }
+        });
+        confirmed = twice;
+        suspected = found;
+        next = Deadline.after(clock.nanos(), pause);
+    }
+}

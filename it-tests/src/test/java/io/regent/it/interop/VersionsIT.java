@@ -41,7 +41,7 @@ class VersionsIT {
             """;
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.QUICK);
 
     @ParameterizedTest
     @ValueSource(ints = {13, 17, 18, 19})

@@ -34,7 +34,7 @@ class DisasterRecoveryIT {
     private static final String ROWS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM orders";
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     private AgentsStore dcs;
     private ProcessCluster cluster;
@@ -224,7 +224,7 @@ class DisasterRecoveryIT {
         cluster = ProcessCluster.prepare(
                 clusters.workspace(),
                 dcs::section,
-                SettingsOfCluster.QUICK,
+                SettingsOfCluster.QUICK.asInitMakesIt(),
                 Collections.nCopies(members, Product.REGENT));
     }
 

@@ -8,7 +8,6 @@ import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import java.nio.file.Files;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FullDiskIT {
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     /** Its own command says nothing of the size of its backup, so that only the watch on the volume can end it. */
     @Test

@@ -2,7 +2,6 @@ package io.regent.it.restore;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
-import io.regent.it.harness.SettingsOfCluster;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RestoreHistoryIT {
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     static Stream<Long> seeds() {
         return Stream.of(System.getProperty("regent.restore.seeds", FullRun.isOn() ? "1,2,3,4,5,6,7,8,9" : "3")

@@ -35,12 +35,14 @@ class RestoreLayoutsIT {
     private static final String SUM = "SELECT sum(n) FROM orders";
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     private ProcessCluster start(Path programs, int members) throws IOException {
         Workspace workspace = clusters.workspace();
         var cluster = ProcessCluster.prepare(
-                workspace, SettingsOfCluster.QUICK.with(programs), Collections.nCopies(members, Product.REGENT));
+                workspace,
+                SettingsOfCluster.QUICK.asInitMakesIt().with(programs),
+                Collections.nCopies(members, Product.REGENT));
         var restored = new RestoredCluster(workspace, cluster);
         Path archive = folder("archive");
         restored.edit(

@@ -14,7 +14,6 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -34,7 +33,7 @@ class RestoreManualIT {
             "SELECT (SELECT sum(abalance) FROM pgbench_accounts) = (SELECT sum(delta) FROM pgbench_history)";
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     @Test
     @FullRun.Only

@@ -41,7 +41,7 @@ class RestoreVariantsIT {
     private static final int SCALE = 67;
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     /** The log has a volume of its own, and the primary has had more connections since the backup. */
     @ParameterizedTest
@@ -51,7 +51,9 @@ class RestoreVariantsIT {
         assumeTrue(PostgresVersions.present().containsKey(version), "PostgreSQL " + version + " cannot be had here");
         Path programs = PostgresVersions.server(version);
         var cluster = ProcessCluster.prepare(
-                clusters.workspace(), SettingsOfCluster.QUICK.with(programs), List.of(Product.REGENT, Product.REGENT));
+                clusters.workspace(),
+                SettingsOfCluster.QUICK.asInitMakesIt().with(programs),
+                List.of(Product.REGENT, Product.REGENT));
         var restored = new RestoredCluster(clusters.workspace(), cluster);
         Path backups = folder("backups");
         Path archive = folder("archive");
@@ -159,7 +161,9 @@ class RestoreVariantsIT {
     @FullRun.Only
     void a_gigabyte_is_restored(String tool) throws Exception {
         var cluster = ProcessCluster.prepare(
-                clusters.workspace(), SettingsOfCluster.DEFAULTS, List.of(Product.REGENT, Product.REGENT));
+                clusters.workspace(),
+                SettingsOfCluster.DEFAULTS.asInitMakesIt(),
+                List.of(Product.REGENT, Product.REGENT));
         Repository repository = tool.equals("barman")
                 ? new Barman(clusters.workspace(), cluster, Repository.WATCH_ONLY)
                 : new PgBackRest(clusters.workspace(), cluster, Repository.WATCH_ONLY);

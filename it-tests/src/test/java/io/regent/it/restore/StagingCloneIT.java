@@ -30,7 +30,7 @@ class StagingCloneIT {
     private static final String ROWS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM orders";
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     @Test
     void it_touches_neither_the_repository_nor_the_subscriptions_of_its_source() throws Exception {
@@ -46,7 +46,7 @@ class StagingCloneIT {
         repository.backUp();
         production.commit("INSERT INTO orders VALUES (1)");
         repository.archiveNow();
-        ProcessCluster clone = source.another(workspace, "staging", SettingsOfCluster.QUICK, 2);
+        ProcessCluster clone = source.another(workspace, "staging", SettingsOfCluster.QUICK.asInitMakesIt(), 2);
         var staging = new RestoredCluster(workspace, clone);
         for (Node node : clone.nodes()) {
             shareRepository(node);
@@ -104,7 +104,7 @@ class StagingCloneIT {
         source.startAgents();
         repository.open();
         repository.backUp();
-        ProcessCluster twin = source.another(workspace, "twin", SettingsOfCluster.QUICK, 1);
+        ProcessCluster twin = source.another(workspace, "twin", SettingsOfCluster.QUICK.asInitMakesIt(), 1);
         new RestoredCluster(workspace, twin).edit("scope: twin", "scope: demo\nnamespace: /elsewhere");
         Node node = twin.nodes().getFirst();
         shareRepository(node);

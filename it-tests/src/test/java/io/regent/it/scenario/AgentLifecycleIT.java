@@ -38,7 +38,7 @@ class AgentLifecycleIT {
             while kill -HUP "$0"; do sleep 0.01; done""";
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec("IF-002")
@@ -79,8 +79,8 @@ class AgentLifecycleIT {
         var processCluster = clusters.shared(2);
         var node = processCluster.awaitLeader();
         var settings = Rest.get(node.url("/config")).json();
-        assertThat(settings.path("maximum_lag_on_failover").asInt()).isEqualTo(1_048_576);
-        change(node, "maximum_lag_on_failover: 1048576", "maximum_lag_on_failover: 7");
+        assertThat(settings.path("failsafe_mode").asBoolean()).isTrue();
+        change(node, "failsafe_mode: true", "failsafe_mode: false");
         change(node, "  parameters:\n    unix", "  parameters:\n    work_mem: 7MB\n    unix");
 
         node.sendAgent(Pid.Signal.HUP);

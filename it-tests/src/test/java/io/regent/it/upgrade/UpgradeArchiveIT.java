@@ -7,7 +7,6 @@ import io.regent.FullRun;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.ProcessCluster;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeArchiveIT {
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     @Test
     @FullRun.Only

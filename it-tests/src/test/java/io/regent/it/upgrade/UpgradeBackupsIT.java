@@ -15,7 +15,6 @@ import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import io.regent.postgres.PostgresVersions;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeBackupsIT {
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     @Test
     @FullRun.Only

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeChecksIT {
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     @Test
     @FullRun.Only

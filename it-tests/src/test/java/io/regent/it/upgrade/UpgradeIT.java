@@ -21,7 +21,6 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
@@ -45,7 +44,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UpgradeIT {
 
     @RegisterExtension
-    final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
+    final Clusters clusters = new Clusters();
 
     @Test
     void the_manual_from_15_to_18() throws Exception {
@@ -87,10 +86,6 @@ class UpgradeIT {
         var store = new AgentsStore(clusters.workspace(), 3);
         var members = ProcessCluster.prepare(
                 clusters.workspace(), store::section, settings(15), Collections.nCopies(3, Product.REGENT));
-        for (Node node : members.nodes()) {
-            UpgradedCluster.edit(
-                    node, "    loop_wait:", "    synchronous_mode: quorum\n    failsafe_mode: true\n    loop_wait:");
-        }
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         cluster.awaitQuorumCommit();
         cluster.underLoad(() -> "");
@@ -136,8 +131,8 @@ class UpgradeIT {
                     node, "restapi:\n", "restapi:\n  authentication: {username: admin, password: api-secret}\n");
             UpgradedCluster.edit(
                     node,
-                    "    loop_wait:",
-                    "    synchronous_mode: true\n    synchronous_mode_strict: true\n    slots: {feed: {type: physical}}\n    loop_wait:");
+                    "synchronous_mode: quorum",
+                    "synchronous_mode: true\n    synchronous_mode_strict: true\n    slots: {feed: {type: physical}}");
         }
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         repository.open();

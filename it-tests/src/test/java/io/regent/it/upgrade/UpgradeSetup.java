@@ -34,7 +34,7 @@ final class UpgradeSetup {
 
     static SettingsOfCluster settings(int version) {
         assumeThat(PostgresVersions.present()).as("see .ci/postgres-versions").containsKeys(version, 17, 18);
-        return SettingsOfCluster.LONG_LEASE.with(PostgresVersions.server(version));
+        return SettingsOfCluster.LONG_LEASE.asInitMakesIt().with(PostgresVersions.server(version));
     }
 
     static String binDir(int version) {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  */
 record OutdatedIndexes(Databases server, String database, UpgradeOrder order, ChangedCollations collations) {
 
+    private static final int CORRECTS_PATTERNS = 14;
     private static final int FOLDS_CASE_BY_PROVIDER = 18;
     private static final int PARSES_TEXT_BY_PROVIDER = 19;
 
@@ -76,6 +77,11 @@ record OutdatedIndexes(Databases server, String database, UpgradeOrder order, Ch
             rules.add(new Rule(
                     "changed case folding of ltree",
                     hasOperatorClass("opcintype IN (SELECT oid FROM pg_type WHERE typname IN ('ltree', '_ltree'))")));
+        }
+        if (order.crosses(CORRECTS_PATTERNS)) {
+            rules.add(new Rule(
+                    "changed regular expressions and to_tsquery",
+                    calls("p.oid < 16384 AND (prosrc ~ 'regex' OR proname ~ '^(websearch_)?to_tsquery$')")));
         }
         if (order.crosses(PARSES_TEXT_BY_PROVIDER)) {
             rules.add(new Rule(

@@ -192,6 +192,12 @@ class LocalPostgresServerTest {
         upgrades(UpgradedTextIndexes.class, 17, to);
     }
 
+    @Test
+    @FullRun.Only
+    void an_index_on_a_regular_expression_finds_its_rows_after_an_upgrade_across_14() throws Exception {
+        upgrades(UpgradedPatternIndexes.class, 13, 17);
+    }
+
     @ParameterizedTest
     @CsvSource({"13, 17", "15, 18"})
     @FullRun.Only

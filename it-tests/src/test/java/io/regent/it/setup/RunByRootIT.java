@@ -82,6 +82,17 @@ class RunByRootIT {
     }
 
     @Test
+    void a_link_of_postgres_opens_its_own_secret_and_none_of_root() throws IOException {
+        sh("echo hush >private/secret; echo own >postgres/own; chown postgres postgres/own; ln -s own postgres/link");
+        configure("password_file: " + top.resolve("postgres/link"));
+        ctl("-c", configuration(), "version").orFail();
+
+        sh("ln -sf ../private/secret postgres/link");
+
+        assertThat(ctl("-c", configuration(), "version").output()).contains("root does not follow a symbolic link");
+    }
+
+    @Test
     void the_reason_why_a_command_failed_reaches_root() throws IOException {
         configure("password_command: sh -c 'echo the vault is sealed >&2; exit 1'");
         sh("chown postgres root/r.yml");

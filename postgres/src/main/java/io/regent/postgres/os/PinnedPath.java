@@ -40,6 +40,25 @@ public final class PinnedPath implements AutoCloseable {
         return pinned;
     }
 
+    /**
+     * Opens a file that root's own configuration names.
+     *
+     * @throws IOException also when a link that another user can have made leads to a file that is not that user's
+     */
+    public static PinnedPath file(Path path) throws IOException {
+        var pinned = new PinnedPath(path);
+        Writers writers = Writers.of(path);
+        boolean asNamed = !writers.hasForeignLink()
+                && Files.readSymbolicLink(pinned.path()).equals(writers.target());
+        Object owner = Files.getAttribute(pinned.path(), "unix:uid");
+        if (!asNamed && writers.user().filter(user -> !owner.equals(user.uid())).isPresent()) {
+            pinned.close();
+            throw new IOException(
+                    "root does not follow a symbolic link that another user can change to a file of somebody else. Name the file itself");
+        }
+        return pinned;
+    }
+
     /** Leads to the open file until it is closed. */
     public Path path() {
         return Path.of("/proc/self/fd/" + descriptor);

@@ -1,6 +1,8 @@
 package io.regent.settings.secret;
 
 import io.regent.postgres.error.ErrorText;
+import io.regent.postgres.os.PinnedPath;
+import io.regent.postgres.os.Privileges;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -18,8 +20,11 @@ public record StoredSecret(Path path) implements SecretSource {
             if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
                 throw new UnreadableSecret("is not a regular file");
             }
-            try (var content = Files.newInputStream(path)) {
-                return SecretSource.line(content.readNBytes(LARGEST + 1));
+            if (!Privileges.isCallerRoot() || Privileges.actingAs().isPresent()) {
+                return line(path);
+            }
+            try (var pinned = PinnedPath.file(path)) {
+                return line(pinned.path());
             }
         } catch (UnreadableSecret e) {
             throw e;
@@ -29,6 +34,12 @@ public record StoredSecret(Path path) implements SecretSource {
             throw new UnreadableSecret("cannot be read by this user");
         } catch (IOException e) {
             throw new UnreadableSecret("cannot be read: " + ErrorText.of(e));
+        }
+    }
+
+    private static String line(Path file) throws IOException, UnreadableSecret {
+        try (var content = Files.newInputStream(file)) {
+            return SecretSource.line(content.readNBytes(LARGEST + 1));
         }
     }
 }

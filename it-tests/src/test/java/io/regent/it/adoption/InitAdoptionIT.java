@@ -265,7 +265,7 @@ class InitAdoptionIT {
     private void assertReturnsToPlainPostgresql(List<String> before) throws IOException {
         String orders = host.sql(FIRST, "SELECT count(*) FROM orders");
 
-        host.sh("systemctl disable regent");
+        host.sh("regentctl member remove b --force; systemctl disable regent");
         host.reboot();
         host.sh("systemctl start multi-user.target $UNIT");
         assertThat(host.run("pgrep -x postgres").output()).isEmpty();

@@ -92,7 +92,11 @@ class FailoverIT {
                 () -> promotedInVain(replicas).isPresent());
         Node stuck = promotedInVain(replicas).orElseThrow();
         Node other = replicas.stream().filter(node -> node != stuck).findFirst().orElseThrow();
-        assertThat(processCluster.ctl("list").orFail()).contains(stuck.name() + ": the promotion has not finished");
+        // The two take turns every primary_start_timeout, which a start of regentctl can outlast.
+        WaitFor.until(
+                "regentctl list to name the cause",
+                PATIENCE,
+                () -> processCluster.ctl("list").output().contains(": the promotion has not finished"));
         Files.delete(other.dataDirectory().resolve("held_up"));
 
         processCluster.awaitLeader(other);

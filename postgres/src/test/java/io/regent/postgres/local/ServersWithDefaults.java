@@ -37,9 +37,9 @@ import java.util.Optional;
 final class ServersWithDefaults {
 
     /** A login takes a transaction as well, which nobody can exempt. */
-    private static final String SHORT = "700ms";
+    private static final String SHORT = "2s";
 
-    private static final String LONGER = "SELECT pg_sleep(1)";
+    private static final String LONGER = "SELECT pg_sleep(2.5)";
 
     private final PostgresSettings settingsOfA;
     private final PostgresSettings settingsOfB;

@@ -38,7 +38,7 @@ class AgentLifecycleIT {
             while kill -HUP "$0"; do sleep 0.01; done""";
 
     @RegisterExtension
-    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+    final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.LONG_LEASE);
 
     @Test
     @Spec("IF-002")

@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,8 +78,9 @@ class DataExchangeCrashTest {
         }
     }
 
-    /** The full run tries every pair of crashes. */
+    /** The full run tries every pair of crashes, at a low priority beside the real clusters. */
     @ParameterizedTest
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
     @ValueSource(booleans = {false, true})
     void an_abort_brings_the_old_data_back(boolean isMountPoint) throws Exception {
         boolean interrupted = true;

@@ -39,7 +39,7 @@ class QuorumCommitScenariosTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration LONG = Duration.ofHours(1);
-    private static final Wiring DEFAULT = like(SynchronousMode.QUORUM, false, Map.of());
+    private static final Wiring DEFAULT = LikeInit.DEFAULT;
 
     @ParameterizedTest
     @CsvSource({"2, QUORUM", "3, QUORUM", "5, QUORUM", "2, ON", "3, ON"})
@@ -334,26 +334,6 @@ class QuorumCommitScenariosTest {
 
     /** The default cluster, with these changes. */
     private static Wiring like(SynchronousMode mode, boolean strict, Map<String, Object> config) {
-        return new Wiring() {
-            @Override
-            public int ttl() {
-                return 5;
-            }
-
-            @Override
-            public boolean failsafeMode() {
-                return true;
-            }
-
-            @Override
-            public SynchronousSettings synchronous() {
-                return new SynchronousSettings(mode, strict, 1, -1);
-            }
-
-            @Override
-            public Map<String, Object> cluster() {
-                return config;
-            }
-        };
+        return new LikeInit(DEFAULT.ttl(), mode, strict, config);
     }
 }

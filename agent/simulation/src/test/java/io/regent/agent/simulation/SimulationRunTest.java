@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
@@ -19,16 +21,19 @@ class SimulationRunTest {
     private static final Duration ONE_HISTORY = Duration.ofMinutes(16);
 
     private static final int AN_HOUR = 3;
+    private static final boolean LIKE_INIT =
+            System.getProperty("regent.sim.settings", "default").equals("default");
     private static final int TTL =
-            Integer.getInteger("regent.sim.ttl", Wiring.whole().ttl());
+            Integer.getInteger("regent.sim.ttl", (LIKE_INIT ? LikeInit.DEFAULT : Wiring.whole()).ttl());
 
     static boolean isAskedFor() {
-        return List.of("seed", "hours", "nodes", "ttl").stream()
+        return List.of("seed", "hours", "nodes", "ttl", "settings").stream()
                 .anyMatch(option -> System.getProperty("regent.sim." + option) != null);
     }
 
     @Test
     @EnabledIf("isAskedFor")
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
     void the_histories_asked_for_keep_every_promise() {
         int hours = Integer.getInteger("regent.sim.hours", 1);
         int nodes = Integer.getInteger("regent.sim.nodes", 3);
@@ -70,11 +75,17 @@ class SimulationRunTest {
     }
 
     private static Histories histories(int nodes, Duration length) {
-        return new Histories(nodes, length, Kind.defended(), new Wiring() {
-            @Override
-            public int ttl() {
-                return TTL;
-            }
-        });
+        return new Histories(
+                nodes,
+                length,
+                Kind.defended(),
+                LIKE_INIT
+                        ? LikeInit.withTtl(TTL)
+                        : new Wiring() {
+                            @Override
+                            public int ttl() {
+                                return TTL;
+                            }
+                        });
     }
 }

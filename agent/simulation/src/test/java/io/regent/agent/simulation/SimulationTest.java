@@ -62,6 +62,7 @@ class SimulationTest {
         List<Long> fresh = new Random().longs(40).boxed().toList();
         System.out.println("fresh seeds: " + fresh);
 
+        assertSound(new Histories(3, LENGTH, Kind.defended(), LikeInit.DEFAULT), fresh);
         assertSound(new Histories(3, LENGTH, Kind.defended(), Wiring.whole()), fresh);
     }
 

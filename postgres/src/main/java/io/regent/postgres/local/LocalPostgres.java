@@ -235,7 +235,7 @@ public final class LocalPostgres implements Postgres {
             if (!followsByReload()) {
                 return restartPrepared(new StartAs.Standby(upstream));
             }
-            roleConfiguration.follow(upstream);
+            roleConfiguration.follow(settings, upstream);
             Outcome told = roleConfiguration.writeAndReload(settings);
             if (told instanceof Outcome.Done && upstream.isPresent()) {
                 new ReceiverWakeup(process).untilItReceives();

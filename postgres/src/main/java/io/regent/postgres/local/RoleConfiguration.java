@@ -75,8 +75,13 @@ final class RoleConfiguration {
         }
     }
 
-    /** From now on the standby follows the upstream. */
-    void follow(Optional<Upstream> upstream) {
+    /**
+     * From now on the standby follows the upstream. During a password rotation this logs in there. Writing the files must not: before a promotion
+     * the upstream is lost, and the attempt would time out.
+     */
+    void follow(PostgresSettings settings, Optional<Upstream> upstream) {
+        upstream.ifPresent(server -> new LeaderProbe(settings)
+                .learnPasswords(server, List.of(settings.authentication().replication())));
         following = Optional.of(new Following(upstream));
     }
 
@@ -102,9 +107,9 @@ final class RoleConfiguration {
                 PreparedSettings now = prepared(settings, standbyRole(settings, upstream));
                 ControlledParameters raised = forStandby(now);
                 standbys.want(Optional.empty());
-                writeForStandby(now, raised, upstream);
+                follow(settings, upstream);
+                now.files().writeForStandby(raised, upstream);
                 now.files().signalStandby();
-                follow(upstream);
                 yield new Start(now, raised);
             }
         };
@@ -133,19 +138,11 @@ final class RoleConfiguration {
         if (data.isStandby()) {
             Optional<Upstream> upstream = followed(settings);
             PreparedSettings standby = prepared(settings, standbyRole(settings, upstream));
-            writeForStandby(standby, forStandby(standby), upstream);
+            standby.files().writeForStandby(forStandby(standby), upstream);
         } else {
             now.files().writeForPrimary(now.controlled());
         }
         return process.adopt(data).isPresent() ? now.control().reload() : new Outcome.Done();
-    }
-
-    private static void writeForStandby(
-            PreparedSettings now, ControlledParameters controlled, Optional<Upstream> upstream) throws IOException {
-        PostgresSettings settings = now.settings();
-        upstream.ifPresent(server -> new LeaderProbe(settings)
-                .learnPasswords(server, List.of(settings.authentication().replication())));
-        now.files().writeForStandby(controlled, upstream);
     }
 
     private Optional<Upstream> followed(PostgresSettings settings) throws SQLException {

@@ -1,5 +1,8 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.SampleSettings;
+import io.regent.postgres.Credentials;
+import io.regent.postgres.Authentication;
 import static io.regent.postgres.local.Watching.await;
 import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +58,7 @@ final class RefusedLogins {
         var story = new RefusedLogins(Path.of(arguments[0]), Path.of(arguments[1]));
         try {
             story.startBoth();
+            story.aPromotionIsPreparedWithoutALoginAtTheUpstream();
             try (SqlSession dba = Sessions.local(story.settings, Optional.empty())) {
                 story.eachRefusedRoleIsReported(dba);
                 story.theStandbyServesInItsOldSession(dba);
@@ -76,6 +80,23 @@ final class RefusedLogins {
         done(standby.start(new StartAs.Standby(Optional.of(upstream))));
         await(standby, facts -> facts.replay().orElseThrow().streaming());
         await(primary, facts -> true);
+    }
+
+    /** Only such a login could find out that the next password is the valid one. */
+    private void aPromotionIsPreparedWithoutALoginAtTheUpstream() {
+        Authentication usual = standbySettings.authentication();
+        Credentials valid = usual.replication();
+        var rotating = new Credentials(valid.username(), Optional.of("outdated"), valid.password(), valid.options());
+        done(standby.reload(SampleSettings.changed(standbySettings,
+                Map.of("authentication", new Authentication(usual.superuser(), rotating, usual.rewind())))));
+
+        done(standby.commitsWaitFor(Optional.of(SyncNames.allOf(List.of("first")))));
+        assertThat(standbySettings.pgpass()).content().contains("outdated");
+
+        done(standby.follow(Optional.of(upstream)));
+        assertThat(standbySettings.pgpass()).content().doesNotContain("outdated");
+        done(standby.commitsWaitFor(Optional.empty()));
+        done(standby.reload(standbySettings));
     }
 
     private void eachRefusedRoleIsReported(SqlSession dba) throws SQLException {

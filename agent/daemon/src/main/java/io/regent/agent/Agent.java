@@ -51,6 +51,7 @@ import io.regent.agent.startup.MemberNameCheck;
 import io.regent.agent.successor.FitnessWatch;
 import io.regent.agent.successor.FollowTrial;
 import io.regent.agent.successor.ScheduledPrewarming;
+import io.regent.agent.successor.TrialAtShutdown;
 import io.regent.agent.upgrade.MemberUpgrade;
 import io.regent.agent.view.Memory;
 import io.regent.agent.waiting.LeaseKeeper;
@@ -238,7 +239,8 @@ public class Agent implements AutoCloseable {
         var hosted = new HostedOperations(components, peers, board);
         var operations = new NodeOperations(
                 components, leadership, board, changes, peers, citus, restore, upgrade::answer, hosted, reload);
-        var fitness = new FitnessWatch(settings, board, new FollowTrial(postgres, peers, clock));
+        var followTrial = new FollowTrial(postgres, peers, clock);
+        var fitness = new FitnessWatch(settings, board, followTrial);
         var scheduledPrewarming = new ScheduledPrewarming(components, board, operations.prewarming());
         var status = new PresentStatus(
                 clock,
@@ -257,7 +259,8 @@ public class Agent implements AutoCloseable {
                 var open = entrance.open(status, operations, reloader)) {
             watch(changes, new WakeupFilter(leadership::isHeld));
             var cycle = cycle(
-                    upgrade.around(new ViewObserver(components, leadership, serverProbes::vitals)),
+                    new TrialAtShutdown(followTrial)
+                            .around(upgrade.around(new ViewObserver(components, leadership, serverProbes::vitals))),
                     new ObservationEffects(components, leadership, board, restore::catchUpOnAbort),
                     new ActionExecutor(
                             components,

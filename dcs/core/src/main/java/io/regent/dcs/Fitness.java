@@ -110,6 +110,13 @@ public record Fitness(Map<Cause, String> findings) {
                 .toList();
     }
 
+    /** The member as if it had published these findings. */
+    public Member publishedBy(Member member) {
+        var data = new LinkedHashMap<>(member.data());
+        data.put(FIELD, fields());
+        return new Member(member.name(), data);
+    }
+
     /** The value of {@link #FIELD}. */
     public Map<String, String> fields() {
         var fields = new LinkedHashMap<String, String>();

@@ -1,14 +1,13 @@
 package io.regent.postgres.local;
 
-import io.regent.postgres.SampleSettings;
-import io.regent.postgres.Credentials;
-import io.regent.postgres.Authentication;
 import static io.regent.postgres.local.Watching.await;
 import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.postgres.Authentication;
 import io.regent.postgres.BootstrapPlan;
 import io.regent.postgres.ClonePlan;
+import io.regent.postgres.Credentials;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.Outcome;
@@ -16,6 +15,7 @@ import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ProgramOption;
 import io.regent.postgres.Role;
+import io.regent.postgres.SampleSettings;
 import io.regent.postgres.ServerProcess.Signal;
 import io.regent.postgres.SlotPlan;
 import io.regent.postgres.StartAs;
@@ -87,7 +87,8 @@ final class RefusedLogins {
         Authentication usual = standbySettings.authentication();
         Credentials valid = usual.replication();
         var rotating = new Credentials(valid.username(), Optional.of("outdated"), valid.password(), valid.options());
-        done(standby.reload(SampleSettings.changed(standbySettings,
+        done(standby.reload(SampleSettings.changed(
+                standbySettings,
                 Map.of("authentication", new Authentication(usual.superuser(), rotating, usual.rewind())))));
 
         done(standby.commitsWaitFor(Optional.of(SyncNames.allOf(List.of("first")))));

@@ -25,6 +25,7 @@ import io.regent.restapi.operations.ApiReply.Sentence;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,7 +115,9 @@ public final class Switchover {
         if (scheduled.isEmpty()) {
             return rules.objectionToMembers()
                     .or(() -> rules.objectionToAnswers(operations.askCandidates(rules.candidates())))
-                    .orElseGet(() -> changeLeaderNow(rules));
+                    .orElseGet(() -> rules.action() == FailoverAction.SWITCHOVER
+                            ? switchOverIfFollowed(rules)
+                            : changeLeaderNow(rules));
         }
         return switch (ScheduleTime.read(rules.action().noun(), scheduled.get(), time.instant())) {
             case ScheduleTime.Refused(Sentence reply) -> reply;
@@ -124,27 +127,30 @@ public final class Switchover {
         };
     }
 
-    private ApiReply changeLeaderNow(SwitchoverRules rules) {
-        return objectionToFollowing(rules)
-                .or(() -> objectionOfPoolers(rules))
-                .or(() -> prewarm(rules))
-                .or(() -> objectionToWriting(rules, Optional.empty()))
-                .orElseGet(() -> awaitOutcome(rules));
-    }
-
-    /** The new primary would lose its standbys. A failover is the operator's way to it all the same. */
-    private Optional<ApiReply> objectionToFollowing(SwitchoverRules rules) {
-        if (rules.action() != FailoverAction.SWITCHOVER) {
-            return Optional.empty();
-        }
+    /** A primary that the others cannot replicate from loses its standbys. If the leader could choose such a member, another one is named. */
+    private ApiReply switchOverIfFollowed(SwitchoverRules rules) {
         List<Member> successors = Fitness.successors(rules.cluster(), request(rules.body(), Optional.empty()));
-        return operations.obstaclesToFollowing(successors).entrySet().stream()
-                .findFirst()
-                .map(found -> new Sentence(
+        Map<MemberName, String> obstacles = operations.obstaclesToFollowing(successors);
+        if (obstacles.isEmpty()) {
+            return changeLeaderNow(rules);
+        }
+        Map.Entry<MemberName, String> first = obstacles.entrySet().iterator().next();
+        return successors.stream()
+                .filter(member -> !obstacles.containsKey(member.name()))
+                .max(Comparator.comparingInt(member -> member.tags().failoverPriority()))
+                .map(member -> act(rules.naming(member.name())))
+                .orElseGet(() -> new Sentence(
                                 412, "switchover is not possible: a replication connection to the candidate fails")
                         .because(
                                 "%1$s: %2$s. Fix that or name another candidate. To promote it anyway: regentctl failover --candidate %1$s"
-                                        .formatted(found.getKey(), found.getValue())));
+                                        .formatted(first.getKey(), first.getValue())));
+    }
+
+    private ApiReply changeLeaderNow(SwitchoverRules rules) {
+        return objectionOfPoolers(rules)
+                .or(() -> prewarm(rules))
+                .or(() -> objectionToWriting(rules, Optional.empty()))
+                .orElseGet(() -> awaitOutcome(rules));
     }
 
     /** Prewarming takes time. If the leader has changed meanwhile, that must not be reported as the success of this switchover. */

@@ -22,6 +22,12 @@ import java.util.stream.Collectors;
  */
 record SwitchoverRules(FailoverAction action, FailoverBody body, Cluster cluster, ClusterModes modes) {
 
+    /** The same request for this candidate. */
+    SwitchoverRules naming(MemberName candidate) {
+        var named = new FailoverBody(body.leader(), Optional.of(candidate), body.site(), body.scheduledAt());
+        return new SwitchoverRules(action, named, cluster, modes);
+    }
+
     /** What is wrong with the request whatever the members are like; checked before the time is read. */
     Optional<ApiReply> objectionToForm() {
         return action == FailoverAction.SWITCHOVER ? objectionToSwitchoverForm() : Optional.empty();

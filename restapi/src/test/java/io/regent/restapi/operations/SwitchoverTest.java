@@ -96,7 +96,7 @@ class SwitchoverTest {
     }
 
     @Test
-    void a_switchover_is_refused_while_a_member_that_cannot_be_followed_may_be_chosen_and_a_failover_is_not() {
+    void a_switchover_passes_over_a_member_that_cannot_be_followed_and_a_failover_does_not() {
         agent.obstaclesToFollowing = Map.of(OTHER, "its port is blocked");
         var refusal = new Sentence(412, "switchover is not possible: a replication connection to the candidate fails")
                 .because(
@@ -104,14 +104,12 @@ class SwitchoverTest {
 
         assertThat(switchover.switchover(Map.of("leader", "pg-1", "candidate", "pg-2")))
                 .isEqualTo(refusal);
-        assertThat(switchover.switchover(Map.of("leader", "pg-1"))).isEqualTo(refusal);
         assertThat(agent.calls).isEmpty();
 
-        agent.reading = new Seen(((Seen) agent.reading)
-                .cluster()
-                .with(member("pg-2", Map.of("unfit", Map.of("replication", "blocked")))));
         agent.laterReadings.add(ledBy(THIRD, Map.of()));
         assertThat(codeOf("leader", "pg-1")).isEqualTo(200);
+        assertThat(agent.calls).singleElement().asString().contains("pg-3");
+
         agent.reading = ledBy(ME, Map.of());
         agent.laterReadings.add(ledBy(OTHER, Map.of()));
         assertThat(switchover.failover(Map.of("candidate", "pg-2")).code()).isEqualTo(200);

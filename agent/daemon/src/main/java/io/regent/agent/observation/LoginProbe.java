@@ -69,7 +69,7 @@ public final class LoginProbe implements AutoCloseable {
                 .toList();
         found.stream().filter(words -> !refusals.contains(words)).forEach(LOG::error);
         if (found.isEmpty() && !refusals.isEmpty()) {
-            LOG.info("PostgreSQL no longer refuses a login of this member");
+            LOG.info("No login of this member was refused in the latest check");
         }
         refusals = found;
     }

@@ -71,7 +71,8 @@ public final class FitnessWatch {
 
     /** Adds to the fields of the member key: this host's collation versions, and the findings of a standby or the leader's about them. */
     public Map<String, Object> addedTo(Map<String, Object> others) {
-        judge(status.snapshot());
+        StatusSnapshot now = status.snapshot();
+        judge(now);
         var fields = new LinkedHashMap<>(others);
         var versions = new TreeMap<String, String>();
         inventory.collations().forEach((name, collation) -> versions.put(name, collation.actual()));
@@ -82,7 +83,7 @@ public final class FitnessWatch {
         if (!versions.isEmpty()) {
             fields.put(COLLATIONS, versions);
         }
-        if (!followers.confirmed().isEmpty()) {
+        if (leads(now) && !followers.confirmed().isEmpty()) {
             fields.put(FollowWatch.FIELD, followers.confirmed());
         }
         if (!fitness.findings().isEmpty()) {
@@ -94,15 +95,14 @@ public final class FitnessWatch {
     /** What the leader has published is kept when its member key is gone, because the leader race comes after that. */
     private void judge(StatusSnapshot now) {
         Cluster cluster = now.dcs().lastRead().orElse(Cluster.EMPTY);
-        cluster.leaderMember().ifPresent(leader -> {
-            ofPrimary = leader.data().get(COLLATIONS) instanceof Map<?, ?> versions ? versions : Map.of();
-            obstacleToFollowing = leader.data().get(FollowWatch.FIELD) instanceof Map<?, ?> causes
-                            && causes.get(now.node().name().value()) instanceof String cause
-                    ? Optional.of(cause)
-                    : Optional.empty();
-        });
-        Fitness judged = now.heartbeat().leaderUntil().isPresent()
-                        || cluster.isLedBy(now.node().name())
+        cluster.leaderMember()
+                .ifPresent(leader ->
+                        ofPrimary = leader.data().get(COLLATIONS) instanceof Map<?, ?> versions ? versions : Map.of());
+        cluster.leaderMember()
+                .filter(FollowWatch::isPromoted)
+                .ifPresent(leader ->
+                        obstacleToFollowing = FollowWatch.about(now.node().name(), leader));
+        Fitness judged = leads(now)
                 ? new Fitness(Map.of())
                 : FitnessRules.judge(inventory, ofPrimary, now.volumes(), obstacleToFollowing, fitness);
         if (!judged.equals(fitness) && !judged.findings().isEmpty()) {
@@ -111,6 +111,14 @@ public final class FitnessWatch {
                     String.join("; ", judged.findings().values()));
         }
         fitness = judged;
+    }
+
+    private static boolean leads(StatusSnapshot now) {
+        return now.heartbeat().leaderUntil().isPresent()
+                || now.dcs()
+                        .lastRead()
+                        .filter(cluster -> cluster.isLedBy(now.node().name()))
+                        .isPresent();
     }
 
     @SuppressWarnings("ReferenceEquality") // a reload counts even if the file is unchanged

@@ -3,6 +3,8 @@ package io.regent.agent.successor;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Postgres;
@@ -22,8 +24,31 @@ public record FollowTrial(Postgres postgres, PeerPoll peers, MachineClock clock)
     /** Longer than the attempt's own time limit, which gives the more exact cause. */
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
+    /** The members that could succeed the leader. */
+    static List<Member> standbysOf(Cluster cluster) {
+        return cluster.members().stream()
+                .filter(member ->
+                        !cluster.isLedBy(member.name()) && member.tags().mayLead())
+                .toList();
+    }
+
     /** The cause for each running standby that cannot be followed. One whose agent is unreachable too is lost or cut off, and is left out. */
     public SortedMap<MemberName, String> obstacles(List<Member> standbys) {
+        SortedMap<MemberName, String> found = attempt(standbys, LIMIT);
+        List<Member> failed = standbys.stream()
+                .filter(member -> found.containsKey(member.name()))
+                .toList();
+        peers.askCandidates(failed).forEach((name, answer) -> {
+            if (answer instanceof CandidateAnswer.Silent) {
+                found.remove(name);
+            }
+        });
+        return found;
+    }
+
+    /** The cause for each running standby that cannot be followed, or that does not answer in time. */
+    SortedMap<MemberName, String> attempt(List<Member> standbys, Duration limit) {
+        var deadline = Deadline.after(clock.nanos(), limit);
         var attempts = new TreeMap<MemberName, TimeLimitedCall<Optional<String>>>();
         standbys.stream()
                 .filter(Member::isRunning)
@@ -34,16 +59,9 @@ public record FollowTrial(Postgres postgres, PeerPoll peers, MachineClock clock)
                                 member.name(),
                                 TimeLimitedCall.ask(clock, () -> postgres.obstacleToFollowing(server)))));
         var found = new TreeMap<MemberName, String>();
-        attempts.forEach(
-                (name, attempt) -> attempt.within(LIMIT, Optional.empty()).ifPresent(cause -> found.put(name, cause)));
-        List<Member> failed = standbys.stream()
-                .filter(member -> found.containsKey(member.name()))
-                .toList();
-        peers.askCandidates(failed).forEach((name, answer) -> {
-            if (answer instanceof CandidateAnswer.Silent) {
-                found.remove(name);
-            }
-        });
+        attempts.forEach((name, attempt) -> attempt.within(
+                        deadline.leftAt(clock.nanos()), Optional.of("its PostgreSQL does not answer"))
+                .ifPresent(cause -> found.put(name, cause)));
         return found;
     }
 }

@@ -6,6 +6,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberRole;
 import io.regent.restapi.StatusSnapshot;
 import java.time.Duration;
 import java.util.List;
@@ -42,16 +43,14 @@ final class FollowWatch {
         Cluster cluster = now.dcs().lastRead().orElse(Cluster.EMPTY);
         if (!cluster.isLedBy(now.node().name())) {
             running = Optional.empty();
-            take(Map.of(), SHORT_PAUSE);
+            inherit(cluster, now.node().name());
         } else if (running.filter(TimeLimitedCall::isOver).isPresent()) {
             Map<MemberName, String> found = running.orElseThrow().within(Duration.ZERO, Map.of());
             running = Optional.empty();
             take(found, found.isEmpty() ? PAUSE : SHORT_PAUSE);
         } else if (running.isEmpty() && next.passedAt(clock.nanos())) {
-            List<Member> standbys = cluster.members().stream()
-                    .filter(member -> !cluster.isLedBy(member.name())
-                            && member.isRegent()
-                            && member.tags().mayLead())
+            List<Member> standbys = FollowTrial.standbysOf(cluster).stream()
+                    .filter(Member::isRegent)
                     .toList();
             running = Optional.of(TimeLimitedCall.ask(clock, () -> trial.obstacles(standbys)));
         }
@@ -60,6 +59,32 @@ final class FollowWatch {
     /** The cause for each standby that has failed the last two trials. A single failure may be a restart. */
     Map<String, String> confirmed() {
         return confirmed;
+    }
+
+    /** The cause that the leader has published about a standby. */
+    static Optional<String> about(MemberName standby, Member leader) {
+        return leader.data().get(FIELD) instanceof Map<?, ?> causes
+                        && causes.get(standby.value()) instanceof String cause
+                ? Optional.of(cause)
+                : Optional.empty();
+    }
+
+    /** If this member is promoted, the former leader's results stand until its own first trial. */
+    private void inherit(Cluster cluster, MemberName me) {
+        cluster.leaderMember().filter(FollowWatch::isPromoted).ifPresent(leader -> {
+            var found = new TreeMap<MemberName, String>();
+            cluster.members()
+                    .forEach(
+                            member -> about(member.name(), leader).ifPresent(cause -> found.put(member.name(), cause)));
+            found.remove(me);
+            suspected = found;
+        });
+        take(suspected, SHORT_PAUSE);
+    }
+
+    /** Until then a new leader has not published what it has inherited. */
+    static boolean isPromoted(Member leader) {
+        return leader.role().filter(MemberRole::leads).isPresent();
     }
 
     private void take(Map<MemberName, String> found, Duration pause) {

@@ -17,6 +17,8 @@ import io.regent.agent.simulation.world.Wiring;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.dcs.Fitness;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.LoginRole;
 import io.regent.settings.SynchronousSettings;
@@ -207,10 +209,7 @@ class QuorumCommitScenariosTest {
     void a_standby_whose_postgres_port_is_blocked_is_passed_over(int which, Trouble firewall, Kind loss) {
         play(3, DEFAULT, stage -> {
             SimulatedNode first = leader(stage);
-            SimulatedNode blocked = stage.world().nodes().stream()
-                    .filter(node -> !node.equals(first))
-                    .toList()
-                    .get(which);
+            SimulatedNode blocked = standbys(stage).get(which);
             BooleanSupplier unfit = () -> Fitness.isUnfit(stage.world().cluster(), blocked.name());
             block(stage, blocked, firewall);
             assertThat(stage.runUntil(unfit, MINUTE.plusSeconds(10)))
@@ -235,6 +234,58 @@ class QuorumCommitScenariosTest {
 
             assertThat(writer(stage).orElseThrow()).as(stage::story).isNotIn(first, blocked);
             assertThat(synchronousStandbys(stage)).as(stage::story).isPositive();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, CUT", "1, CUT", "0, HUNG", "1, HUNG"})
+    void a_stopping_agent_passes_over_a_standby_whose_port_has_just_been_blocked(int which, Trouble firewall) {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode blocked = standbys(stage).get(which);
+            block(stage, blocked, firewall);
+
+            stage.happen(Kind.STOP_AGENT, first.name(), LONG);
+            stage.runFor(MINUTE);
+
+            assertThat(writer(stage).orElseThrow()).as(stage::story).isNotIn(first, blocked);
+        });
+    }
+
+    @Test
+    void a_blocked_standby_stays_unfit_through_a_change_of_leader() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode blocked = Play.standby(stage);
+            BooleanSupplier unfit = () -> Fitness.isUnfit(stage.world().cluster(), blocked.name());
+            block(stage, blocked, Trouble.HUNG);
+            assertThat(stage.runUntil(unfit, MINUTES)).isTrue();
+
+            stage.happen(Kind.STOP_AGENT, first.name(), LONG);
+
+            assertThat(stage.runUntil(() -> !unfit.getAsBoolean(), MINUTES))
+                    .as(stage::story)
+                    .isFalse();
+            assertThat(leader(stage)).isNotEqualTo(first);
+        });
+    }
+
+    @Test
+    void the_standbys_name_the_blocked_port_of_a_member_that_was_promoted_anyway() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode blocked = standbys(stage).getFirst();
+            MemberName other = standbys(stage).getLast().name();
+            block(stage, blocked, Trouble.CUT);
+
+            stage.happen(Kind.FAILOVER, blocked.name(), blocked.name(), Duration.ZERO);
+
+            BooleanSupplier named = () -> stage.world()
+                    .cluster()
+                    .member(other)
+                    .flatMap(Member::problem)
+                    .filter(words -> words.contains("port of the leader " + blocked.name()))
+                    .isPresent();
+            assertThat(stage.runUntil(named, MINUTE)).as(stage::story).isTrue();
         });
     }
 
@@ -318,6 +369,12 @@ class QuorumCommitScenariosTest {
             stage.runFor(MINUTE);
             story.accept(stage);
         });
+    }
+
+    private static List<SimulatedNode> standbys(Stage stage) {
+        return stage.world().nodes().stream()
+                .filter(node -> !node.equals(leader(stage)))
+                .toList();
     }
 
     private static void block(Stage stage, SimulatedNode node, Trouble firewall) {

@@ -58,7 +58,10 @@ public final class MemberProblem {
             case Unresponsive silent -> Optional.of(Sentence.noSession(view) + ": " + silent.reason());
             case Stopped _ -> failure(view).or(() -> StuckStandby.diverged(view));
             case NoData _, HalfDone _, Starting _, Running _ ->
-                failure(view).or(() -> StuckStandby.delay(view)).or(() -> unarchivedWal(view));
+                failure(view)
+                        .or(() -> StuckStandby.blockedPort(view))
+                        .or(() -> StuckStandby.delay(view))
+                        .or(() -> unarchivedWal(view));
         };
     }
 

@@ -81,6 +81,7 @@ public final class StuckStandby {
                                         at,
                                         view.vitals()
                                                 .receiverFault()
+                                                .or(() -> blockedPort(view))
                                                 .or(view.vitals()::refusal)
                                                 .orElse("see its server log")),
                         false));
@@ -96,6 +97,16 @@ public final class StuckStandby {
                 .map(delay ->
                         "waits for its recovery_min_apply_delay%s, and streams from %s after replaying its local WAL"
                                 .formatted(delay.isEmpty() ? "" : " (" + delay + ")", upstream(view)));
+    }
+
+    /** The leader's agent reports a running primary, and this standby cannot connect to it. */
+    public static Optional<String> blockedPort(View view) {
+        return view.vitals()
+                .blockedPort()
+                .filter(port -> view.cluster().isLedBy(port.leader()))
+                .map(port ->
+                        "the PostgreSQL port of the leader %s is unreachable; if that lasts, check the firewall there"
+                                .formatted(port.leader()));
     }
 
     private static String upstream(View view) {

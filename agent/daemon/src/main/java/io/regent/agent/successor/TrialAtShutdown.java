@@ -1,0 +1,59 @@
+package io.regent.agent.successor;
+
+import io.regent.agent.cycle.Observer;
+import io.regent.agent.view.DcsView;
+import io.regent.agent.view.View;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Fitness;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Makes the {@link FollowTrial} once more when the leader's agent is stopped, before it stops PostgreSQL. No time is left to publish the result,
+ * so the handover sees a failed standby as if that had reported itself unfit. For the HA loop's thread.
+ */
+public final class TrialAtShutdown {
+    /** The lease must not run out meanwhile. A standby that is merely slow only ranks last. */
+    private static final Duration LIMIT = Duration.ofSeconds(1);
+
+    private final FollowTrial trial;
+    private Optional<Map<MemberName, String>> obstacles = Optional.empty();
+
+    public TrialAtShutdown(FollowTrial trial) {
+        this.trial = trial;
+    }
+
+    /** The observer of the HA cycle, with the result in its views. */
+    public Observer around(Observer observer) {
+        return memory -> {
+            Observer.Observation observation = observer.observe(memory);
+            return new Observer.Observation(
+                    observation.reading(), () -> withResult(observation.view().get()));
+        };
+    }
+
+    private View withResult(View view) {
+        if (!view.stopping()
+                || !(view.dcs() instanceof DcsView.Seen)
+                || !view.cluster().isLedBy(view.me())) {
+            return view;
+        }
+        Cluster cluster = view.cluster();
+        List<Member> standbys = FollowTrial.standbysOf(cluster);
+        if (obstacles.isEmpty()) {
+            boolean hasChoice = standbys.size() > 1 && view.isPrimary() && !view.paused();
+            obstacles = Optional.of(hasChoice ? trial.attempt(standbys, LIMIT) : Map.of());
+        }
+        for (Member standby : standbys) {
+            String cause = obstacles.orElseThrow().get(standby.name());
+            if (cause != null) {
+                cluster = cluster.with(new Fitness(Map.of(Fitness.Cause.REPLICATION, cause)).publishedBy(standby));
+            }
+        }
+        return view.with(cluster);
+    }
+}

@@ -110,8 +110,8 @@ final class CoveredFaults {
                                     Altered.with(endOfTurnTasks, "historyOf", Optional.empty())))),
             new Covered(
                     "FORGETS_EVERYTHING",
-                    "remembers nothing from one turn to the next",
-                    "an agent that has just started knows as little, and what it must not forget is in the store and in the data directory",
+                    "remembers nothing from one turn to the next, except that a rewind has failed",
+                    "an agent that has just started knows as little, and what it must not forget is in the store and in the data directory; one retry shows a failed rewind again",
                     WHOLE.under(SWITCHOVER, POWER_CUT, ISOLATE).broken(Parts.seeing(Seen::forgetful))));
 
     private CoveredFaults() {}

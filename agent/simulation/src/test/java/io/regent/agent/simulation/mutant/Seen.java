@@ -68,7 +68,8 @@ final class Seen {
     }
 
     static View forgetful(View view) {
-        return Altered.with(view, "memory", Memory.NEW);
+        var log = Altered.with(Memory.NEW.log(), "rewind", view.memory().log().rewind());
+        return Altered.with(view, "memory", Altered.with(Memory.NEW, "log", log));
     }
 
     static View server(View view, PostgresState other) {

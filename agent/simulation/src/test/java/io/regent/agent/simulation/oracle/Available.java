@@ -226,6 +226,7 @@ final class Available implements Oracle {
         Cluster cluster = faults.cluster(world);
         return healthy.stream()
                 .filter(node -> mayLead(node, cluster, settings) && !wouldFillUpAgain(node))
+                .filter(node -> !hearsOfNewerTimeline(node, world, cluster, settings))
                 .filter(node -> keepsEveryCommit(node, reachedBy(node, healthy, world), cluster, settings))
                 .findFirst();
     }
@@ -247,6 +248,18 @@ final class Available implements Oracle {
                 && position.lsn().bytesBehind(cluster.failoverReference()) <= settings.maximumLagOnFailover()
                 && (!settings.failsafe()
                         || cluster.failsafe().containsKey(node.name().value()));
+    }
+
+    /** A leader that lost the DCS right after its promotion has not published its timeline there, but its REST API shows it. */
+    private static boolean hearsOfNewerTimeline(
+            SimulatedNode node, World world, Cluster cluster, ClusterSettings settings) {
+        return world.nodes().stream()
+                .filter(other -> other.agentAnswers() && other.server().runsAs(Role.STANDBY))
+                .filter(other -> world.network()
+                        .isHealthy(node.name().value(), other.name().value()))
+                .map(Available::position)
+                .anyMatch(theirs -> position(node).timeline().isBefore(theirs.timeline())
+                        && theirs.lsn().bytesBehind(cluster.failoverReference()) <= settings.maximumLagOnFailover());
     }
 
     private static List<SimulatedNode> reachedBy(SimulatedNode node, List<SimulatedNode> healthy, World world) {

@@ -244,7 +244,7 @@ final class Truthful implements Oracle {
         Server server = leader.server();
         return switch (cause) {
             case NO_LEADER -> world.leader().isEmpty();
-            case DCS_UNREACHABLE -> impairments.contains(DCS_UNREACHABLE);
+            case DCS_UNREACHABLE -> impairments.contains(DCS_UNREACHABLE) || hangsAfterLosingTheDcs(leader);
             case PRIMARY_UNREACHABLE -> !sees(leader) || impairments.contains(PEER_UNREACHABLE);
             case PRIMARY_STOPPED -> !server.accepts();
             case NOT_PROMOTED -> server.runsAs(Role.STANDBY);
@@ -256,5 +256,11 @@ final class Truthful implements Oracle {
             case WRITE_HOLD ->
                 world.settings().filter(ClusterSettings::writeHold).isPresent();
         };
+    }
+
+    /** An agent whose HA cycle hangs goes on answering with the cause for which it has demoted itself. */
+    private boolean hangsAfterLosingTheDcs(SimulatedNode leader) {
+        return faults.of(leader).contains(AGENT_DOWN)
+                && report(leader).map(WritesBlocked::cause).equals(Optional.of(Cause.DCS_UNREACHABLE));
     }
 }

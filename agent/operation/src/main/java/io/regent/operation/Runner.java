@@ -2,10 +2,13 @@ package io.regent.operation;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.operation.Execution;
 import io.regent.dcs.operation.OperationRecord;
 import io.regent.dcs.wire.ConfigText;
@@ -108,8 +111,8 @@ final class Runner<S extends OperationRecord<S>> {
             }
             case Move.Configure<S>(var config, var then) ->
                 make(configure(config, cluster) ? then : conflict(), state, cluster);
-            case Move.ResetReplicationState<S>(var lsn, var then) ->
-                make(resetReplicationState(lsn, cluster) ? then : conflict(), state, cluster);
+            case Move.ResetReplicationState<S>(var lsn, var complete, var then) ->
+                make(resetReplicationState(lsn, complete, cluster) ? then : conflict(), state, cluster);
             case Move.ReplaceSystem<S> replace ->
                 make(replaceSystem(replace, cluster) ? replace.then() : conflict(), state, cluster);
             case Move.Post<S>(var member, var endpoint, var body, var timeout, var then) ->
@@ -137,14 +140,23 @@ final class Runner<S extends OperationRecord<S>> {
         return host.write(ClusterKey.CONFIG, text, OperationJournal.unchanged(cluster.config()));
     }
 
-    private boolean resetReplicationState(Optional<Lsn> lsn, Cluster cluster) {
+    private boolean resetReplicationState(Optional<Lsn> lsn, Optional<MemberName> complete, Cluster cluster) {
         var anyway = new Precondition.Anything();
-        return (cluster.sync().isEmpty() || host.delete(ClusterKey.SYNC, OperationJournal.unchanged(cluster.sync())))
+        return resetSync(complete, cluster)
                 && (cluster.failover().isEmpty()
                         || host.delete(ClusterKey.FAILOVER, OperationJournal.unchanged(cluster.failover())))
                 && host.delete(ClusterKey.LEGACY_OPTIME, anyway)
                 && host.delete(ClusterKey.STATUS, anyway)
                 && (lsn.isEmpty() || host.write(ClusterKey.STATUS, Wire.status(Status.NONE.at(lsn.get())), anyway));
+    }
+
+    /** Without a sync key any member may be promoted, also one that lacks acknowledged commits. */
+    private boolean resetSync(Optional<MemberName> complete, Cluster cluster) {
+        Precondition unchanged = OperationJournal.unchanged(cluster.sync());
+        return complete.filter(_ -> ClusterModes.of(cluster).synchronous() != SynchronousMode.OFF)
+                .map(member ->
+                        host.write(ClusterKey.SYNC, Wire.sync(new SyncState(member, new TreeSet<>(), 0)), unchanged))
+                .orElseGet(() -> cluster.sync().isEmpty() || host.delete(ClusterKey.SYNC, unchanged));
     }
 
     private boolean replaceSystem(Move.ReplaceSystem<S> move, Cluster cluster) {

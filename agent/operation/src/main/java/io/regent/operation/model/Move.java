@@ -39,8 +39,10 @@ public sealed interface Move<S> {
      * Deletes the keys that hold for one WAL history only: the leader's LSN, the synchronous standbys, a requested failover.
      *
      * @param lsn published in their place
+     * @param complete the member that has every acknowledged commit. In a synchronous mode only it may become the leader
      */
-    record ResetReplicationState<S>(Optional<Lsn> lsn, Move<S> then) implements Move<S> {}
+    record ResetReplicationState<S>(Optional<Lsn> lsn, Optional<MemberName> complete, Move<S> then)
+            implements Move<S> {}
 
     /**
      * Gives the cluster another system identifier, and replaces the keys that describe the WAL of the previous one. No server may run meanwhile.

@@ -158,6 +158,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                         ? awaitRelease()
                         : new Move.ResetReplicationState<>(
                                 Optional.empty(),
+                                Optional.empty(),
                                 new Move.Configure<>(WriteHold.off(facts.config()), new Move.Save<>(state)));
             }
             if (hasPrimary()) {
@@ -227,7 +228,8 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                     false,
                     done -> cluster().leader().isPresent()
                             ? awaitRelease()
-                            : new Move.ResetReplicationState<>(Optional.of(state.oldEnd()), new Move.Save<>(done))));
+                            : new Move.ResetReplicationState<>(
+                                    Optional.of(state.oldEnd()), state.lastLeader(), new Move.Save<>(done))));
         }
         return tasks;
     }

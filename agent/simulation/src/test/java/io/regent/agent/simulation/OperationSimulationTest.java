@@ -64,6 +64,12 @@ class OperationSimulationTest {
         LongStream.range(0, FullRun.count(2, 300)).forEach(seed -> assertSound(storm(seed)));
     }
 
+    /** The last leader loses power just after the abort, and a standby that was away lacks commits. */
+    @Test
+    void an_aborted_restore_promotes_no_standby_that_lacks_acknowledged_commits() {
+        assertSound(storm(52));
+    }
+
     @Test
     @FullRun.Only
     void one_seed_is_one_history() {

@@ -68,7 +68,13 @@ final class EnoughCopies implements Oracle {
     }
 
     private void track(World world, SimulatedNode node, SimulatedNode leader) {
-        boolean healthy = !node.equals(leader) && isHealthy(world, node, leader) && canFollow(node, leader.server());
+        // The primary takes a disconnected standby for lost when its agent does not answer.
+        boolean seemsLost = world.network().takeLostAnswer(node.name(), leader.name())
+                && !node.server().isStreaming();
+        boolean healthy = !node.equals(leader)
+                && !seemsLost
+                && isHealthy(world, node, leader)
+                && canFollow(node, leader.server());
         if (!healthy) {
             counted.remove(node);
         }

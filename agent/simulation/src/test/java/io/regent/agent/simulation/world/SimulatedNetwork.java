@@ -2,7 +2,10 @@ package io.regent.agent.simulation.world;
 
 import io.regent.dcs.MemberName;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Who reaches whom. Packets take one way or the other; a conversation needs both. Several faults may break the same way; it
@@ -32,6 +35,7 @@ public final class SimulatedNetwork {
     private record Way(String from, String to, Trouble trouble) {}
 
     private final Map<Way, Integer> troubles = new HashMap<>();
+    private final Set<List<MemberName>> lostAnswers = new HashSet<>();
 
     /** Whether the two can hold a conversation. */
     public boolean connects(MemberName one, MemberName other) {
@@ -91,6 +95,16 @@ public final class SimulatedNetwork {
 
     public boolean reachableForClients(MemberName node) {
         return isOpen(node.value(), CLIENTS) && isOpen(CLIENTS, node.value());
+    }
+
+    /** Notes that an agent's answer was lost, as happens now and then on a healthy link. */
+    void loseAnswer(MemberName from, MemberName to) {
+        lostAnswers.add(List.of(from, to));
+    }
+
+    /** Whether an answer was lost on that way since the last call. */
+    public boolean takeLostAnswer(MemberName from, MemberName to) {
+        return lostAnswers.remove(List.of(from, to));
     }
 
     /** Makes one way worse. */

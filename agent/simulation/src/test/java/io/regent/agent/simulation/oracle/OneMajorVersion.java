@@ -8,6 +8,7 @@ import io.regent.agent.simulation.world.World;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.wal.SystemIdentifier;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -70,7 +71,10 @@ public final class OneMajorVersion implements Oracle {
                     && node.agent()
                             .filter(agent -> agent.hasRead(validSince) && agent.saysReplica())
                             .isPresent();
-            return node.canCommit() || offered
+            // A primary that was suspended meanwhile is fenced within a second after it wakes.
+            boolean hasJustWoken = world.now() - node.machineStoodStillUntil()
+                    < Duration.ofSeconds(1).toNanos();
+            return (node.canCommit() && !hasJustWoken) || offered
                     ? Optional.of("serves the data of another major version")
                     : Optional.empty();
         }

@@ -206,6 +206,11 @@ public final class SimulatedNode {
         return agent.isPresent() && processStoodStillUntil() <= world.now();
     }
 
+    /** Until when the whole machine stands, or last stood, still; in virtual nanoseconds. */
+    public long machineStoodStillUntil() {
+        return machineFrozenUntil;
+    }
+
     /** Until when the agent's process stands, or last stood, still; in virtual nanoseconds. */
     public long processStoodStillUntil() {
         return Math.max(machineFrozenUntil, agentStoppedUntil);

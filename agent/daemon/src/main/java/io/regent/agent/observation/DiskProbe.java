@@ -18,12 +18,13 @@ public final class DiskProbe implements AutoCloseable {
     private final MachineClock clock;
     private final RepeatedProbe looks;
     private volatile boolean serverRuns;
-    private volatile long answeredAt;
+    private volatile boolean writing;
+    private volatile long silentSince;
 
     public DiskProbe(DataDisk disk, MachineClock clock) {
         this.disk = disk;
         this.clock = clock;
-        this.answeredAt = clock.nanos();
+        this.silentSince = clock.nanos();
         this.looks = new RepeatedProbe(clock, "disk probe", PAUSE, this::look);
     }
 
@@ -35,15 +36,26 @@ public final class DiskProbe implements AutoCloseable {
     /** Whether there is a server whose disk counts. */
     void watch(boolean running) {
         if (running && !serverRuns) {
-            answeredAt = clock.nanos();
+            silentSince = clock.nanos();
             looks.lookNow();
         }
         serverRuns = running;
     }
 
-    /** For how long the disk has taken no write; some seconds are usual, because it is not asked all the time. */
+    /**
+     * For how long no write has completed. The pause between two probes counts, but no longer gap: while the host is suspended, nothing
+     * is written.
+     */
     Duration silentFor() {
-        return serverRuns ? Duration.ofNanos(clock.nanos() - answeredAt) : Duration.ZERO;
+        if (!serverRuns) {
+            return Duration.ZERO;
+        }
+        long now = clock.nanos();
+        return Duration.ofNanos(now - (writing ? silentSince : atMostOnePauseBefore(now)));
+    }
+
+    private long atMostOnePauseBefore(long now) {
+        return Math.max(silentSince, now - PAUSE.toNanos());
     }
 
     @Override
@@ -55,7 +67,10 @@ public final class DiskProbe implements AutoCloseable {
         if (!serverRuns) {
             return;
         }
+        silentSince = atMostOnePauseBefore(clock.nanos());
+        writing = true;
         disk.write();
-        answeredAt = clock.nanos();
+        silentSince = clock.nanos();
+        writing = false;
     }
 }

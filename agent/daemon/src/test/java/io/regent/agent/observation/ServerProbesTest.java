@@ -43,9 +43,11 @@ class ServerProbesTest {
     @Test
     void a_disk_that_hangs_is_silent_for_as_long_as_it_hangs() {
         var gate = new CountDownLatch(1);
-        try (var probe = new DiskProbe(new LocalDataDisk(() -> hanging(gate)), clock)) {
+        var begun = new CountDownLatch(1);
+        try (var probe = new DiskProbe(hangingDisk(begun, gate), clock)) {
             probe.watch(true);
             probe.start();
+            Await.until(() -> begun.getCount() == 0);
             clock.advance(LONG);
 
             assertThat(probe.silentFor()).isEqualTo(LONG);
@@ -53,6 +55,31 @@ class ServerProbesTest {
             gate.countDown();
             Await.until(() -> probe.silentFor().isZero());
         }
+    }
+
+    @Test
+    void the_time_for_which_the_host_was_suspended_is_not_held_against_the_disk() {
+        var gate = new CountDownLatch(1);
+        var begun = new CountDownLatch(1);
+        try (var probe = new DiskProbe(hangingDisk(begun, gate), clock)) {
+            probe.watch(true);
+            clock.advance(LONG);
+            assertThat(probe.silentFor()).hasSeconds(5);
+
+            probe.start();
+            Await.until(() -> begun.getCount() == 0);
+            clock.advance(Duration.ofSeconds(2));
+
+            assertThat(probe.silentFor()).hasSeconds(7);
+            gate.countDown();
+        }
+    }
+
+    private DataDisk hangingDisk(CountDownLatch begun, CountDownLatch gate) {
+        return new LocalDataDisk(() -> {
+            begun.countDown();
+            return hanging(gate);
+        });
     }
 
     @Test

@@ -58,6 +58,7 @@ public final class PrimaryProbe implements AutoCloseable {
     private volatile Optional<LeaderFault> fault = Optional.empty();
     private volatile Optional<BlockedPort> blockedPort = Optional.empty();
     private int wakeups;
+    private Duration loopWait = Duration.ZERO;
 
     /**
      * @param servers connects to another member's PostgreSQL; may block
@@ -82,6 +83,15 @@ public final class PrimaryProbe implements AutoCloseable {
         probe.start();
     }
 
+    /** Called in each HA cycle, so that a shorter {@code loop_wait} also ends the pause that is under way. */
+    void watch() {
+        Duration before = loopWait;
+        loopWait = status.snapshot().settings().loopWait();
+        if (loopWait.compareTo(before) < 0) {
+            probe.lookNow();
+        }
+    }
+
     /** The result of the latest check. */
     Optional<LeaderFault> fault() {
         return fault;
@@ -104,15 +114,17 @@ public final class PrimaryProbe implements AutoCloseable {
     }
 
     private void check() {
-        checkWrites();
-        checkPort();
+        Optional<Member> leader = leader();
+        Optional<Member> answer = leader.flatMap(this::askAgent);
+        checkWrites(leader, answer);
+        checkPort(leader.filter(_ -> answer.filter(PrimaryProbe::isPrimary).isPresent()));
     }
 
-    private void checkPort() {
+    /** @param primary the leader, if its agent has just reported a running primary */
+    private void checkPort(Optional<Member> primary) {
         Optional<BlockedPort> before = blockedPort;
-        blockedPort = leader().filter(leader -> (leader.commitsWait() || isDisconnected()) && isPrimary(leader))
-                .filter(leader ->
-                        askAgent(leader).filter(PrimaryProbe::isPrimary).isPresent() && !isOpen(leader))
+        blockedPort = primary.filter(leader -> (leader.commitsWait() || isDisconnected()) && isPrimary(leader))
+                .filter(leader -> !isOpen(leader))
                 .map(leader -> new BlockedPort(leader.name(), openBesides(leader)));
         if (!blockedPort.equals(before)) {
             wakeLoop.run();
@@ -148,9 +160,9 @@ public final class PrimaryProbe implements AutoCloseable {
         };
     }
 
-    private void checkWrites() {
+    private void checkWrites(Optional<Member> asked, Optional<Member> answer) {
         Optional<LeaderFault> before = fault;
-        fault = leader().flatMap(leader -> blockedWrites(leader).map(blocked -> new LeaderFault(leader, blocked)))
+        fault = asked.flatMap(leader -> blockedWrites(leader, answer).map(blocked -> new LeaderFault(leader, blocked)))
                 .filter(LeaderFault::isMissingFromMemberKey);
         if (!cause(fault).equals(cause(before))) {
             wakeups = fault.isPresent() ? WAKEUPS : 1;
@@ -180,8 +192,7 @@ public final class PrimaryProbe implements AutoCloseable {
                         && !leader.name().equals(known.node().name()));
     }
 
-    private Optional<WritesBlocked> blockedWrites(Member leader) {
-        Optional<Member> answer = askAgent(leader);
+    private Optional<WritesBlocked> blockedWrites(Member leader, Optional<Member> answer) {
         // An agent that has lost the lease reports on the cluster, not on itself.
         Optional<WritesBlocked> reported = answer.flatMap(Member::writesBlocked)
                 .filter(blocked -> blocked.cause() != Cause.NO_LEADER && blocked.cause() != Cause.PRIMARY_UNREACHABLE);

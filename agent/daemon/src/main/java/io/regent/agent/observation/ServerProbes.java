@@ -34,6 +34,7 @@ public record ServerProbes(
         connections.watch(running);
         stream.watch(seen);
         logins.watch(seen);
+        leader.watch();
         return new ServerHealth(
                 disk.silentFor(),
                 connections.failures(),

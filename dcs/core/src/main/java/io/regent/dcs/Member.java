@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A member as it published itself. Whatever it wrote is kept, what it did not write is absent, and a field of the
@@ -62,7 +63,13 @@ public record Member(MemberName name, Map<String, Object> data) {
 
     /** Whether the member says that its server runs. */
     public boolean isRunning() {
-        return state().filter(MemberState.RUNNING.words()::equals).isPresent();
+        return isIn(MemberState.RUNNING);
+    }
+
+    /** Whether the member has published one of these states. */
+    public boolean isIn(MemberState... states) {
+        Optional<String> published = state();
+        return Stream.of(states).anyMatch(state -> published.equals(Optional.of(state.words())));
     }
 
     public Optional<MemberRole> role() {

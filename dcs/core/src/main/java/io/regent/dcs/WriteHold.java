@@ -82,6 +82,6 @@ public final class WriteHold {
     }
 
     private static boolean isStopped(Member member) {
-        return member.state().equals(Optional.of(MemberState.STOPPED.words()));
+        return member.isIn(MemberState.STOPPED);
     }
 }

@@ -68,12 +68,13 @@ public record WritesBlocked(Cause cause, String detail) {
 
     /**
      * In maintenance mode a primary keeps accepting writes without the lease, even without its agent; then its standbys stream. One that
-     * streams proves nothing while another does not, because that one may be its upstream.
+     * streams proves nothing while another does not, because that one may be its upstream, even during its shutdown.
      */
     private static boolean hasUnmanagedPrimary(Cluster cluster) {
-        List<Member> running =
-                cluster.members().stream().filter(Member::isRunning).toList();
-        boolean allStream = !running.isEmpty() && running.stream().allMatch(Member::isStreaming);
+        List<Member> up = cluster.members().stream()
+                .filter(member -> member.isIn(MemberState.RUNNING, MemberState.STOPPING, MemberState.RESTARTING))
+                .toList();
+        boolean allStream = !up.isEmpty() && up.stream().allMatch(member -> member.isRunning() && member.isStreaming());
         return cluster.config().filter(config -> config.value().isPaused()).isPresent()
                 && (allStream || hasRunningPrimary(cluster));
     }

@@ -28,6 +28,15 @@ class WritesBlockedTest {
         assertThat(WritesBlocked.in(cluster).map(WritesBlocked::cause)).contains(WritesBlocked.Cause.NO_LEADER);
     }
 
+    @Test
+    void nor_does_one_whose_upstream_hangs_in_its_shutdown() {
+        Cluster cluster = PAUSED_WITHOUT_LEADER
+                .with(new Member(new MemberName("pg-1"), Map.of("state", "restarting", "role", "replica")))
+                .with(standby("pg-2", "streaming"));
+
+        assertThat(WritesBlocked.in(cluster).map(WritesBlocked::cause)).contains(WritesBlocked.Cause.NO_LEADER);
+    }
+
     private static Member standby(String name, String replicationState) {
         return new Member(
                 new MemberName(name),

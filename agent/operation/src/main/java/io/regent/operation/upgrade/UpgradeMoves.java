@@ -194,7 +194,7 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
                                 || (member.replayHold().isPresent()
                                         && member.stuck().isEmpty())))
                 .findFirst()
-                .map(member -> member.state().equals(Optional.of(MemberState.CREATING_REPLICA.words()))
+                .map(member -> member.isIn(MemberState.CREATING_REPLICA)
                         ? new Move.Working<>(member.name() + ": "
                                 + ProgressText.of(member.progress()).orElse("cloning"))
                         : waitFor(member.name() + " does not stream"

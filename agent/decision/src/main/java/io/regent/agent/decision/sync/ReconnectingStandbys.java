@@ -99,8 +99,7 @@ public final class ReconnectingStandbys {
     /** As the former primary does after a switchover. */
     private static boolean isRestarting(Member member) {
         return member.problem().isEmpty()
-                && Stream.of(MemberState.STOPPING, MemberState.STOPPED, MemberState.STARTING, MemberState.RESTARTING)
-                        .anyMatch(state -> member.state().equals(Optional.of(state.words())));
+                && member.isIn(MemberState.STOPPING, MemberState.STOPPED, MemberState.STARTING, MemberState.RESTARTING);
     }
 
     private static boolean isFoundUnreachable(View view, MemberName name) {

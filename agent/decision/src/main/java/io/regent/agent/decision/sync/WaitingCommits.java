@@ -1,6 +1,5 @@
 package io.regent.agent.decision.sync;
 
-import io.regent.agent.view.Lease;
 import io.regent.agent.view.UnconfirmedLog;
 import io.regent.agent.view.View;
 import io.regent.dcs.MemberName;
@@ -85,9 +84,9 @@ public final class WaitingCommits {
                 .orElse(true);
     }
 
-    /** Whether commits on this leader are blocked by a synchronous standby; published in the member key. */
+    /** Whether commits on this leader are blocked by a synchronous standby, also in failsafe mode; published in the member key. */
     public static boolean areStuck(View view) {
-        return view.lease() instanceof Lease.Mine && forLong(view).isPresent();
+        return view.leads() && forLong(view).isPresent();
     }
 
     /**

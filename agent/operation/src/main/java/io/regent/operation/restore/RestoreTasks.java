@@ -5,6 +5,7 @@ import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
+import io.regent.dcs.MemberState;
 import io.regent.dcs.WriteHold;
 import io.regent.dcs.operation.Execution;
 import io.regent.dcs.operation.RestoreRecord;
@@ -164,13 +165,21 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
             if (hasPrimary()) {
                 return new Move.Save<>(done);
             }
-            if (cluster().isLedBy(member) || (running && !copyRunsAsStandby())) {
+            if (cluster().isLedBy(member) || isOnItsWayUp(member) || (running && !copyRunsAsStandby())) {
                 return waitFor(member + " is not the primary yet");
             }
             return running
                     ? askToLead("failover", Map.of("candidate", member.value()))
                     : askToLead("restart", Map.of());
         });
+    }
+
+    /** The answer to a restart comes before the member key shows its end. Another request would restart the server again and again. */
+    private boolean isOnItsWayUp(MemberName member) {
+        return cluster()
+                .member(member)
+                .filter(known -> known.isIn(MemberState.STARTING, MemberState.RESTARTING))
+                .isPresent();
     }
 
     /** For one HA cycle the member key may still describe the old data. */
@@ -185,12 +194,13 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                 .isPresent();
     }
 
+    /** A lost answer must leave time to see in the DCS that the request has worked. */
     private Move<RestoreRecord> askToLead(String endpoint, Map<String, String> body) {
         return new Move.Post<>(
                 state.member(),
                 endpoint,
                 body,
-                state.execution().timeout(),
+                state.execution().timeout().dividedBy(2),
                 answer -> waitFor("%s is not the primary yet: %s".formatted(state.member(), OrderReply.words(answer))));
     }
 

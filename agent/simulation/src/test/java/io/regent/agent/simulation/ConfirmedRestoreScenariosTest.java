@@ -14,6 +14,7 @@ import io.regent.dcs.operation.RestoreRecord.Step;
 import io.regent.operation.model.Order;
 import io.regent.postgres.Role;
 import io.regent.postgres.restore.plan.RestoreTarget;
+import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -24,8 +25,15 @@ import org.junit.jupiter.api.Test;
 /** Goal: a confirmed restore ends with the restored data however its copy is started, and readers get no others. */
 class ConfirmedRestoreScenariosTest {
 
+    private static final Equipped QUORUM_COMMIT = new Equipped() {
+        @Override
+        public SynchronousSettings synchronous() {
+            return LikeInit.DEFAULT.synchronous();
+        }
+    };
+
     @AutoClose
-    private final Stage stage = new Stage(4711, 3, new Equipped() {}, Oracle.safety());
+    private final Stage stage = new Stage(4711, 3, QUORUM_COMMIT, Oracle.safety());
 
     private final World world = stage.world();
     private final OperatorTerminal terminal = new OperatorTerminal(world, "ann");
@@ -99,6 +107,27 @@ class ConfirmedRestoreScenariosTest {
         order(Order.OnRestore.ABORT, Step.PUTTING_BACK);
 
         assertRestored(outcome);
+    }
+
+    @Test
+    void after_a_late_abort_only_the_last_leader_is_promoted() {
+        SimulatedNode last = Play.leader(stage);
+        SimulatedNode restoring = Play.standby(stage);
+        order(restoreToNow(restoring), Step.WAITING);
+        order(Order.OnRestore.CONFIRM, Step.STARTING);
+        restoring.loseAgent();
+        order(Order.OnRestore.ABORT, Step.PUTTING_BACK);
+        restoring.startAgent();
+        await(() -> world.operations().restore().isAt(Step.ABORTING));
+
+        last.cutPower();
+
+        assertThat(stage.runUntil(() -> Play.writer(stage).isPresent(), Play.MINUTES))
+                .describedAs(stage::story)
+                .isFalse();
+        last.restorePower();
+        await(() -> Play.writer(stage).isPresent());
+        assertThat(Play.writer(stage)).contains(last);
     }
 
     private PromisedOutcome copyStartsAsStandby() {

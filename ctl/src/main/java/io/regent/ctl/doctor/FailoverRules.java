@@ -139,7 +139,7 @@ final class FailoverRules {
                         "free or add disk space there; in the data directory", "df -h . pg_wal/ && df -i . pg_wal/");
             case REPLICATION ->
                 new RemedyStep(
-                        "fix what is named above; the leader tries again within seconds",
+                        "let the other members reach its PostgreSQL port and log in for replication; the leader retries within seconds",
                         seen.site().program() + " list");
         };
     }

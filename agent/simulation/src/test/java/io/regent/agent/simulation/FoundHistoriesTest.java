@@ -108,6 +108,64 @@ class FoundHistoriesTest {
                 FULL_DISK the leader (pg-1) after PT2M7.927636764S for PT28.325224537S""");
     }
 
+    @Test
+    void fencing_that_a_hung_disk_holds_up_is_one_stop() {
+        assertSound(824478949, """
+                FREEZE_MACHINE the leader (pg-3) after PT7M44.950902488S for PT24.236993801S
+                STALL_DISK the leader (pg-1) after PT7M59.40702092S for PT1M16.069751133S""");
+    }
+
+    @Test
+    void hanging_queries_shorten_the_dcs_outage_that_an_ordinary_lease_survives() {
+        assertSound(824480115, """
+                HANG_SERVER the leader (pg-1) after PT13M10.627594494S for PT14.821409466S
+                STORE_ERRORS pg-2 (pg-1) after PT13M23.015264627S for PT53.549471105S""");
+    }
+
+    @Test
+    void a_lost_primary_is_listed_in_time_after_loop_wait_was_shortened() {
+        assertSound(824479148, """
+                DISK_FILLS pg-2 (pg-3) after PT1M29.683793818S for PT30.724311343S
+                HANG_LOOP the leader (pg-1) after PT2M8.788648717S for PT34.513207779S
+                SLOW_STORE the leader (pg-3) after PT2M26.072363921S for PT36.184525984S
+                CHANGE_TTL the leader (pg-2) after PT2M44.897033456S for PT27.318042436S
+                SLOW_NODES the leader (pg-1) after PT3M14.371004487S for PT38.032679222S
+                HANG_LOOP the leader (pg-2) after PT3M14.788470068S for PT29.232126589S
+                SLOW_REPLICATION pg-2 (pg-3) after PT3M35.406698894S for PT58.487281968S
+                DISK_FILLS pg-1 (pg-3) after PT4M2.092774789S for PT19.756624696S
+                CHANGE_TTL the leader (pg-1) after PT4M6.524233499S for PT38.708505244S
+                FREEZE_MACHINE pg-3 (pg-1) after PT4M24.529340207S for PT32.986855831S""");
+        assertSound(824480227, """
+                WATCH_CANCELLED pg-1 (pg-3) after PT1M21.739784489S for PT1M21.016439272S
+                ISOLATE pg-3 (pg-1) after PT1M59.964574046S for PT7.561177104S
+                SLOW_STORE pg-2 (pg-3) after PT2M12.122432133S for PT11.603726661S
+                SWITCHOVER pg-1 (pg-2) after PT2M25.982433517S for PT1M21.239232904S
+                CUT_NODES_ONE_WAY the leader (pg-2) after PT2M37.738709736S for PT1M16.277765661S
+                CUT_WAY_FROM_STORE pg-1 (pg-3) after PT2M40.619941537S for PT1M3.905061725S
+                REINITIALIZE pg-2 (pg-1) after PT2M49.611686604S for PT2.425795639S
+                RESTART_SERVER the leader (pg-2) after PT2M50.960381161S for PT6.368361171S
+                FULL_STORE the leader (pg-2) after PT3M2.562008699S for PT30.311295027S
+                FREEZE_MACHINE pg-2 (pg-3) after PT3M12.660375363S for PT21.524403471S
+                FREEZE_MACHINE pg-1 (pg-3) after PT3M39.84510835S for PT41.725917472S
+                CUT_FROM_ALL_BUT_STORE pg-2 (pg-1) after PT3M47.696870043S for PT18.003410875S
+                SLOW_STOP_WALSENDER pg-3 (pg-2) after PT3M57.503148962S for PT56.759766264S
+                LOST_REPLIES the leader (pg-3) after PT4M1.59834907S for PT1M3.162250902S
+                STOP_AGENT pg-1 (pg-3) after PT4M50.953574768S for PT34.200996322S
+                STALL_DISK pg-3 (pg-2) after PT6M22.082507414S for PT3.232726547S
+                PAUSE the leader (pg-2) after PT6M24.305713323S for PT20.418583011S
+                MINORITY_STORE pg-3 (pg-1) after PT10M33.819140467S for PT1M19.485408237S
+                SLOW_STOP_WALSENDER the leader (pg-3) after PT10M45.846783685S for PT1M33.491639209S
+                MINORITY_STORE pg-1 (pg-3) after PT10M58.326474322S for PT34.152736212S
+                CUT_WAY_FROM_STORE pg-1 (pg-3) after PT11M12.771493532S for PT1M17.726450783S
+                CUT_FROM_STORE the leader (pg-2) after PT11M37.538737098S for PT7.518703316S
+                SLOW_STOP_WALSENDER the leader (pg-2) after PT11M42.030373122S for PT1M33.946654304S
+                WATCH_CANCELLED the leader (pg-1) after PT11M52.038314953S for PT1M32.066574163S
+                SLOW_STORE the leader (pg-3) after PT12M23.222021032S for PT57.995549291S
+                CHANGE_TTL pg-2 (pg-3) after PT13M2.637833492S for PT39.14084248S
+                DISK_FILLS pg-2 (pg-1) after PT13M4.439446191S for PT48.785113013S
+                LOSE_SITE the leader (pg-3) after PT13M22.809133537S for PT15.901643102S""");
+    }
+
     private static void assertSound(long seed, String faults) {
         var plan = new SimulatedPlan(
                 Duration.ofMinutes(16),

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.sync.ReconnectingStandbys;
 import io.regent.agent.simulation.fault.Kind;
+import io.regent.agent.simulation.world.Replication;
+import io.regent.agent.simulation.world.SimulatedAgent;
 import io.regent.agent.simulation.world.SimulatedNetwork;
 import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -20,7 +22,10 @@ import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SynchronousMode;
+import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.LoginRole;
+import io.regent.restapi.StatusSnapshot;
+import io.regent.restapi.client.RestAnswer;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.List;
@@ -205,6 +210,103 @@ class QuorumCommitScenariosTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"5, HUNG", "30, CUT"})
+    void an_idle_primary_whose_postgres_port_is_blocked_yields_too(int ttl, Trouble firewall) {
+        play(3, LikeInit.withTtl(ttl), stage -> {
+            SimulatedNode first = leader(stage);
+            stage.stopClients();
+            stage.runFor(TTL);
+            block(stage, first, firewall);
+
+            assertThat(stage.runUntil(
+                            () -> writer(stage)
+                                    .filter(node -> !node.equals(first))
+                                    .isPresent(),
+                            MINUTES))
+                    .as(stage::story)
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void commits_wait_for_the_only_standby_behind_a_silent_link_until_wal_sender_timeout() {
+        play(2, DEFAULT, stage -> {
+            stage.happen(
+                    Kind.HANG_NODES, leader(stage).name(), Play.standby(stage).name(), LONG);
+
+            assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, Replication.TIMEOUT.minusSeconds(1)))
+                    .isFalse();
+            assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, Duration.ofSeconds(10)))
+                    .as(stage::story)
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void a_leader_in_failsafe_mode_reports_commits_that_wait() {
+        play(2, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode standby = Play.standby(stage);
+            stage.happen(Kind.STORE_DOWN, first.name(), LONG);
+            stage.runFor(TTL);
+
+            stage.happen(Kind.STALL_DISK, standby.name(), TTL);
+            stage.runFor(Duration.ofSeconds(10));
+
+            assertThat(first.agent()
+                            .flatMap(SimulatedAgent::status)
+                            .flatMap(StatusSnapshot::writesBlocked)
+                            .map(WritesBlocked::cause))
+                    .as(stage::story)
+                    .contains(WritesBlocked.Cause.SYNC_STANDBY);
+        });
+    }
+
+    @Test
+    void a_primary_whose_queries_hang_is_stopped_after_its_lease_has_expired_in_a_pause() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            stage.happen(Kind.PAUSE, first.name(), TTL);
+            stage.happen(Kind.HANG_SERVER, first.name(), MINUTE);
+            stage.runFor(Play.TURN);
+            stage.happen(Kind.STORE_DOWN, first.name(), Duration.ofSeconds(8));
+
+            stage.runFor(MINUTE);
+
+            assertThat(stage.world().rulesFired()).as(stage::story).containsKey(Rule.UNVERIFIED_PRIMARY);
+        });
+    }
+
+    @Test
+    void a_blocked_standby_refuses_a_switchover_to_itself() {
+        play(3, DEFAULT, stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode blocked = Play.standby(stage);
+            block(stage, blocked, Trouble.CUT);
+            assertThat(stage.runUntil(() -> Fitness.isUnfit(stage.world().cluster(), blocked.name()), MINUTES))
+                    .isTrue();
+            stage.runFor(Play.TURN);
+
+            var answer = blocked.agent()
+                    .orElseThrow()
+                    .post(
+                            "switchover",
+                            Map.of(
+                                    "leader",
+                                    first.name().value(),
+                                    "candidate",
+                                    blocked.name().value()));
+
+            assertThat(stage.runUntil(answer::isDone, MINUTE)).isTrue();
+            assertThat(answer.resultNow()).isInstanceOfSatisfying(RestAnswer.Replied.class, reply -> {
+                assertThat(reply.status()).isEqualTo(412);
+                assertThat(reply.body()).contains("a replication connection to the candidate fails");
+            });
+            assertThat(leader(stage)).isEqualTo(first);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, CUT, POWER_CUT", "1, HUNG, POWER_CUT", "0, HUNG, STOP_AGENT", "1, CUT, STOP_AGENT"})
     void a_standby_whose_postgres_port_is_blocked_is_passed_over(int which, Trouble firewall, Kind loss) {
         play(3, DEFAULT, stage -> {
@@ -274,7 +376,7 @@ class QuorumCommitScenariosTest {
     void the_standbys_name_the_blocked_port_of_a_member_that_was_promoted_anyway() {
         play(3, DEFAULT, stage -> {
             SimulatedNode blocked = standbys(stage).getFirst();
-            MemberName other = standbys(stage).getLast().name();
+            MemberName other = leader(stage).name();
             block(stage, blocked, Trouble.CUT);
 
             stage.happen(Kind.FAILOVER, blocked.name(), blocked.name(), Duration.ZERO);
@@ -285,7 +387,11 @@ class QuorumCommitScenariosTest {
                     .flatMap(Member::problem)
                     .filter(words -> words.contains("port of the leader " + blocked.name()))
                     .isPresent();
-            assertThat(stage.runUntil(named, MINUTE)).as(stage::story).isTrue();
+            stage.runFor(MINUTE);
+            assertThat(synchronousStandbys(stage))
+                    .as("no commit waits any more")
+                    .isZero();
+            assertThat(named.getAsBoolean()).as(stage::story).isTrue();
         });
     }
 

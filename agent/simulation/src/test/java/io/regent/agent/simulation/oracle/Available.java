@@ -1,6 +1,7 @@
 package io.regent.agent.simulation.oracle;
 
 import io.regent.agent.simulation.world.Impairment;
+import io.regent.agent.simulation.world.Replication;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
 import io.regent.dcs.Cluster;
@@ -118,8 +119,23 @@ final class Available implements Oracle {
             }
             if (changed && settings.synchronous().mode() != SynchronousMode.OFF && !present.isEmpty()) {
                 allow(synchronousStandbyLost(timing));
+                if (!node.equals(holder) && isIrreplaceable(node, holder, world, settings)) {
+                    allow(Replication.TIMEOUT.plus(timing.loopWait().multipliedBy(2)));
+                }
             }
         }
+    }
+
+    /** PostgreSQL lists a standby behind a silent link as streaming, and it stays synchronous if too few others can take its place. */
+    private boolean isIrreplaceable(
+            SimulatedNode standby, SimulatedNode holder, World world, ClusterSettings settings) {
+        long others = world.nodes().stream()
+                .filter(node -> !node.equals(holder) && node.server().isStreaming())
+                .filter(node -> world.network()
+                        .isHealthy(node.name().value(), holder.name().value()))
+                .count();
+        return world.network().isPostgresHung(holder.name(), standby.name())
+                && others < settings.synchronous().nodeCount();
     }
 
     /** The last leader can take over again. If a fault has ended its promotion, it leaves the race to others for an ordinary ttl. */

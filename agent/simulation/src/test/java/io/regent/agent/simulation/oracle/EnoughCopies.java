@@ -92,11 +92,19 @@ final class EnoughCopies implements Oracle {
         Tags tags = node.tags(faults.cluster(world));
         return HARMLESS.containsAll(faults.of(node))
                 && node.server().runsAs(Role.STANDBY)
+                && world.network().connectsToPostgres(leader.name(), node.name())
                 && !tags.nosync()
+                && !isRestarted(world, node)
                 && !tags.nostream()
                 && wanted.orElseThrow()
                         .crossSite()
                         .allows(leader.file().site(), node.file().site());
+    }
+
+    /** The leader releases a synchronous standby before its planned restart. */
+    private static boolean isRestarted(World world, SimulatedNode node) {
+        return node.restartAskedAt()
+                > world.now() - node.timing().unhurried().ttl().toNanos();
     }
 
     /** A standby cannot stream if it has diverged, if its WAL is gone, or if the running primary accepts no connections. */

@@ -8,6 +8,7 @@ import static io.regent.agent.simulation.world.Impairment.HOST_DOWN;
 import static io.regent.agent.simulation.world.Impairment.OPERATOR_REQUEST;
 import static io.regent.agent.simulation.world.Impairment.PEER_UNREACHABLE;
 import static io.regent.agent.simulation.world.Impairment.POSTMASTER_HUNG;
+import static io.regent.agent.simulation.world.Impairment.QUERIES_HANG;
 
 import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * O13: agent, supervisor and watchdog stop the leader's primary only after an operator's request, or after a fault that requires it. A fault
@@ -30,6 +32,8 @@ final class NoNeedlessOutage implements Oracle {
 
     /** As of the sample before: a restarted agent takes an ordinary lease within the 100 ms in which its short one ends. */
     private final Map<SimulatedNode, LeaseTiming> timings = new HashMap<>();
+
+    private OptionalLong pausedAt = OptionalLong.empty();
 
     NoNeedlessOutage(FaultLog faults) {
         this.faults = faults;
@@ -43,6 +47,9 @@ final class NoNeedlessOutage implements Oracle {
         if (stops.length == 0) {
             stops = new long[world.nodes().size()];
         }
+        if (world.settings().filter(ClusterSettings::paused).isPresent()) {
+            pausedAt = OptionalLong.of(world.now());
+        }
         for (int i = 0; i < stops.length; i++) {
             SimulatedNode node = world.nodes().get(i);
             long before = stops[i];
@@ -51,7 +58,7 @@ final class NoNeedlessOutage implements Oracle {
             timings.put(node, node.timing());
             if (stops[i] > before
                     && world.settings()
-                            .filter(settings -> !new Stop(world, node, timing, settings, faults).isRequired())
+                            .filter(settings -> !new Stop(world, node, timing, settings, faults, pausedAt).isRequired())
                             .isPresent()) {
                 return Optional.of(
                         "O13: the primary %s is stopped, and no fault or request requires that".formatted(node.name()));
@@ -62,13 +69,19 @@ final class NoNeedlessOutage implements Oracle {
 
     /** A stop of the primary on a node that begins now. */
     private record Stop(
-            World world, SimulatedNode node, LeaseTiming timing, ClusterSettings settings, FaultLog faults) {
+            World world,
+            SimulatedNode node,
+            LeaseTiming timing,
+            ClusterSettings settings,
+            FaultLog faults,
+            OptionalLong pausedAt) {
         boolean isRequired() {
             return faults.lastLeader().filter(node::equals).isEmpty()
                     || wasRequested()
                     || settings.standbyCluster().isPresent()
                     || settings.writeHold()
                     || leaseWasAtRisk()
+                    || isUnverifiedAfterPause()
                     || serverWasUnusable()
                     || cameUpTooLate()
                     || wasCutOff();
@@ -83,7 +96,21 @@ final class NoNeedlessOutage implements Oracle {
             boolean failsafeCovers = settings.failsafe()
                     && !aMemberMayHoldTheLease()
                     && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
-            return !failsafeCovers && lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE);
+            return !failsafeCovers
+                    && (lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE) || queriesUsedUp(tolerated));
+        }
+
+        /** An ordinary lease is renewed after the cycle's queries, and both share one {@code retry_timeout}. */
+        private boolean queriesUsedUp(Duration tolerated) {
+            return !timing.isShort() && had(node, DCS_UNREACHABLE) && lasted(tolerated, QUERIES_HANG, DCS_UNREACHABLE);
+        }
+
+        /** There are no failsafe checks in a pause, so only its LSN shows that a primary without the lease is still the newest. */
+        private boolean isUnverifiedAfterPause() {
+            return world.leader().isEmpty()
+                    && had(node, QUERIES_HANG)
+                    && pausedAt.stream()
+                            .anyMatch(at -> world.now() - at < lookBack().toNanos());
         }
 
         /** A request waits while the agent is down or has no DCS. */

@@ -52,6 +52,7 @@ final class Truthful implements Oracle {
     private final FaultLog faults;
     private final Map<Cause, Long> lastTrue = new EnumMap<>(Cause.class);
     private Set<Impairment> ofLeader = Set.of();
+    private boolean crashed;
     private long checkedAt;
 
     // The leader's timing, and the one before the latest change.
@@ -88,9 +89,10 @@ final class Truthful implements Oracle {
             noFalseAlarmAt = now;
             noteCauses(world, leader);
         }
-        if (!faults.of(leader).equals(ofLeader)) {
+        if (!faults.of(leader).equals(ofLeader) || leader.server().hasCrashed() != crashed) {
             // Another fault has another cause, and the time to detect it begins now.
             ofLeader = Set.copyOf(faults.of(leader));
+            crashed = leader.server().hasCrashed();
             listAt = now;
             statusAt = now;
         }

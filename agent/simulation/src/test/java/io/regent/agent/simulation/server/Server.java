@@ -81,6 +81,7 @@ public final class Server {
     private long startedAt;
     private boolean crashed;
     private long primaryStops;
+    private long stopped = -1;
     private long writingSince;
 
     public Server(
@@ -376,8 +377,10 @@ public final class Server {
         later(processes, tempo.dying(), this::kill);
     }
 
+    /** The fence repeats its signal for as long as a hung disk keeps the processes alive, which is still one stop. */
     private void countStop() {
-        if (runsAs(Role.PRIMARY) && !shuttingDown) {
+        if (runsAs(Role.PRIMARY) && !shuttingDown && stopped != incarnation) {
+            stopped = incarnation;
             primaryStops++;
         }
     }

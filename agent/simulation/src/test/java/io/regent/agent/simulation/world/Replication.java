@@ -20,6 +20,9 @@ public final class Replication {
     /** {@code wal_retrieve_retry_interval}. */
     private static final int RETRY_MILLIS = 5_000;
 
+    /** {@code wal_sender_timeout} and {@code wal_receiver_timeout}. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     private final World world;
     private final SimulatedNode simulatedNode;
     private final Chance chance;
@@ -27,6 +30,7 @@ public final class Replication {
     private Optional<DataSource> sender = Optional.empty();
     private Optional<DataSource> lost = Optional.empty();
     private long looksAgainAt;
+    private long connectedAt;
 
     private Replication(World world, SimulatedNode simulatedNode) {
         this.world = world;
@@ -126,10 +130,14 @@ public final class Replication {
         return simulatedNode.server().tempo().isSlow(Slowness.REPLICATION);
     }
 
-    /** A stream that is open goes on being one while the other end is only silent. */
+    /** A stream stays open while the other end is silent, until the timeout. */
     private boolean isConnected(SimulatedNode sender) {
+        if (world.network().connectsToPostgres(sender.name(), simulatedNode.name())) {
+            connectedAt = world.now();
+        }
         boolean open = simulatedNode.server().isStreaming()
-                && world.network().isPostgresHung(sender.name(), simulatedNode.name());
+                && world.network().isPostgresHung(sender.name(), simulatedNode.name())
+                && world.now() - connectedAt < TIMEOUT.toNanos();
         return sender != simulatedNode
                 && (open || world.network().connectsToPostgres(sender.name(), simulatedNode.name()))
                 && !sender.isFrozen()

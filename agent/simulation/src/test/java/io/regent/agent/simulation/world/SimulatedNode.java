@@ -276,7 +276,7 @@ public final class SimulatedNode {
     }
 
     /** When an operator last asked for a restart of its server, in virtual nanoseconds. */
-    long restartAskedAt() {
+    public long restartAskedAt() {
         return restartAskedAt;
     }
 

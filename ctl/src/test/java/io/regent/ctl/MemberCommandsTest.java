@@ -235,6 +235,23 @@ class MemberCommandsTest {
                 .startsWith("Error: Can not find accessible cluster member\nThe DCS has no member of nosuch at ");
     }
 
+    @Test
+    void resume_is_refused_while_a_primary_runs_without_its_agent() {
+        var cli = members.cluster();
+        cli.put("config", "{\"pause\":true}");
+        cli.delete("leader");
+        cli.delete("members/pg-1");
+
+        Outcome refused = cli.run("resume", "demo");
+
+        assertThat(refused.code()).isEqualTo(1);
+        assertThat(refused.errors()).contains("would promote a second primary", "edit-config demo -s pause=null");
+        assertThat(members.requests()).isEmpty();
+
+        cli.put("members/pg-2", cli.get("members/pg-2").replace("streaming", "in archive recovery"));
+        assertThat(cli.run("resume", "demo").code()).isZero();
+    }
+
     @Spec("CTL-072")
     @Test
     void where_nobody_answers_a_pause_is_still_possible() {

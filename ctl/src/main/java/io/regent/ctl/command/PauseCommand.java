@@ -75,6 +75,9 @@ final class PauseCommand implements Command {
                 throw new Refusal(paused ? "Cluster is already paused" : "Cluster is not paused");
             }
             RestoreDialogue.refuseBeside(recorded.name(), cluster, RestoreRecord::ownsPause);
+            if (direction == Direction.RESUME) {
+                refuseSecondPrimary(recorded, cluster);
+            }
             RestAnswer.Replied reply = request(recorded, cluster, commandContext);
             if (reply.status() != 200) {
                 commandContext
@@ -87,6 +90,19 @@ final class PauseCommand implements Command {
                 await(recorded, cluster, commandContext.terminal());
             }
             commandContext.terminal().say("Success: cluster management is " + direction.done);
+        }
+    }
+
+    /** Nothing fences a primary whose agent was stopped in the pause. */
+    private static void refuseSecondPrimary(RecordedCluster recorded, Cluster cluster) {
+        boolean standbyCluster = cluster.config()
+                .filter(config -> config.value().isStandbyCluster())
+                .isPresent();
+        if (cluster.leader().isEmpty() && cluster.streamsFromOutside() && !standbyCluster) {
+            throw new Refusal(
+                    "The standbys stream from a primary whose agent is not running, so resuming would promote a second primary",
+                    "Start the agent on that host, or stop PostgreSQL there. If the host is down, resume with: regentctl edit-config %s -s pause=null"
+                            .formatted(recorded.name()));
         }
     }
 

@@ -173,4 +173,15 @@ public record Cluster(
         return new Cluster(
                 initialization, config, leader, members, status, failover, sync, history, failsafe, rest, revision);
     }
+
+    /**
+     * Whether WAL comes from a server that has no member key, such as a primary whose agent was stopped in a pause. A standby that streams proves
+     * nothing while another does not, because that one may be its upstream, even during its shutdown.
+     */
+    public boolean streamsFromOutside() {
+        List<Member> up = members.stream()
+                .filter(member -> member.isIn(MemberState.RUNNING, MemberState.STOPPING, MemberState.RESTARTING))
+                .toList();
+        return !up.isEmpty() && up.stream().allMatch(member -> member.isRunning() && member.isStreaming());
+    }
 }

@@ -66,17 +66,10 @@ public record WritesBlocked(Cause cause, String detail) {
                 .or(() -> cluster.leaderMember().flatMap(WritesBlocked::ofLeader));
     }
 
-    /**
-     * In maintenance mode a primary keeps accepting writes without the lease, even without its agent; then its standbys stream. One that
-     * streams proves nothing while another does not, because that one may be its upstream, even during its shutdown.
-     */
+    /** In maintenance mode a primary keeps accepting writes without the lease, even without its agent. */
     private static boolean hasUnmanagedPrimary(Cluster cluster) {
-        List<Member> up = cluster.members().stream()
-                .filter(member -> member.isIn(MemberState.RUNNING, MemberState.STOPPING, MemberState.RESTARTING))
-                .toList();
-        boolean allStream = !up.isEmpty() && up.stream().allMatch(member -> member.isRunning() && member.isStreaming());
         return cluster.config().filter(config -> config.value().isPaused()).isPresent()
-                && (allStream || hasRunningPrimary(cluster));
+                && (cluster.streamsFromOutside() || hasRunningPrimary(cluster));
     }
 
     private static boolean hasRunningPrimary(Cluster cluster) {

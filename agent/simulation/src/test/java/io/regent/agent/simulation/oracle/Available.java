@@ -1,5 +1,6 @@
 package io.regent.agent.simulation.oracle;
 
+import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.Replication;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -126,15 +127,14 @@ final class Available implements Oracle {
         }
     }
 
-    /** PostgreSQL lists a standby behind a silent link as streaming, and it stays synchronous if too few others can take its place. */
+    /** PostgreSQL lists a silent standby as streaming, and it stays synchronous if too few others can take its place. */
     private boolean isIrreplaceable(
             SimulatedNode standby, SimulatedNode holder, World world, ClusterSettings settings) {
         long others = world.nodes().stream()
                 .filter(node -> !node.equals(holder) && node.server().isStreaming())
-                .filter(node -> world.network()
-                        .isHealthy(node.name().value(), holder.name().value()))
+                .filter(node -> !Replication.isSilent(world, holder, node))
                 .count();
-        return world.network().isPostgresHung(holder.name(), standby.name())
+        return Replication.isSilent(world, holder, standby)
                 && others < settings.synchronous().nodeCount();
     }
 
@@ -147,7 +147,7 @@ final class Available implements Oracle {
         }
     }
 
-    /** A member that has more WAL, is fitter, is in the last leader's site, or is the requested candidate, is waited for once, although it cannot acquire the vacant lease. */
+    /** A member that has more WAL, is fitter, has the stabler link to the DCS, is in the last leader's site, or is the requested candidate, is waited for once, although it cannot acquire the vacant lease. */
     private void allowForPreferredMember(World world, SimulatedNode standby, LeaseTiming timing) {
         if (waitedForPreferred || world.leader().isPresent()) {
             return;
@@ -159,6 +159,7 @@ final class Available implements Oracle {
                         .filter(node -> faults.of(node).contains(Impairment.DCS_UNREACHABLE)
                                 || faults.of(node).contains(Impairment.AGENT_DOWN))
                         .anyMatch(node -> requested
+                                || hadUnstableLink(world, standby)
                                 || position(node).compareTo(position(standby)) > 0
                                 || (site.isPresent()
                                         && site.equals(node.file().site())
@@ -167,6 +168,14 @@ final class Available implements Oracle {
         if (waitedForPreferred) {
             allow(failover(timing.unhurried()));
         }
+    }
+
+    /** Such a member leaves the leader race to the others at first. */
+    private boolean hadUnstableLink(World world, SimulatedNode node) {
+        Duration window =
+                world.settings().orElseThrow().regent().fencing().crashes().window();
+        return faults.total(window, node, Impairment.DCS_UNREACHABLE).isPositive()
+                && world.rulesFired().containsKey(Rule.HOLDS_BACK_UNSTABLE_DCS);
     }
 
     private static WalPosition position(SimulatedNode node) {

@@ -20,20 +20,23 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * O13: agent, supervisor and watchdog stop the leader's primary only after an operator's request, or after a fault that requires it. A fault
  * that is shorter than the timeout which is meant to ride it out requires nothing.
  */
 final class NoNeedlessOutage implements Oracle {
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
     private final FaultLog faults;
     private long[] stops = new long[0];
 
     /** As of the sample before: a restarted agent takes an ordinary lease within the 100 ms in which its short one ends. */
     private final Map<SimulatedNode, LeaseTiming> timings = new HashMap<>();
 
-    private OptionalLong pausedAt = OptionalLong.empty();
+    // When the cluster was last paused, and when each member last had a short lease.
+    private long pausedAt = NEVER;
+    private final Map<SimulatedNode, Long> shortLeaseAt = new HashMap<>();
 
     NoNeedlessOutage(FaultLog faults) {
         this.faults = faults;
@@ -48,7 +51,7 @@ final class NoNeedlessOutage implements Oracle {
             stops = new long[world.nodes().size()];
         }
         if (world.settings().filter(ClusterSettings::paused).isPresent()) {
-            pausedAt = OptionalLong.of(world.now());
+            pausedAt = world.now();
         }
         for (int i = 0; i < stops.length; i++) {
             SimulatedNode node = world.nodes().get(i);
@@ -56,9 +59,20 @@ final class NoNeedlessOutage implements Oracle {
             stops[i] = node.server().primaryStops() + node.resets();
             LeaseTiming timing = timings.getOrDefault(node, node.timing());
             timings.put(node, node.timing());
+            if (node.timing().isShort()) {
+                shortLeaseAt.put(node, world.now());
+            }
             if (stops[i] > before
                     && world.settings()
-                            .filter(settings -> !new Stop(world, node, timing, settings, faults, pausedAt).isRequired())
+                            .filter(settings -> !new Stop(
+                                            world,
+                                            node,
+                                            timing,
+                                            settings,
+                                            faults,
+                                            pausedAt,
+                                            shortLeaseAt.getOrDefault(node, NEVER))
+                                    .isRequired())
                             .isPresent()) {
                 return Optional.of(
                         "O13: the primary %s is stopped, and no fault or request requires that".formatted(node.name()));
@@ -74,7 +88,8 @@ final class NoNeedlessOutage implements Oracle {
             LeaseTiming timing,
             ClusterSettings settings,
             FaultLog faults,
-            OptionalLong pausedAt) {
+            long pausedAt,
+            long shortLeaseAt) {
         boolean isRequired() {
             return faults.lastLeader().filter(node::equals).isEmpty()
                     || wasRequested()
@@ -82,6 +97,7 @@ final class NoNeedlessOutage implements Oracle {
                     || settings.writeHold()
                     || leaseWasAtRisk()
                     || isUnverifiedAfterPause()
+                    || marginOutgrewTheLease()
                     || serverWasUnusable()
                     || cameUpTooLate()
                     || wasCutOff();
@@ -109,8 +125,14 @@ final class NoNeedlessOutage implements Oracle {
         private boolean isUnverifiedAfterPause() {
             return world.leader().isEmpty()
                     && had(node, QUERIES_HANG)
-                    && pausedAt.stream()
-                            .anyMatch(at -> world.now() - at < lookBack().toNanos());
+                    && world.now() - pausedAt < lookBack().toNanos();
+        }
+
+        /** The fencing margin of a higher ttl applies at once, and can exceed what is left of a short lease that the DCS does not renew. */
+        private boolean marginOutgrewTheLease() {
+            return !node.timing().isShort()
+                    && world.now() - shortLeaseAt < node.timing().fenceMargin().toNanos()
+                    && had(node, DCS_UNREACHABLE, Impairment.DCS_FULL);
         }
 
         /** A request waits while the agent is down or has no DCS. */

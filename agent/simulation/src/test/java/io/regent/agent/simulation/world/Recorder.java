@@ -63,7 +63,7 @@ final class Recorder {
 
             @Override
             public void finish(View view, Decision decision, EndOfTurnTasks endOfTurnTasks) {
-                node.supervision().believes(view.paused());
+                node.supervision().believes(view);
                 real.finish(view, decision, endOfTurnTasks);
                 node.supervision().cycled();
             }

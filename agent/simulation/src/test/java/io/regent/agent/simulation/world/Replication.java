@@ -30,7 +30,7 @@ public final class Replication {
     private Optional<DataSource> sender = Optional.empty();
     private Optional<DataSource> lost = Optional.empty();
     private long looksAgainAt;
-    private long connectedAt;
+    private long heardAt;
 
     private Replication(World world, SimulatedNode simulatedNode) {
         this.world = world;
@@ -132,13 +132,13 @@ public final class Replication {
 
     /** A stream stays open while the other end is silent, until the timeout. */
     private boolean isConnected(SimulatedNode sender) {
-        if (world.network().connectsToPostgres(sender.name(), simulatedNode.name())) {
-            connectedAt = world.now();
+        if (!isSilent(world, sender, simulatedNode)) {
+            heardAt = world.now();
         }
         boolean open = simulatedNode.server().isStreaming()
-                && world.network().isPostgresHung(sender.name(), simulatedNode.name())
-                && world.now() - connectedAt < TIMEOUT.toNanos();
+                && world.network().isPostgresHung(sender.name(), simulatedNode.name());
         return sender != simulatedNode
+                && world.now() - heardAt < TIMEOUT.toNanos()
                 && (open || world.network().connectsToPostgres(sender.name(), simulatedNode.name()))
                 && !sender.isFrozen()
                 && (simulatedNode.server().isStreaming()
@@ -146,15 +146,16 @@ public final class Replication {
                         : sender.server().letsIn());
     }
 
+    /** Whether the sender gets no replies from the standby, although their connection has not failed. */
+    public static boolean isSilent(World world, SimulatedNode sender, SimulatedNode standby) {
+        return standby.disk().isStalled() || world.network().isPostgresHung(sender.name(), standby.name());
+    }
+
     private boolean isMute(SimulatedNode sender) {
         boolean keepsTheEnd =
                 sender.server().isShuttingDown() && sender.server().tempo().isSlow(Slowness.WALSENDER_AT_STOP);
         boolean slow = world.network().isSlow(sender.name(), simulatedNode.name()) && !chance.oneIn(8);
-        return keepsTheEnd
-                || slow
-                || simulatedNode.disk().isStalled()
-                || sender.disk().isStalled()
-                || world.network().isPostgresHung(sender.name(), simulatedNode.name());
+        return keepsTheEnd || slow || sender.disk().isStalled() || isSilent(world, sender, simulatedNode);
     }
 
     private boolean isConnected(DataSource sender) {

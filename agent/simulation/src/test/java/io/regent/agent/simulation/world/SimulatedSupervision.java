@@ -1,5 +1,7 @@
 package io.regent.agent.simulation.world;
 
+import io.regent.agent.view.View;
+import io.regent.postgres.PostgresState;
 import java.time.Duration;
 
 /**
@@ -13,7 +15,7 @@ import java.time.Duration;
  *       make anybody kill the server;
  *   <li>the machine has only just thawed: its server may go on a moment before its fence does;
  *   <li>the agent believes that the cluster is paused, and so leaves its server alone; or it ended in that belief, and the next
- *       one has not come to the end of its first cycle.
+ *       one has not yet observed that server.
  * </ul>
  *
  * <p>A machine whose watchdog runs is protected all the same. Where a test has taken the supervisor away, also while the agent's process is dead or stopped, until the next agent has come to
@@ -78,11 +80,11 @@ public final class SimulatedSupervision {
         note();
     }
 
-    /** The agent takes the cluster for paused from now on, or not any more. */
-    void believes(boolean paused) {
+    /** The agent takes the cluster for paused from now on, or not any more. Fencing returns only when it can observe its server. */
+    void believes(View view) {
         note();
         pausedUntil = pausedBelief ? world.now() : pausedUntil;
-        pausedBelief = paused;
+        pausedBelief = view.paused() || (pausedBelief && view.postgres() instanceof PostgresState.UnreadableData);
     }
 
     /** A cycle came to its end. */

@@ -64,6 +64,25 @@ class FailsafeScenariosTest {
     }
 
     @Test
+    void a_leader_outlasts_a_dcs_that_fails_again_right_after_the_leader_key_was_taken_back() {
+        Play.play(LikeInit.DEFAULT, stage -> {
+            SimulatedNode leader = leader(stage);
+            stage.runFor(MINUTES);
+            for (int round = 0; round < 3; round++) {
+                stage.happen(Kind.CUT_FROM_STORE, leader.name(), Duration.ofSeconds(10));
+                assertThat(stage.runUntil(() -> stage.leader().isEmpty(), TTL)).isTrue();
+                assertThat(stage.runUntil(() -> stage.leader().isPresent(), TTL))
+                        .isTrue();
+                stage.happen(Kind.CUT_WAY_TO_STORE, leader.name(), Duration.ofSeconds(3));
+
+                assertThat(stage.runUntil(() -> !leader.canCommit(), TTL))
+                        .describedAs(stage::story)
+                        .isFalse();
+            }
+        });
+    }
+
+    @Test
     @Spec("HA-171")
     void members_that_reach_the_store_do_not_race_when_they_see_the_key_expire() {
         play(stage -> {

@@ -37,8 +37,10 @@ public final class FailsafeRules {
         };
     }
 
+    /** The DCS can also fail right after the primary has taken back its expired leader key. */
     private static boolean applies(View view) {
-        return view.lease() instanceof Lease.Unanswered && !view.isWithoutData() && stillLeads(view);
+        boolean unrefuted = view.lease() instanceof Lease.Unanswered || view.lease() instanceof Lease.Mine;
+        return unrefuted && !view.isWithoutData() && stillLeads(view);
     }
 
     /**

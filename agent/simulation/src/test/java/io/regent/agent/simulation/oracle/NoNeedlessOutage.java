@@ -26,17 +26,13 @@ import java.util.Optional;
  * that is shorter than the timeout which is meant to ride it out requires nothing.
  */
 final class NoNeedlessOutage implements Oracle {
-    private static final long NEVER = Long.MIN_VALUE / 2;
-
     private final FaultLog faults;
     private long[] stops = new long[0];
 
     /** As of the sample before: a restarted agent takes an ordinary lease within the 100 ms in which its short one ends. */
     private final Map<SimulatedNode, LeaseTiming> timings = new HashMap<>();
 
-    // When the cluster was last paused, and when each member last had a short lease.
-    private long pausedAt = NEVER;
-    private final Map<SimulatedNode, Long> shortLeaseAt = new HashMap<>();
+    private long pausedAt = Long.MIN_VALUE / 2;
 
     NoNeedlessOutage(FaultLog faults) {
         this.faults = faults;
@@ -59,20 +55,9 @@ final class NoNeedlessOutage implements Oracle {
             stops[i] = node.server().primaryStops() + node.resets();
             LeaseTiming timing = timings.getOrDefault(node, node.timing());
             timings.put(node, node.timing());
-            if (node.timing().isShort()) {
-                shortLeaseAt.put(node, world.now());
-            }
             if (stops[i] > before
                     && world.settings()
-                            .filter(settings -> !new Stop(
-                                            world,
-                                            node,
-                                            timing,
-                                            settings,
-                                            faults,
-                                            pausedAt,
-                                            shortLeaseAt.getOrDefault(node, NEVER))
-                                    .isRequired())
+                            .filter(settings -> !new Stop(world, node, timing, settings, faults, pausedAt).isRequired())
                             .isPresent()) {
                 return Optional.of(
                         "O13: the primary %s is stopped, and no fault or request requires that".formatted(node.name()));
@@ -88,8 +73,7 @@ final class NoNeedlessOutage implements Oracle {
             LeaseTiming timing,
             ClusterSettings settings,
             FaultLog faults,
-            long pausedAt,
-            long shortLeaseAt) {
+            long pausedAt) {
         boolean isRequired() {
             return faults.lastLeader().filter(node::equals).isEmpty()
                     || wasRequested()
@@ -111,6 +95,7 @@ final class NoNeedlessOutage implements Oracle {
             Duration tolerated = timing.retryTimeout().dividedBy(2);
             boolean failsafeCovers = settings.failsafe()
                     && !aMemberMayHoldTheLease()
+                    && !lostTheDcsBeforeWriting()
                     && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
             return !failsafeCovers
                     && (lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE) || queriesUsedUp(tolerated));
@@ -130,8 +115,9 @@ final class NoNeedlessOutage implements Oracle {
 
         /** The fencing margin of a higher ttl applies at once, and can exceed what is left of a short lease that the DCS does not renew. */
         private boolean marginOutgrewTheLease() {
-            return !node.timing().isShort()
-                    && world.now() - shortLeaseAt < node.timing().fenceMargin().toNanos()
+            return timing.isShort()
+                    && settings.shortLease().isEmpty()
+                    && settings.timing().fenceMargin().compareTo(timing.ttl().dividedBy(2)) > 0
                     && had(node, DCS_UNREACHABLE, Impairment.DCS_FULL);
         }
 
@@ -139,6 +125,16 @@ final class NoNeedlessOutage implements Oracle {
         private boolean wasRequested() {
             Duration waited = faults.total(lookBack(), node, AGENT_DOWN, DCS_UNREACHABLE);
             return faults.total(lookBack().plus(waited), node, OPERATOR_REQUEST).isPositive();
+        }
+
+        /** Failsafe mode keeps a primary running. It does not see a promotion or a start through. */
+        private boolean lostTheDcsBeforeWriting() {
+            long seenAsPrimary =
+                    node.server().writingSince() + timing.loopWait().toNanos();
+            return faults.within(lookBack(), node).stream()
+                    .anyMatch(episode -> episode.impairment() == DCS_UNREACHABLE
+                            && episode.from() < seenAsPrimary
+                            && world.now() < seenAsPrimary + timing.ttl().toNanos());
         }
 
         /** A member that has missed the promotion must refuse its consent while a stale read or its own request may give it the lease. */

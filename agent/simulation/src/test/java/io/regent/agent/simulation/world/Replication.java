@@ -80,6 +80,7 @@ public final class Replication {
             return;
         }
         if (!theirServer.oldLog().reachesBackTo(mine.wal().end())) {
+            theirServer.commits().left(simulatedNode.name().value());
             standby.streamingStopped();
             return;
         }

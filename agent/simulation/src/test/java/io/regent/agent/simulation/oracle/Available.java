@@ -1,6 +1,7 @@
 package io.regent.agent.simulation.oracle;
 
 import io.regent.agent.decision.Rule;
+import io.regent.agent.decision.sync.ReconnectingStandbys;
 import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.Replication;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -53,6 +54,7 @@ final class Available implements Oracle {
     private long renewals;
     private long checkedAt;
     private boolean waitedForPreferred;
+    private boolean waitedForReconnect;
 
     Available(FaultLog faults) {
         this.faults = faults;
@@ -69,6 +71,7 @@ final class Available implements Oracle {
         if (standby.isEmpty()) {
             counted.clear();
             waitedForPreferred = false;
+            waitedForReconnect = false;
             left = Duration.ZERO;
             return Optional.empty();
         }
@@ -80,6 +83,7 @@ final class Available implements Oracle {
             allowForFailedPromotion(holder);
         }
         extend(world, holder);
+        allowForReconnect(world, holder);
         allowForPreferredMember(world, standby.orElseThrow(), holder.timing());
         return left.isNegative()
                 ? Optional.of("O12: no writes for %d s although %s could take over; the last leader %s has %s"
@@ -136,6 +140,18 @@ final class Available implements Oracle {
                 .count();
         return Replication.isSilent(world, holder, standby)
                 && others < settings.synchronous().nodeCount();
+    }
+
+    /** Commits wait once for running standbys that are disconnected, also if they cannot return because their WAL is gone. */
+    private void allowForReconnect(World world, SimulatedNode holder) {
+        if (!waitedForReconnect
+                && holder.server().commits().waitingSince().isPresent()
+                && world.nodes().stream()
+                        .anyMatch(node -> node.server().runsAs(Role.STANDBY)
+                                && !node.server().isStreaming())) {
+            waitedForReconnect = true;
+            allow(ReconnectingStandbys.RECONNECT.plus(holder.timing().loopWait().multipliedBy(2)));
+        }
     }
 
     /** The last leader can take over again. If a fault has ended its promotion, it leaves the race to others for an ordinary ttl. */
@@ -272,7 +288,9 @@ final class Available implements Oracle {
                         .isEmpty()
                 && position.lsn().bytesBehind(cluster.failoverReference()) <= settings.maximumLagOnFailover()
                 && (!settings.failsafe()
-                        || cluster.failsafe().containsKey(node.name().value()));
+                        || (cluster.failsafe().containsKey(node.name().value())
+                                && !node.startedUncleanlyWithin(
+                                        node.timing().unhurried().ttl())));
     }
 
     /** A leader that lost the DCS right after its promotion has not published its timeline there, but its REST API shows it. */

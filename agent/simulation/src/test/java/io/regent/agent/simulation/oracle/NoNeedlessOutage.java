@@ -121,9 +121,9 @@ final class NoNeedlessOutage implements Oracle {
                     && had(node, DCS_UNREACHABLE, Impairment.DCS_FULL);
         }
 
-        /** A request waits while the agent is down or has no DCS. */
+        /** A request waits while the agent is down or has no DCS, and the stop waits for a hung disk. */
         private boolean wasRequested() {
-            Duration waited = faults.total(lookBack(), node, AGENT_DOWN, DCS_UNREACHABLE);
+            Duration waited = faults.total(lookBack(), node, AGENT_DOWN, DCS_UNREACHABLE, DISK_HUNG);
             return faults.total(lookBack().plus(waited), node, OPERATOR_REQUEST).isPositive();
         }
 

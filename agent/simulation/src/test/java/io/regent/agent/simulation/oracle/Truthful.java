@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,7 @@ final class Truthful implements Oracle {
 
     private final FaultLog faults;
     private final Map<Cause, Long> lastTrue = new EnumMap<>(Cause.class);
+    private final Set<SimulatedNode> observers = new HashSet<>();
     private Set<Impairment> ofLeader = Set.of();
     private boolean crashed;
     private long checkedAt;
@@ -96,12 +98,26 @@ final class Truthful implements Oracle {
             listAt = now;
             statusAt = now;
         }
+        if (!hasLastingObserver(world)) {
+            listAt = now;
+            statusAt = now;
+        }
         if (now - checkedAt < EVERY) {
             return Optional.empty();
         }
         checkedAt = now;
         long since = now - deadline(world, leader).toNanos();
         return faults.outage().isZero() ? falseAlarm(world, since) : unreported(world, leader, since);
+    }
+
+    /** When all who saw the outage begin have become blind, the time to detect it begins again for the others. */
+    private boolean hasLastingObserver(World world) {
+        observers.removeIf(node -> !sees(node));
+        if (!faults.outage().isZero() && !observers.isEmpty()) {
+            return true;
+        }
+        world.nodes().stream().filter(this::sees).forEach(observers::add);
+        return false;
     }
 
     /** Cycles and probes that were under way when the settings changed end by the former ones. */

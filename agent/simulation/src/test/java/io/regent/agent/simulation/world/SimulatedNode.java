@@ -56,6 +56,7 @@ public final class SimulatedNode {
     private int agents;
     private int resets;
     private long restartAskedAt = Long.MIN_VALUE / 2;
+    private long uncleanStartAt = Long.MIN_VALUE / 2;
     private long busyUntil;
     private LeaseTiming timing = LeaseTiming.DEFAULT;
     private OptionalLong wordOf = OptionalLong.empty();
@@ -402,7 +403,13 @@ public final class SimulatedNode {
     Memory takeWord() {
         boolean free = wordOf.isPresent() && wordOf.getAsLong() == server.incarnation();
         wordOf = OptionalLong.empty();
+        uncleanStartAt = free ? Long.MIN_VALUE / 2 : world.now();
         return free ? Memory.NEW_AND_FREE : Memory.NEW;
+    }
+
+    /** Whether its agent has started within that time, and found no marker of a clean shutdown. */
+    public boolean startedUncleanlyWithin(Duration time) {
+        return world.now() - uncleanStartAt < time.toNanos();
     }
 
     /** The agent came to its end by itself, or was killed. */

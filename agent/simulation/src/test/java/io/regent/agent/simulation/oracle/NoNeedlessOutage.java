@@ -81,7 +81,7 @@ final class NoNeedlessOutage implements Oracle {
                     || settings.writeHold()
                     || leaseWasAtRisk()
                     || isUnverifiedAfterPause()
-                    || marginOutgrewTheLease()
+                    || ttlChangedWithoutDcs()
                     || serverWasUnusable()
                     || cameUpTooLate()
                     || wasCutOff();
@@ -113,11 +113,12 @@ final class NoNeedlessOutage implements Oracle {
                     && world.now() - pausedAt < lookBack().toNanos();
         }
 
-        /** The fencing margin of a higher ttl applies at once, and can exceed what is left of a short lease that the DCS does not renew. */
-        private boolean marginOutgrewTheLease() {
-            return timing.isShort()
-                    && settings.shortLease().isEmpty()
-                    && settings.timing().fenceMargin().compareTo(timing.ttl().dividedBy(2)) > 0
+        /**
+         * Failsafe mode needs members that agree on the kind of lease. The fencing margin of a higher ttl can exceed what is left of a short
+         * lease, and a consent for a short one ends before the next ordinary HA cycle.
+         */
+        private boolean ttlChangedWithoutDcs() {
+            return timing.isShort() != settings.shortLease().isPresent()
                     && had(node, DCS_UNREACHABLE, Impairment.DCS_FULL);
         }
 
@@ -163,7 +164,12 @@ final class NoNeedlessOutage implements Oracle {
         private boolean wasCutOff() {
             boolean needsPeers = settings.synchronous().mode() != SynchronousMode.OFF
                     || settings.regent().yieldWhenIsolatedAfter().isPresent();
-            return needsPeers && had(node, PEER_UNREACHABLE);
+            // One unanswered request makes a member unreachable for a leader whose commits wait.
+            boolean seemedCutOff = faults.outage().compareTo(timing.loopWait()) > 0
+                    && world.network()
+                            .hasLostAnswerTo(
+                                    node.name(), world.now() - timing.ttl().toNanos());
+            return needsPeers && (had(node, PEER_UNREACHABLE) || seemedCutOff);
         }
 
         private boolean had(SimulatedNode member, Impairment... kinds) {

@@ -193,7 +193,7 @@ final class MemberLink implements MemberApi {
 
     private void goBack(SimulatedNode peer, Call call, Thread caller, Reply reply) {
         if (chance.oneIn(50)) {
-            world.network().loseAnswer(peer.name(), node.name());
+            world.network().loseAnswer(peer.name(), node.name(), world.now());
             return;
         }
         world.scheduler().after(latency(peer), Order.WORLD, SimulatedHost.ALWAYS_RUNNING, () -> {

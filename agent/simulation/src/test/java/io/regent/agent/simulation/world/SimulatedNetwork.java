@@ -36,6 +36,7 @@ public final class SimulatedNetwork {
 
     private final Map<Way, Integer> troubles = new HashMap<>();
     private final Set<List<MemberName>> lostAnswers = new HashSet<>();
+    private final Map<MemberName, Long> lostAnswerAt = new HashMap<>();
 
     /** Whether the two can hold a conversation. */
     public boolean connects(MemberName one, MemberName other) {
@@ -98,8 +99,14 @@ public final class SimulatedNetwork {
     }
 
     /** Notes that an agent's answer was lost, as happens now and then on a healthy link. */
-    void loseAnswer(MemberName from, MemberName to) {
+    void loseAnswer(MemberName from, MemberName to, long now) {
         lostAnswers.add(List.of(from, to));
+        lostAnswerAt.put(to, now);
+    }
+
+    /** Whether the member has missed any answer since then. */
+    public boolean hasLostAnswerTo(MemberName member, long since) {
+        return lostAnswerAt.getOrDefault(member, Long.MIN_VALUE) >= since;
     }
 
     /** Whether an answer was lost on that way since the last call. */

@@ -117,7 +117,13 @@ final class EndOfCycle {
         return agentComponents
                 .slot()
                 .running()
-                .map(task -> view.with(new BackgroundWork.Running(task, Duration.ZERO, false, Optional.empty())))
+                .map(task -> view.with(new BackgroundWork.Running(
+                        task,
+                        Duration.ZERO,
+                        false,
+                        view.work() instanceof BackgroundWork.Running seen && seen.task() == task
+                                ? seen.shutDownAt()
+                                : Optional.empty())))
                 .orElse(view);
     }
 

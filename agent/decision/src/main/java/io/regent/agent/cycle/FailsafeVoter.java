@@ -150,7 +150,7 @@ public final class FailsafeVoter {
             releasing = false;
             return;
         }
-        primary = view.isPrimary() || isBecomingPrimary(view);
+        primary = (view.isPrimary() || isBecomingPrimary(view)) && !hasShutDownForDemotion(view);
         claimedUntil = switch (view.lease()) {
             case Lease.Mine(Deadline until) -> Optional.of(until);
             case Lease.Unanswered _, Lease.Claimed _ -> claimedUntil;
@@ -178,6 +178,13 @@ public final class FailsafeVoter {
     public synchronized boolean retire() {
         settled = false;
         return notice().isEmpty();
+    }
+
+    /** After its shutdown checkpoint a server cannot commit, however long its archiver delays the exit. */
+    private static boolean hasShutDownForDemotion(View view) {
+        return view.work() instanceof BackgroundWork.Running running
+                && running.task() == Task.DEMOTE
+                && running.shutDownAt().isPresent();
     }
 
     private static boolean isBecomingPrimary(View view) {

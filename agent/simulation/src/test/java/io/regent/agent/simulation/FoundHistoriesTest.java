@@ -166,11 +166,32 @@ class FoundHistoriesTest {
                 LOSE_SITE the leader (pg-3) after PT13M22.809133537S for PT15.901643102S""");
     }
 
+    @Test
+    void a_former_leader_consents_while_its_archiver_delays_the_end_of_its_shutdown() {
+        assertSound(LikeInit.DEFAULT, 5003422, """
+                CHANGE_SYNC the leader (pg-3) after PT6M50.978264358S for PT6.185208881S
+                LOSE_SITE the leader (pg-1) after PT7M8.344992489S for PT2.321650594S
+                MINORITY_STORE the leader (pg-3) after PT7M10.583370821S for PT36.413824113S
+                FAILOVER pg-2 (pg-3) after PT7M23.299282624S for PT3.521621671S
+                SWITCHOVER the leader (pg-1) after PT7M28.728854609S for PT55.28009423S
+                SLOW_STORE the leader (pg-2) after PT7M41.842430586S for PT0.859873149S
+                SLOW_STOP_WORKER the leader (pg-3) after PT8M56.412285426S for PT33.791319348S
+                RESTART_AND_SWITCHOVER pg-2 (pg-1) after PT9M12.918800059S for PT1.022391096S
+                SLOW_STOP the leader (pg-1) after PT9M35.54986846S for PT33.887249439S
+                KILL_SERVER the leader (pg-3) after PT9M52.676503251S for PT0.59145624S
+                SCHEDULED_SWITCHOVER pg-3 (pg-2) after PT9M53.637889451S for PT9.063017226S
+                STORE_DOWN the leader (pg-2) after PT10M45.935805267S for PT37.718830723S""");
+    }
+
     private static void assertSound(long seed, String faults) {
+        assertSound(Wiring.whole(), seed, faults);
+    }
+
+    private static void assertSound(Wiring wiring, long seed, String faults) {
         var plan = new SimulatedPlan(
                 Duration.ofMinutes(16),
                 faults.lines().map(SimulatedFault::parse).toList());
-        var simulation = new Simulation(seed, 3, plan, Wiring.whole(), Oracle.always());
+        var simulation = new Simulation(seed, 3, plan, wiring, Oracle.always());
 
         assertThat(simulation.run().complaint()).describedAs(simulation::story).isEmpty();
     }

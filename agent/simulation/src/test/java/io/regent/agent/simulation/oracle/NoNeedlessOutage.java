@@ -32,8 +32,6 @@ final class NoNeedlessOutage implements Oracle {
     /** As of the sample before: a restarted agent takes an ordinary lease within the 100 ms in which its short one ends. */
     private final Map<SimulatedNode, LeaseTiming> timings = new HashMap<>();
 
-    private long pausedAt = Long.MIN_VALUE / 2;
-
     NoNeedlessOutage(FaultLog faults) {
         this.faults = faults;
     }
@@ -46,9 +44,6 @@ final class NoNeedlessOutage implements Oracle {
         if (stops.length == 0) {
             stops = new long[world.nodes().size()];
         }
-        if (world.settings().filter(ClusterSettings::paused).isPresent()) {
-            pausedAt = world.now();
-        }
         for (int i = 0; i < stops.length; i++) {
             SimulatedNode node = world.nodes().get(i);
             long before = stops[i];
@@ -57,7 +52,7 @@ final class NoNeedlessOutage implements Oracle {
             timings.put(node, node.timing());
             if (stops[i] > before
                     && world.settings()
-                            .filter(settings -> !new Stop(world, node, timing, settings, faults, pausedAt).isRequired())
+                            .filter(settings -> !new Stop(world, node, timing, settings, faults).isRequired())
                             .isPresent()) {
                 return Optional.of(
                         "O13: the primary %s is stopped, and no fault or request requires that".formatted(node.name()));
@@ -68,19 +63,14 @@ final class NoNeedlessOutage implements Oracle {
 
     /** A stop of the primary on a node that begins now. */
     private record Stop(
-            World world,
-            SimulatedNode node,
-            LeaseTiming timing,
-            ClusterSettings settings,
-            FaultLog faults,
-            long pausedAt) {
+            World world, SimulatedNode node, LeaseTiming timing, ClusterSettings settings, FaultLog faults) {
         boolean isRequired() {
             return faults.lastLeader().filter(node::equals).isEmpty()
                     || wasRequested()
                     || settings.standbyCluster().isPresent()
                     || settings.writeHold()
                     || leaseWasAtRisk()
-                    || isUnverifiedAfterPause()
+                    || cannotTakeBackAfterPause()
                     || ttlChangedWithoutDcs()
                     || serverWasUnusable()
                     || cameUpTooLate()
@@ -106,11 +96,11 @@ final class NoNeedlessOutage implements Oracle {
             return !timing.isShort() && had(node, DCS_UNREACHABLE) && lasted(tolerated, QUERIES_HANG, DCS_UNREACHABLE);
         }
 
-        /** There are no failsafe checks in a pause, so only its LSN shows that a primary without the lease is still the newest. */
-        private boolean isUnverifiedAfterPause() {
-            return world.leader().isEmpty()
-                    && had(node, QUERIES_HANG)
-                    && world.now() - pausedAt < lookBack().toNanos();
+        /** There are no failsafe checks in a pause. A lease that expired in it must be acquired anew, which needs the DCS and the primary's LSN. */
+        private boolean cannotTakeBackAfterPause() {
+            return node.supervision().wasPausedWithin(lookBack())
+                    && world.leader().isEmpty()
+                    && had(node, QUERIES_HANG, DCS_UNREACHABLE, Impairment.DCS_FULL);
         }
 
         /**

@@ -265,7 +265,7 @@ final class Truthful implements Oracle {
             case DCS_UNREACHABLE -> impairments.contains(DCS_UNREACHABLE) || hangsAfterLosingTheDcs(leader);
             case PRIMARY_UNREACHABLE -> !sees(leader) || impairments.contains(PEER_UNREACHABLE);
             case PRIMARY_STOPPED -> !server.accepts();
-            case NOT_PROMOTED -> server.runsAs(Role.STANDBY);
+            case NOT_PROMOTED -> server.runsAs(Role.STANDBY) || hangsSinceThePromotion(leader);
             case DISK_FULL -> impairments.contains(DISK_UNUSABLE);
             case DISK_HUNG -> impairments.contains(DISK_HUNG);
             case POSTMASTER_HUNG -> !Collections.disjoint(impairments, List.of(POSTMASTER_HUNG, QUERIES_HANG));
@@ -274,6 +274,14 @@ final class Truthful implements Oracle {
             case WRITE_HOLD ->
                 world.settings().filter(ClusterSettings::writeHold).isPresent();
         };
+    }
+
+    /** Only a query shows the agent that a promotion has ended. */
+    private boolean hangsSinceThePromotion(SimulatedNode leader) {
+        long seenAsPrimary =
+                leader.server().writingSince() + leader.timing().loopWait().toNanos();
+        return faults.within(Duration.ZERO, leader).stream()
+                .anyMatch(episode -> episode.impairment() == QUERIES_HANG && episode.from() < seenAsPrimary);
     }
 
     /** An agent whose HA cycle hangs goes on answering with the cause for which it has demoted itself. */

@@ -133,7 +133,8 @@ final class MemberLink implements MemberApi {
     @Override
     public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
         String body = Json.compact(caller);
-        Reply reply = exchange(apiUrl, timeout, agent -> consent(agent, body));
+        SimulatedNode peer = world.node(new MemberName(URI.create(apiUrl).getHost()));
+        Reply reply = exchange(apiUrl, timeout, agent -> consent(peer, agent, body));
         world.chronicle().note(node.name(), () -> "hears from " + apiUrl + ": " + reply.answer());
         return ConsentAnswer.of(reply.answer(), reply.headers());
     }
@@ -144,9 +145,12 @@ final class MemberLink implements MemberApi {
         return new Reply(new RestAnswer.Replied(200, body), Map.of());
     }
 
-    private static Reply consent(SimulatedAgent.Api api, String body) {
+    private static Reply consent(SimulatedNode peer, SimulatedAgent.Api api, String body) {
         ApiReply reply = new FailsafeConsent(api.operations())
                 .vote(Json.parseObject(body).orElseThrow());
+        if (reply instanceof ApiReply.Consent(var _, Duration holds)) {
+            peer.promises(holds);
+        }
         return switch (reply) {
             case ApiReply.Consent(var position, Duration holds) ->
                 new Reply(

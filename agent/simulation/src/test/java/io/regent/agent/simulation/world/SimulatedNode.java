@@ -57,6 +57,7 @@ public final class SimulatedNode {
     private int resets;
     private long restartAskedAt = Long.MIN_VALUE / 2;
     private long uncleanStartAt = Long.MIN_VALUE / 2;
+    private long promisedUntil;
     private long busyUntil;
     private LeaseTiming timing = LeaseTiming.DEFAULT;
     private OptionalLong wordOf = OptionalLong.empty();
@@ -405,6 +406,15 @@ public final class SimulatedNode {
         wordOf = OptionalLong.empty();
         uncleanStartAt = free ? Long.MIN_VALUE / 2 : world.now();
         return free ? Memory.NEW_AND_FREE : Memory.NEW;
+    }
+
+    void promises(Duration time) {
+        promisedUntil = world.now() + time.toNanos();
+    }
+
+    /** For how much longer its last failsafe consent keeps it out of the leader race; negative when that is over. */
+    public Duration promiseLeft() {
+        return Duration.ofNanos(promisedUntil - world.now());
     }
 
     /** Whether its agent has started within that time, and found no marker of a clean shutdown. */

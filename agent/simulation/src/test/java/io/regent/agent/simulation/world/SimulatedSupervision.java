@@ -61,6 +61,11 @@ public final class SimulatedSupervision {
         return !pausedBelief && world.now() >= since + GRACE.toNanos();
     }
 
+    /** Whether the agent has taken the cluster for paused within that time. */
+    public boolean wasPausedWithin(Duration time) {
+        return pausedBelief || world.now() - pausedUntil < time.toNanos();
+    }
+
     /** Whether the supervisor has a deadline at which it ends the server. */
     public boolean isArmed() {
         return simulatedNode.supervisor().isArmed();

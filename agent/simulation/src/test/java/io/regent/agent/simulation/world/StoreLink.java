@@ -90,8 +90,10 @@ final class StoreLink implements DcsStore {
     public ReadAnswer read() {
         if (node.storeAccess().is(Limit.MINORITY) && lastRead.isPresent()) {
             node.storeAccess().leavesInDoubt(world.now());
-            process.sleep(latency());
-            return lastRead.orElseThrow();
+            Duration latency = latency();
+            boolean inTime = latency.compareTo(patience) <= 0;
+            process.sleep(inTime ? latency : patience);
+            return inTime ? lastRead.orElseThrow() : new ReadAnswer.Unreachable(SILENCE);
         }
         ReadAnswer answer = call(connection::read).orElseGet(() -> new ReadAnswer.Unreachable(SILENCE));
         lastRead = answer instanceof ReadAnswer.Seen ? Optional.of(answer) : lastRead;

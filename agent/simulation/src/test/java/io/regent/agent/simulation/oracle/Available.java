@@ -267,13 +267,7 @@ final class Available implements Oracle {
         Cluster cluster = faults.cluster(world);
         return healthy.stream()
                 .filter(node -> mayLead(node, cluster, settings) && !wouldFillUpAgain(node))
-                // a consent that was given before ttl was shortened lasts for the former ttl
-                .filter(node -> node.promiseLeft()
-                                .compareTo(faults.lastLeader()
-                                        .orElseThrow()
-                                        .timing()
-                                        .ttl())
-                        <= 0)
+                .filter(node -> !node.isBoundByLateCheck())
                 .filter(node -> !hearsOfNewerTimeline(node, world, cluster, settings))
                 .filter(node -> keepsEveryCommit(node, reachedBy(node, healthy, world), cluster, settings))
                 .findFirst();

@@ -70,7 +70,7 @@ final class EnoughCopies implements Oracle {
     private void track(World world, SimulatedNode node, SimulatedNode leader) {
         // The primary takes a disconnected standby for lost when its agent does not answer.
         boolean seemsLost = world.network().takeLostAnswer(node.name(), leader.name())
-                && !node.server().isStreaming();
+                && (!node.server().isStreaming() || hasJustStarted(world, leader));
         boolean healthy = !node.equals(leader)
                 && !seemsLost
                 && isHealthy(world, node, leader)
@@ -86,6 +86,12 @@ final class EnoughCopies implements Oracle {
         if (streamed.compareTo(leader.timing().unhurried().loopWait().multipliedBy(CYCLES_TO_BE_CHOSEN)) > 0) {
             counted.add(node);
         }
+    }
+
+    /** The leader's first HA cycle has seen no standby yet. */
+    private static boolean hasJustStarted(World world, SimulatedNode leader) {
+        return world.now() - leader.server().writingSince()
+                < leader.timing().loopWait().toNanos();
     }
 
     private boolean isHealthy(World world, SimulatedNode node, SimulatedNode leader) {

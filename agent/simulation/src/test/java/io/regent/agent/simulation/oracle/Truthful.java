@@ -163,7 +163,8 @@ final class Truthful implements Oracle {
     }
 
     private Optional<String> unreported(World world, SimulatedNode leader, long since) {
-        boolean excused = !isObservable(world, leader);
+        boolean excused =
+                !isObservable(world, leader) || world.nodes().stream().anyMatch(SimulatedNode::isBoundByLateCheck);
         if (excused || !isPublishable(world, leader) || isTrue(WritesBlocked.in(faults.cluster(world)), since)) {
             listAt = world.now();
         }

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -134,7 +135,15 @@ final class MemberLink implements MemberApi {
     public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
         String body = Json.compact(caller);
         SimulatedNode peer = world.node(new MemberName(URI.create(apiUrl).getHost()));
-        Reply reply = exchange(apiUrl, timeout, agent -> consent(peer, agent, body));
+        Deadline end = Deadline.after(world.now(), timeout);
+        Reply reply = exchange(
+                apiUrl,
+                timeout,
+                agent -> consent(agent, body, holds -> {
+                    if (end.passedAt(world.now())) {
+                        peer.consentsLate(holds);
+                    }
+                }));
         world.chronicle().note(node.name(), () -> "hears from " + apiUrl + ": " + reply.answer());
         return ConsentAnswer.of(reply.answer(), reply.headers());
     }
@@ -145,11 +154,11 @@ final class MemberLink implements MemberApi {
         return new Reply(new RestAnswer.Replied(200, body), Map.of());
     }
 
-    private static Reply consent(SimulatedNode peer, SimulatedAgent.Api api, String body) {
+    private static Reply consent(SimulatedAgent.Api api, String body, Consumer<Duration> whenGiven) {
         ApiReply reply = new FailsafeConsent(api.operations())
                 .vote(Json.parseObject(body).orElseThrow());
         if (reply instanceof ApiReply.Consent(var _, Duration holds)) {
-            peer.promises(holds);
+            whenGiven.accept(holds);
         }
         return switch (reply) {
             case ApiReply.Consent(var position, Duration holds) ->

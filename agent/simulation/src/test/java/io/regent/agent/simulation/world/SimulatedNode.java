@@ -57,7 +57,7 @@ public final class SimulatedNode {
     private int resets;
     private long restartAskedAt = Long.MIN_VALUE / 2;
     private long uncleanStartAt = Long.MIN_VALUE / 2;
-    private long promisedUntil;
+    private long lateConsentUntil;
     private long busyUntil;
     private LeaseTiming timing = LeaseTiming.DEFAULT;
     private OptionalLong wordOf = OptionalLong.empty();
@@ -408,13 +408,13 @@ public final class SimulatedNode {
         return free ? Memory.NEW_AND_FREE : Memory.NEW;
     }
 
-    void promises(Duration time) {
-        promisedUntil = world.now() + time.toNanos();
+    void consentsLate(Duration time) {
+        lateConsentUntil = world.now() + time.toNanos();
     }
 
-    /** For how much longer its last failsafe consent keeps it out of the leader race; negative when that is over. */
-    public Duration promiseLeft() {
-        return Duration.ofNanos(promisedUntil - world.now());
+    /** Whether a failsafe check that arrived after its timeout makes it take the sender for the leader. */
+    public boolean isBoundByLateCheck() {
+        return world.now() < lateConsentUntil;
     }
 
     /** Whether its agent has started within that time, and found no marker of a clean shutdown. */

@@ -1,6 +1,7 @@
 package io.regent.agent.simulation.oracle;
 
 import static io.regent.agent.simulation.world.Impairment.AGENT_DOWN;
+import static io.regent.agent.simulation.world.Impairment.DCS_FULL;
 import static io.regent.agent.simulation.world.Impairment.DCS_UNREACHABLE;
 import static io.regent.agent.simulation.world.Impairment.DISK_HUNG;
 import static io.regent.agent.simulation.world.Impairment.DISK_UNUSABLE;
@@ -26,6 +27,9 @@ import java.util.Optional;
  * that is shorter than the timeout which is meant to ride it out requires nothing.
  */
 final class NoNeedlessOutage implements Oracle {
+    /** A failsafe check asks each member twice. */
+    private static final int FAILSAFE_ATTEMPTS = 2;
+
     private final FaultLog faults;
     private long[] stops = new long[0];
 
@@ -79,16 +83,19 @@ final class NoNeedlessOutage implements Oracle {
 
         /**
          * The last attempt of a request to the DCS is sent after two thirds of {@code retry_timeout}. Failsafe mode covers a DCS outage
-         * only if all members can consent.
+         * only if all members can consent. A full DCS renews a lease, but grants no new one.
          */
         private boolean leaseWasAtRisk() {
             Duration tolerated = timing.retryTimeout().dividedBy(2);
             boolean failsafeCovers = settings.failsafe()
                     && !aMemberMayHoldTheLease()
                     && !lostTheDcsBeforeWriting()
+                    && lostAnswers() < FAILSAFE_ATTEMPTS
                     && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
             return !failsafeCovers
-                    && (lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE) || queriesUsedUp(tolerated));
+                    && (lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE)
+                            || queriesUsedUp(tolerated)
+                            || (world.leader().isEmpty() && had(node, DCS_FULL)));
         }
 
         /** An ordinary lease is renewed after the cycle's queries, and both share one {@code retry_timeout}. */
@@ -100,7 +107,7 @@ final class NoNeedlessOutage implements Oracle {
         private boolean cannotTakeBackAfterPause() {
             return node.supervision().wasPausedWithin(lookBack())
                     && world.leader().isEmpty()
-                    && had(node, QUERIES_HANG, DCS_UNREACHABLE, Impairment.DCS_FULL);
+                    && had(node, QUERIES_HANG, DCS_UNREACHABLE, DCS_FULL);
         }
 
         /**
@@ -108,8 +115,7 @@ final class NoNeedlessOutage implements Oracle {
          * lease, and a consent for a short one ends before the next ordinary HA cycle.
          */
         private boolean ttlChangedWithoutDcs() {
-            return timing.isShort() != settings.shortLease().isPresent()
-                    && had(node, DCS_UNREACHABLE, Impairment.DCS_FULL);
+            return timing.isShort() != settings.shortLease().isPresent() && had(node, DCS_UNREACHABLE, DCS_FULL);
         }
 
         /** A request waits while the agent is down or has no DCS, and the stop waits for a hung disk. */
@@ -155,11 +161,14 @@ final class NoNeedlessOutage implements Oracle {
             boolean needsPeers = settings.synchronous().mode() != SynchronousMode.OFF
                     || settings.regent().yieldWhenIsolatedAfter().isPresent();
             // One unanswered request makes a member unreachable for a leader whose commits wait.
-            boolean seemedCutOff = faults.outage().compareTo(timing.loopWait()) > 0
-                    && world.network()
-                            .hasLostAnswerTo(
-                                    node.name(), world.now() - timing.ttl().toNanos());
+            boolean seemedCutOff = faults.outage().compareTo(timing.loopWait()) > 0 && lostAnswers() > 0;
             return needsPeers && (had(node, PEER_UNREACHABLE) || seemedCutOff);
+        }
+
+        /** On links that are otherwise healthy. */
+        private long lostAnswers() {
+            return world.network()
+                    .answersLostTo(node.name(), world.now() - timing.ttl().toNanos());
         }
 
         private boolean had(SimulatedNode member, Impairment... kinds) {

@@ -1,6 +1,7 @@
 package io.regent.agent.simulation.world;
 
 import io.regent.dcs.MemberName;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class SimulatedNetwork {
 
     private final Map<Way, Integer> troubles = new HashMap<>();
     private final Set<List<MemberName>> lostAnswers = new HashSet<>();
-    private final Map<MemberName, Long> lostAnswerAt = new HashMap<>();
+    private final Map<MemberName, List<Long>> lostAnswersAt = new HashMap<>();
 
     /** Whether the two can hold a conversation. */
     public boolean connects(MemberName one, MemberName other) {
@@ -101,12 +102,14 @@ public final class SimulatedNetwork {
     /** Notes that an agent's answer was lost, as happens now and then on a healthy link. */
     void loseAnswer(MemberName from, MemberName to, long now) {
         lostAnswers.add(List.of(from, to));
-        lostAnswerAt.put(to, now);
+        lostAnswersAt.computeIfAbsent(to, _ -> new ArrayList<>()).add(now);
     }
 
-    /** Whether the member has missed any answer since then. */
-    public boolean hasLostAnswerTo(MemberName member, long since) {
-        return lostAnswerAt.getOrDefault(member, Long.MIN_VALUE) >= since;
+    /** How many answers the member has missed since then. */
+    public long answersLostTo(MemberName member, long since) {
+        return lostAnswersAt.getOrDefault(member, List.of()).stream()
+                .filter(at -> at >= since)
+                .count();
     }
 
     /** Whether an answer was lost on that way since the last call. */

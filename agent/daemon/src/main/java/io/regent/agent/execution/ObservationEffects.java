@@ -98,6 +98,11 @@ public final class ObservationEffects implements ImmediateEffects {
                     case WatchdogState.Off _, WatchdogState.Unusable _ -> false;
                 };
         settings.leaseChoice().saw(cluster, settings.file().name(), settings.cluster(), hasWatchdog, now);
+        if (settings.lease().isShort()) {
+            // This cycle already renews for the short ttl. A longer timeout must wait for the renewal, until the cycle
+            // ends.
+            agentComponents.store().deadline(settings.lease().retryTimeout());
+        }
         VipSettings vip = settings.file().vip();
         settings.leaseChoice()
                 .checkVip(

@@ -183,6 +183,19 @@ class FoundHistoriesTest {
                 STORE_DOWN the leader (pg-2) after PT10M45.935805267S for PT37.718830723S""");
     }
 
+    @Test
+    void the_first_cycle_of_a_short_lease_does_not_wait_for_the_dcs_as_long_as_an_ordinary_one() {
+        assertSound(LikeInit.DEFAULT, 5010202, """
+                KILL_AGENT pg-1 (pg-3) after PT1M for PT2.610800758S
+                MINORITY_STORE pg-1 (pg-3) after PT1M8.406529563S for PT41.114423836S
+                CUT_WAY_FROM_STORE the leader (pg-3) after PT1M21.635768142S for PT1.708436194S
+                STORE_DOWN pg-3 (pg-2) after PT2M20.831335181S for PT1.685645657S
+                STOP_AGENT the leader (pg-3) after PT2M21.143437062S for PT3.120620408S
+                POWER_CUT the leader (pg-1) after PT2M38.662839401S for PT3.916513427S
+                LOST_REPLIES pg-1 (pg-3) after PT3M24.434031565S for PT1M16.611295685S
+                CHANGE_TTL the leader (pg-2) after PT4M7.185147035S for PT2.898704671S""");
+    }
+
     private static void assertSound(long seed, String faults) {
         assertSound(Wiring.whole(), seed, faults);
     }

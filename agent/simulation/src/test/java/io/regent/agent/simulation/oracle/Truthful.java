@@ -137,10 +137,20 @@ final class Truthful implements Oracle {
     /** Two HA cycles. Short ones end before the timeouts that tell a fault from high load. */
     private Duration deadline(World world, SimulatedNode leader, LeaseTiming inForce) {
         Duration cycle = cycle(world, leader, inForce);
-        Duration usual = cycle.multipliedBy(2).plus(cycle.compareTo(DETECTION) < 0 ? DETECTION : CYCLE_WORK);
+        Duration usual = cycle.multipliedBy(2)
+                .plus(cycle.compareTo(DETECTION) < 0 ? DETECTION : CYCLE_WORK)
+                .plus(failsafeCheck(world, leader, inForce));
         return faults.of(leader).contains(POSTMASTER_HUNG)
                 ? Collections.max(List.of(usual, hungPostmaster(inForce)))
                 : usual;
+    }
+
+    /** The check waits for an unreachable member for up to half of the lease. */
+    private Duration failsafeCheck(World world, SimulatedNode leader, LeaseTiming inForce) {
+        boolean waits = world.settings().filter(ClusterSettings::failsafe).isPresent()
+                && faults.of(leader).contains(PEER_UNREACHABLE)
+                && faults.total(inForce.ttl(), leader, DCS_UNREACHABLE).isPositive();
+        return waits ? inForce.ttl().dividedBy(2) : Duration.ZERO;
     }
 
     /** The agent connects every third of {@code ttl}, and then watches the postmaster for as long, in ten steps. */
@@ -197,6 +207,8 @@ final class Truthful implements Oracle {
                 && leader.server().runsAs(Role.PRIMARY)
                 && leader.server().accepts()
                 && leader.server().letsIn();
+        boolean onlyAQueryCouldTell = impairments.contains(QUERIES_HANG)
+                && leader.server().commits().waitingSince().isPresent();
         // In maintenance mode a member that nobody hears from may be running a primary without the lease.
         // An agent that starts on a hung disk cannot find out what its server is.
         boolean allSee = world.nodes().stream().allMatch(this::sees)
@@ -208,6 +220,7 @@ final class Truthful implements Oracle {
                                 && ((allSee && keysAreCurrent) || !settings.paused()))
                         .isPresent()
                 && !onlyItsAgentCouldTell
+                && !onlyAQueryCouldTell
                 && world.nodes().stream().anyMatch(this::sees);
     }
 

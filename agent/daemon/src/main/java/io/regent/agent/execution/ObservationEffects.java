@@ -99,8 +99,7 @@ public final class ObservationEffects implements ImmediateEffects {
                 };
         settings.leaseChoice().saw(cluster, settings.file().name(), settings.cluster(), hasWatchdog, now);
         if (settings.lease().isShort()) {
-            // This cycle already renews for the short ttl. A longer timeout must wait for the renewal, until the cycle
-            // ends.
+            // This cycle already renews for the short ttl. A longer timeout applies only from the next cycle.
             agentComponents.store().deadline(settings.lease().retryTimeout());
         }
         VipSettings vip = settings.file().vip();

@@ -173,7 +173,8 @@ final class Available implements Oracle {
         waitedForPreferred = world.nodes().stream()
                         .filter(node -> node.server().runsAs(Role.STANDBY) && node.agentAnswers())
                         .filter(node -> faults.of(node).contains(Impairment.DCS_UNREACHABLE)
-                                || faults.of(node).contains(Impairment.AGENT_DOWN))
+                                || faults.of(node).contains(Impairment.AGENT_DOWN)
+                                || waitsAfterRestart(node, world.settings().orElseThrow()))
                         .anyMatch(node -> requested
                                 || hadUnstableLink(world, standby)
                                 || position(node).compareTo(position(standby)) > 0
@@ -289,9 +290,14 @@ final class Available implements Oracle {
                         .isEmpty()
                 && position.lsn().bytesBehind(cluster.failoverReference()) <= settings.maximumLagOnFailover()
                 && (!settings.failsafe()
-                        || (cluster.failsafe().containsKey(node.name().value())
-                                && !node.startedUncleanlyWithin(
-                                        node.timing().unhurried().ttl())));
+                        || cluster.failsafe().containsKey(node.name().value()))
+                && !waitsAfterRestart(node, settings);
+    }
+
+    /** Its former agent may have consented to a failsafe check. */
+    private static boolean waitsAfterRestart(SimulatedNode node, ClusterSettings settings) {
+        return settings.failsafe()
+                && node.startedUncleanlyWithin(node.timing().unhurried().ttl());
     }
 
     /** A leader that lost the DCS right after its promotion has not published its timeline there, but its REST API shows it. */

@@ -20,6 +20,7 @@ final class FaultLog {
     /** Sampling after every event would take longer than the agents do. */
     static final Duration RESOLUTION = Duration.ofMillis(100);
 
+    private static final Duration NOTICEABLE = Duration.ofSeconds(2);
     private static final List<Impairment> IMPAIRMENTS = List.of(Impairment.values());
 
     /** One impairment of one member, from the sample before it was first seen to the sample in which it was gone. */
@@ -33,12 +34,16 @@ final class FaultLog {
     private long clusterChanges;
     private long sampledAt;
     private long writableAt;
+    private long blockedAt;
 
     /** Takes a sample if one is due; whether the latest one is of this instant. */
     boolean sample(World world) {
         if (world.now() - sampledAt >= RESOLUTION.toNanos()) {
             for (SimulatedNode node : world.nodes()) {
                 sample(world, node);
+            }
+            if (world.now() - writableAt > NOTICEABLE.toNanos()) {
+                blockedAt = world.now();
             }
             lastLeader = world.leader().map(world::node).or(() -> lastLeader);
             sampledAt = world.now();
@@ -68,6 +73,11 @@ final class FaultLog {
     /** For how long no client that connects has been able to commit; zero while one can. */
     Duration outage() {
         return Duration.ofNanos(sampledAt - writableAt);
+    }
+
+    /** Whether an outage of some seconds goes on, or has ended within that time. */
+    boolean hadOutageWithin(Duration time) {
+        return sampledAt - blockedAt < time.toNanos();
     }
 
     /** The cluster as the DCS has it; parsed again only after a change. */

@@ -161,7 +161,7 @@ final class NoNeedlessOutage implements Oracle {
             boolean needsPeers = settings.synchronous().mode() != SynchronousMode.OFF
                     || settings.regent().yieldWhenIsolatedAfter().isPresent();
             // One unanswered request makes a member unreachable for a leader whose commits wait.
-            boolean seemedCutOff = faults.outage().compareTo(timing.loopWait()) > 0 && lostAnswers() > 0;
+            boolean seemedCutOff = faults.hadOutageWithin(timing.unhurried().loopWait()) && lostAnswers() > 0;
             return needsPeers && (had(node, PEER_UNREACHABLE) || seemedCutOff);
         }
 

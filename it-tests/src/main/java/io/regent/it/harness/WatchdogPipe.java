@@ -5,9 +5,12 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** A named pipe in place of a watchdog device, and all that was ever written to it. */
 public final class WatchdogPipe implements AutoCloseable {
+
+    private static final Pattern TIMEOUT = Pattern.compile("V([0-9]+)\n");
 
     private final Path path;
     private final RandomAccessFile reader;
@@ -36,8 +39,15 @@ public final class WatchdogPipe implements AutoCloseable {
         return path;
     }
 
-    public String text() {
-        return text;
+    /**
+     * What the agent has done to the device so far: {@code +} for each keepalive, {@code x} for the magic close, and the timeout in brackets
+     * whenever it was set.
+     */
+    public String history() {
+        return TIMEOUT.matcher(text)
+                .replaceAll(timeout -> "[" + timeout.group(1) + "]")
+                .replaceAll("1(?![0-9]*])", "+")
+                .replace('V', 'x');
     }
 
     private void read() {

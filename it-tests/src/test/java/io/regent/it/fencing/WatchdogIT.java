@@ -19,15 +19,11 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The watchdog of real agents. Method: a fifo for each device, spoken to by the testing driver, which writes timeouts as text. */
 class WatchdogIT {
-
-    private static final Pattern FED_AFTER_15 = Pattern.compile("V15\n1+");
-    private static final Pattern FED_THEN_25 = Pattern.compile("V15\n1+V25\n1+");
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -42,30 +38,26 @@ class WatchdogIT {
         Node replica = processCluster.replicas().getFirst();
         WatchdogPipe watchdogPipe = of(leader, fifos);
 
-        WaitFor.until(
-                "feedings",
-                PATIENCE,
-                () -> FED_AFTER_15.matcher(watchdogPipe.text()).matches());
-        assertThat(of(replica, fifos).text()).isEmpty();
+        awaitKeepalives(watchdogPipe, 0, 15);
+        assertThat(of(replica, fifos).history()).isEmpty();
 
+        int leading = watchdogPipe.history().length();
         processCluster.configure("{\"ttl\": 30}");
-        WaitFor.until(
-                "the new timeout",
-                PATIENCE,
-                () -> FED_THEN_25.matcher(watchdogPipe.text()).matches());
+        awaitKeepalives(watchdogPipe, leading, 25);
+        assertThat(watchdogPipe.history().substring(leading)).doesNotContain("x");
 
         processCluster.pause();
-        WaitFor.until("the close", PATIENCE, () -> watchdogPipe.text().endsWith("1V"));
-        int paused = watchdogPipe.text().length();
+        awaitClose(watchdogPipe);
+        int paused = watchdogPipe.history().length();
         processCluster.resume();
-        WaitFor.until("feedings", PATIENCE, () -> watchdogPipe.text().startsWith("V25\n1", paused));
+        awaitKeepalives(watchdogPipe, paused, 25);
 
         assertThat(leader.stop()).isZero();
-        WaitFor.until("the close", PATIENCE, () -> watchdogPipe.text().endsWith("1V"));
+        awaitClose(watchdogPipe);
         assertThat(processCluster.awaitLeaderOtherThan(leader)).isSameAs(replica);
         WatchdogPipe successors = of(replica, fifos);
-        WaitFor.until("feedings", PATIENCE, () -> successors.text().startsWith("V25\n1"));
-        assertThat(successors.text()).doesNotContain("1V");
+        awaitKeepalives(successors, 0, 25);
+        assertThat(successors.history()).doesNotContain("x");
 
         a_watchdog_is_fed_until_the_last_backend_is_gone(replica, successors);
     }
@@ -81,15 +73,36 @@ class WatchdogIT {
                     "the stop",
                     PATIENCE,
                     () -> leader.logText().contains("shutting down, waiting for PostgreSQL to stop"));
-            int stopping = watchdogPipe.text().length();
+            int stopping = watchdogPipe.history().length();
 
-            WaitFor.until("more feedings", PATIENCE, () -> watchdogPipe.text().startsWith("111", stopping));
-            assertThat(watchdogPipe.text()).doesNotContain("1V");
+            WaitFor.until(
+                    "three more keepalives",
+                    PATIENCE,
+                    () -> watchdogPipe
+                                    .history()
+                                    .substring(stopping)
+                                    .chars()
+                                    .filter(sign -> sign == '+')
+                                    .count()
+                            >= 3);
+            assertThat(watchdogPipe.history()).doesNotContain("x");
 
             backend.send(Pid.Signal.CONT);
         }
         assertThat(leader.exitCode()).isZero();
-        WaitFor.until("the close", PATIENCE, () -> watchdogPipe.text().endsWith("1V"));
+        awaitClose(watchdogPipe);
+    }
+
+    /** A slow renewal shortens the timeout until the next one, so only the latest timeout has to be the configured one. */
+    private static void awaitKeepalives(WatchdogPipe device, int since, int timeout) {
+        WaitFor.until(
+                "keepalives with a timeout of %d s".formatted(timeout),
+                PATIENCE,
+                () -> device.history().substring(since).matches(".*\\[%d]\\++".formatted(timeout)));
+    }
+
+    private static void awaitClose(WatchdogPipe device) {
+        WaitFor.until("the magic close", PATIENCE, () -> device.history().endsWith("+x"));
     }
 
     @Test

@@ -139,10 +139,11 @@ public final class Candidacy {
                 .filter(candidate -> canRace(view, candidate) && SyncEntitlement.mayBeNext(view, candidate))
                 .filter(candidate -> !request.isSwitchover() || SyncEntitlement.hasVotes(view, facts, asked, candidate))
                 .isPresent();
-        if (candidateIsFit) {
+        boolean steppedDown = request.leader().filter(view.me()::equals).isPresent();
+        boolean takesBack = steppedDown && switchoverHasFailed(view);
+        if (candidateIsFit && !takesBack) {
             return Decisions.waits(Rule.CANDIDATE_FIRST);
         }
-        boolean steppedDown = request.leader().filter(view.me()::equals).isPresent();
         List<MemberName> others = asked
                 .those(peer -> peer.isElectable()
                         && !peer.isBehind(view.cluster().history().current())
@@ -154,7 +155,7 @@ public final class Candidacy {
                 && others.stream()
                         .anyMatch(member ->
                                 CrossSiteHold.permits(view, member) && SyncEntitlement.mayBeNext(view, member));
-        if (steppedDown && somebodyElse) {
+        if (steppedDown && somebodyElse && !takesBack) {
             return Decisions.waits(Rule.OTHERS_FIRST);
         }
         if (NewerHistory.exists(view)) {
@@ -165,6 +166,14 @@ public final class Candidacy {
         }
         return against(view, facts, asked, request.leader())
                 .or(() -> Decisions.does(new Action.AcquireLease(), Rule.RACE_ON_REQUEST));
+    }
+
+    /**
+     * A successor can look fit and never acquire the lease, as when its own requests to the others fail. The candidate has one {@code ttl} for
+     * it, and the other standbys a second one. Only the demoted leader stops waiting, because it alone is sure to have all WAL.
+     */
+    private static boolean switchoverHasFailed(View view) {
+        return view.leaderless().compareTo(view.settings().unhurried().ttl().multipliedBy(2)) >= 0;
     }
 
     private static Optional<Decision> automaticFailover(View view, ServerFacts facts, Peers.Asked asked) {

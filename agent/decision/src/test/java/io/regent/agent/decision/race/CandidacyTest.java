@@ -24,6 +24,7 @@ import io.regent.dcs.Tags;
 import io.regent.settings.SynchronousSettings;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -284,6 +285,27 @@ class CandidacyTest {
     @Test
     void who_stepped_down_leads_again_when_nobody_else_can() {
         is(standby().withFailover("pg-2", "pg-3").withoutAnswers(), new Action.AcquireLease(), Rule.RACE_AS_OLD_LEADER);
+    }
+
+    @Test
+    void the_demoted_leader_takes_the_lease_back_when_no_successor_has_acquired_it_for_twice_the_ttl() {
+        for (String candidate : List.of("pg-3", "")) {
+            Views demoted = standby().withFailover("pg-2", candidate).withPeer("pg-3", 4, "0/3000148");
+
+            isWait(leaderlessFor(59, demoted), candidate.isEmpty() ? Rule.OTHERS_FIRST : Rule.CANDIDATE_FIRST);
+            is(leaderlessFor(60, demoted), new Action.AcquireLease(), Rule.RACE_AS_OLD_LEADER);
+        }
+    }
+
+    @Test
+    void a_manual_failover_after_a_long_outage_is_left_to_its_candidate() {
+        isWait(
+                leaderlessFor(600, standby().withFailover("", "pg-3").withPeer("pg-3", 4, "0/3000148")),
+                Rule.CANDIDATE_FIRST);
+    }
+
+    private static Views leaderlessFor(int seconds, Views views) {
+        return views.remembering(past -> past.leaderlessFor = Optional.of(Duration.ofSeconds(seconds)));
     }
 
     @Spec("HA-061")

@@ -1,7 +1,5 @@
 package io.regent.agent.simulation;
 
-import io.regent.agent.simulation.fault.Kind;
-import io.regent.agent.simulation.world.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +22,7 @@ class SimulationRunTest {
     private static final boolean LIKE_INIT =
             System.getProperty("regent.sim.settings", "default").equals("default");
     private static final int TTL =
-            Integer.getInteger("regent.sim.ttl", (LIKE_INIT ? LikeInit.DEFAULT : Wiring.whole()).ttl());
+            Integer.getInteger("regent.sim.ttl", (LIKE_INIT ? FreshSettings.DEFAULT : FreshSettings.PATRONI).ttl());
 
     static boolean isAskedFor() {
         return List.of("seed", "hours", "nodes", "ttl", "settings").stream()
@@ -75,17 +73,6 @@ class SimulationRunTest {
     }
 
     private static Histories histories(int nodes, Duration length) {
-        return new Histories(
-                nodes,
-                length,
-                Kind.defended(),
-                LIKE_INIT
-                        ? LikeInit.withTtl(TTL)
-                        : new Wiring() {
-                            @Override
-                            public int ttl() {
-                                return TTL;
-                            }
-                        });
+        return new FreshSettings(LIKE_INIT, TTL).histories(nodes, length);
     }
 }

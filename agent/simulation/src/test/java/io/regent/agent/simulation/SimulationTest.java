@@ -62,8 +62,8 @@ class SimulationTest {
         List<Long> fresh = new Random().longs(40).boxed().toList();
         System.out.println("fresh seeds: " + fresh);
 
-        assertSound(new Histories(3, LENGTH, Kind.defended(), LikeInit.DEFAULT), fresh);
-        assertSound(new Histories(3, LENGTH, Kind.defended(), Wiring.whole()), fresh);
+        assertSound(FreshSettings.DEFAULT.histories(3, LENGTH), fresh);
+        assertSound(FreshSettings.PATRONI.histories(3, LENGTH), fresh);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.regent.agent.simulation.oracle;
 
-import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.sync.ReconnectingStandbys;
 import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.Replication;
@@ -191,8 +190,7 @@ final class Available implements Oracle {
     private boolean hadUnstableLink(World world, SimulatedNode node) {
         Duration window =
                 world.settings().orElseThrow().regent().fencing().crashes().window();
-        return faults.total(window, node, Impairment.DCS_UNREACHABLE).isPositive()
-                && world.rulesFired().containsKey(Rule.HOLDS_BACK_UNSTABLE_DCS);
+        return faults.lostTheDcsAsLeaderWithin(window, node);
     }
 
     private static WalPosition position(SimulatedNode node) {
@@ -269,9 +267,19 @@ final class Available implements Oracle {
         return healthy.stream()
                 .filter(node -> mayLead(node, cluster, settings) && !wouldFillUpAgain(node))
                 .filter(node -> !node.isBoundByLateCheck())
+                .filter(node -> !settings.synchronous().strict() || !needsRemovedWal(node))
                 .filter(node -> !hearsOfNewerTimeline(node, world, cluster, settings))
                 .filter(node -> keepsEveryCommit(node, reachedBy(node, healthy, world), cluster, settings))
                 .findFirst();
+    }
+
+    /** That causes no failover: the standby has to be reinitialized. */
+    private boolean needsRemovedWal(SimulatedNode node) {
+        SimulatedNode holder = faults.lastLeader().orElseThrow();
+        return holder.server().runsAs(Role.PRIMARY)
+                && !holder.server()
+                        .oldLog()
+                        .reachesBackTo(node.server().data().orElseThrow().wal().end());
     }
 
     private boolean wouldFillUpAgain(SimulatedNode node) {

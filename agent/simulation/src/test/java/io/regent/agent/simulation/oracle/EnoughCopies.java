@@ -109,8 +109,8 @@ final class EnoughCopies implements Oracle {
 
     /** The leader releases a synchronous standby before its planned restart. */
     private static boolean isRestarted(World world, SimulatedNode node) {
-        return node.restartAskedAt()
-                > world.now() - node.timing().unhurried().ttl().toNanos();
+        long expired = world.now() - node.timing().unhurried().ttl().toNanos();
+        return node.restartAskedAt() > Math.max(expired, node.server().startedAt());
     }
 
     /** A standby cannot stream if it has diverged, if its WAL is gone, or if the running primary accepts no connections. */

@@ -29,6 +29,7 @@ final class FaultLog {
     private final Map<SimulatedNode, Map<Impairment, Long>> ongoing = new HashMap<>();
     private final Map<SimulatedNode, List<Episode>> ended = new HashMap<>();
     private final Map<SimulatedNode, Optional<Long>> oldestWaitingCommit = new HashMap<>();
+    private final Map<SimulatedNode, Long> leaderWithoutDcsAt = new HashMap<>();
     private Optional<SimulatedNode> lastLeader = Optional.empty();
     private Cluster cluster = Cluster.EMPTY;
     private long clusterChanges;
@@ -46,6 +47,9 @@ final class FaultLog {
                 blockedAt = world.now();
             }
             lastLeader = world.leader().map(world::node).or(() -> lastLeader);
+            lastLeader
+                    .filter(leader -> of(leader).contains(Impairment.DCS_UNREACHABLE))
+                    .ifPresent(leader -> leaderWithoutDcsAt.put(leader, world.now()));
             sampledAt = world.now();
         }
         return sampledAt == world.now();
@@ -92,6 +96,11 @@ final class FaultLog {
     /** The member that holds the leader lease, or held it last. */
     Optional<SimulatedNode> lastLeader() {
         return lastLeader;
+    }
+
+    /** Whether the member could not reach the DCS while it was the last leader. */
+    boolean lostTheDcsAsLeaderWithin(Duration time, SimulatedNode node) {
+        return leaderWithoutDcsAt.getOrDefault(node, Long.MIN_VALUE) > sampledAt - time.toNanos();
     }
 
     /** The member's present impairments. */

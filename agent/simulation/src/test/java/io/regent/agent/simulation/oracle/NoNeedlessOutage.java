@@ -15,6 +15,7 @@ import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
 import io.regent.dcs.SynchronousMode;
+import io.regent.postgres.Role;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.LeaseTiming;
 import java.time.Duration;
@@ -89,13 +90,14 @@ final class NoNeedlessOutage implements Oracle {
             Duration tolerated = timing.retryTimeout().dividedBy(2);
             boolean failsafeCovers = settings.failsafe()
                     && !aMemberMayHoldTheLease()
+                    && !aFormerPrimaryCannotExit()
                     && !lostTheDcsBeforeWriting()
                     && lostAnswers() < FAILSAFE_ATTEMPTS
                     && world.nodes().stream().noneMatch(member -> had(member, HOST_DOWN, AGENT_DOWN, PEER_UNREACHABLE));
             return !failsafeCovers
                     && (lasted(tolerated, HOST_DOWN, AGENT_DOWN, DCS_UNREACHABLE)
                             || queriesUsedUp(tolerated)
-                            || (world.leader().isEmpty() && had(node, DCS_FULL)));
+                            || (settings.failsafe() && world.leader().isEmpty() && had(node, DCS_FULL)));
         }
 
         /** An ordinary lease is renewed after the cycle's queries, and both share one {@code retry_timeout}. */
@@ -143,6 +145,13 @@ final class NoNeedlessOutage implements Oracle {
                     .flatMap(member -> faults.within(lookBack(), member).stream())
                     .anyMatch(episode -> episode.impairment() == DCS_UNREACHABLE
                             && episode.from() < node.server().writingSince());
+        }
+
+        /** Its agent cannot tell that a server on a hung disk has stopped committing. */
+        private boolean aFormerPrimaryCannotExit() {
+            return world.nodes().stream()
+                    .filter(member -> !member.equals(node) && had(member, DISK_HUNG))
+                    .anyMatch(member -> member.server().role() == Role.PRIMARY);
         }
 
         private boolean serverWasUnusable() {

@@ -173,8 +173,8 @@ final class Truthful implements Oracle {
     }
 
     private Optional<String> unreported(World world, SimulatedNode leader, long since) {
-        boolean excused =
-                !isObservable(world, leader) || world.nodes().stream().anyMatch(SimulatedNode::isBoundByLateCheck);
+        boolean excused = !isObservable(world, leader)
+                || world.nodes().stream().filter(this::sees).allMatch(SimulatedNode::isBoundByLateCheck);
         if (excused || !isPublishable(world, leader) || isTrue(WritesBlocked.in(faults.cluster(world)), since)) {
             listAt = world.now();
         }
@@ -200,14 +200,17 @@ final class Truthful implements Oracle {
     /** A standby cluster accepts no writes by design, and some agent must be able to see the outage. */
     private boolean isObservable(World world, SimulatedNode leader) {
         Set<Impairment> impairments = faults.of(leader);
-        // A primary that accepts connections looks healthy from outside, even if it cannot commit.
+        // A primary looks healthy from outside while it accepts connections, or its open sessions write WAL.
         boolean onlyItsAgentCouldTell = world.leader().isPresent()
                 && impairments.contains(AGENT_DOWN)
                 && !impairments.contains(HOST_DOWN)
                 && leader.server().runsAs(Role.PRIMARY)
                 && leader.server().accepts()
-                && leader.server().letsIn();
+                && (leader.server().letsIn() || leader.canCommit());
         boolean onlyAQueryCouldTell = impairments.contains(QUERIES_HANG)
+                && world.leader().isPresent()
+                && leader.server().letsIn()
+                && leader.canCommit()
                 && leader.server().commits().waitingSince().isPresent();
         // In maintenance mode a member that nobody hears from may be running a primary without the lease.
         // An agent that starts on a hung disk cannot find out what its server is.
@@ -228,7 +231,7 @@ final class Truthful implements Oracle {
     private boolean isPublishable(World world, SimulatedNode leader) {
         boolean standbysReport = world.nodes().stream()
                 .filter(node -> !node.equals(leader))
-                .allMatch(node -> sees(node) && node.server().runsAs(Role.STANDBY));
+                .allMatch(node -> sees(node) && node.server().runsAs(Role.STANDBY) && !node.isBoundByLateCheck());
         return !world.isStoreFull() && (world.leader().isEmpty() || sees(leader) || standbysReport);
     }
 

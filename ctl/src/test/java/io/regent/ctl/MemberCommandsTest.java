@@ -241,11 +241,14 @@ class MemberCommandsTest {
         cli.put("config", "{\"pause\":true}");
         cli.delete("leader");
         cli.delete("members/pg-1");
+        cli.put("sync", "{\"leader\":\"pg-1\",\"sync_standby\":\"pg-2\"}");
 
         Outcome refused = cli.run("resume", "demo");
 
         assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.errors()).contains("would promote a second primary", "edit-config demo -s pause=null");
+        assertThat(refused.errors())
+                .contains(
+                        "could promote a second primary", "Start the agent on pg-1,", "edit-config demo -s pause=null");
         assertThat(members.requests()).isEmpty();
 
         cli.put("members/pg-2", cli.get("members/pg-2").replace("streaming", "in archive recovery"));

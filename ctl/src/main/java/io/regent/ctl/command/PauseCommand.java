@@ -10,7 +10,9 @@ import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.RestAnswer;
@@ -19,6 +21,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** {@code pause} and {@code resume}: switch the maintenance mode on or off. */
@@ -93,17 +96,30 @@ final class PauseCommand implements Command {
         }
     }
 
-    /** Nothing fences a primary whose agent was stopped in the pause. */
+    /** Nothing fences a primary whose agent was stopped in the pause. Standbys that have not seen it as the leader do not wait for it. */
     private static void refuseSecondPrimary(RecordedCluster recorded, Cluster cluster) {
         boolean standbyCluster = cluster.config()
                 .filter(config -> config.value().isStandbyCluster())
                 .isPresent();
         if (cluster.leader().isEmpty() && cluster.streamsFromOutside() && !standbyCluster) {
             throw new Refusal(
-                    "The standbys stream from a primary whose agent is not running, so resuming would promote a second primary",
-                    "Start the agent on that host, or stop PostgreSQL there. If the host is down, resume with: regentctl edit-config %s -s pause=null"
-                            .formatted(recorded.name()));
+                    "The standbys stream from a primary whose agent is not running, so resuming could promote a second primary",
+                    "Start the agent on %s, or stop PostgreSQL there. If the host is down, resume with: regentctl edit-config %s -s pause=null"
+                            .formatted(
+                                    lastLeader(cluster).map(MemberName::value).orElse("the former leader"),
+                                    recorded.name()));
         }
+    }
+
+    /** Only the sync key and the history name a leader whose lease has expired. */
+    private static Optional<MemberName> lastLeader(Cluster cluster) {
+        return cluster.sync()
+                .map(sync -> sync.value().leader())
+                .or(() -> cluster.history().entries().reversed().stream()
+                        .findFirst()
+                        .flatMap(HistoryEntry::newLeader)
+                        .filter(name -> !name.isBlank())
+                        .map(MemberName::new));
     }
 
     private boolean wanted() {

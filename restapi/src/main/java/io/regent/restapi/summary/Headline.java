@@ -3,10 +3,12 @@ package io.regent.restapi.summary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -60,6 +62,9 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
         /** What has ended the term. */
         private Optional<LeadLoss> loss = Optional.empty();
 
+        /** The members that have seen the lease vacant in this term. A leader that they name afterwards has acquired it anew. */
+        private final Set<String> sawVacancy = new HashSet<>();
+
         Story(List<LeadReport> reports) {
             this.reports = reports;
         }
@@ -88,9 +93,13 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
             if (!same && loss.isEmpty()) {
                 loss = Optional.of(LeadLoss.seenBy(report, leader));
             }
-            boolean begins =
-                    same ? loss.isPresent() && report.leads() : !report.holder().equals(LeadReport.NOBODY);
-            if (begins) {
+            if (report.holder().equals(LeadReport.NOBODY)) {
+                sawVacancy.add(report.member());
+                return;
+            }
+            boolean again = report.holdsLease() ? report.leads() : sawVacancy.contains(report.member());
+            if (!same || (loss.isPresent() && again)) {
+                sawVacancy.clear();
                 term = Optional.of(new Term(report.holder(), report.first(), loss));
                 loss = Optional.empty();
             }

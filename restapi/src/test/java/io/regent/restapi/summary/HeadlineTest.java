@@ -61,6 +61,19 @@ class HeadlineTest {
     }
 
     @Test
+    void a_lease_that_was_acquired_again_counts_without_reports_of_its_holder() {
+        tell("pg-1", 110, "NO_LEADER_PAUSED", "Wait", "leader=nobody");
+        tell("pg-1", 140, "STANDBY", "Wait", "leader=pg-2");
+        assertThat(headline()).endsWith("; it became the leader again after 30 s.");
+
+        tell("pg-1", 170, "PROMOTE", "Promote", "leader=nobody", MINE);
+        tell("pg-1", 171, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
+        assertThat(headline())
+                .startsWith("pg-2 lost the leader lease at 170 ")
+                .endsWith("; pg-1 became the leader after 1.0 s.");
+    }
+
+    @Test
     void a_leader_that_is_killed_tells_nothing_and_who_loses_the_race_or_wakes_up_late_changes_nothing() {
         tell("pg-1", 120, "PROMOTE", "Promote", "leader=nobody", MINE);
         tell("pg-3", 120.1, "RACE", "Wait", "leader=nobody");

@@ -61,7 +61,7 @@ public final class ViewObserver implements Observer {
         long began = clock.nanos();
         Deadline limit = Deadline.after(began, server.limit(settings.lease().unhurried()));
         BackgroundWork work = agentComponents.slot().look();
-        var probe = new Probe(began, limit, work, isShutDown(work) ? TimeLimitedCall.notAsked(clock) : server.look());
+        var probe = new Probe(began, limit, work, work.hasShutDown() ? TimeLimitedCall.notAsked(clock) : server.look());
         ReleaseView known =
                 ReleaseView.of(work, memory, settings.lease().ttl(), began).orElse(null);
         if (known != null) {
@@ -122,11 +122,5 @@ public final class ViewObserver implements Observer {
         Deadline limit =
                 leaseRunsOut ? Deadline.after(probe.began(), settings.lease().retryTimeout()) : probe.limit();
         return server.answer(probe.call(), agentComponents.keeper().waitFor(probe.call(), limit.leftAt(clock.nanos())));
-    }
-
-    /** A server that has written its last record has no more to say, and the hand-over does not wait for a look at it. */
-    private static boolean isShutDown(BackgroundWork work) {
-        return work instanceof BackgroundWork.Running running
-                && running.shutDownAt().isPresent();
     }
 }

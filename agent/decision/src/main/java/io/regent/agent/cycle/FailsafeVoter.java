@@ -180,11 +180,11 @@ public final class FailsafeVoter {
         return notice().isEmpty();
     }
 
-    /** After its shutdown checkpoint a server cannot commit, however long its archiver delays the exit. */
+    /** A restart also passes a shutdown checkpoint, but brings the primary back. */
     private static boolean hasShutDownForDemotion(View view) {
         return view.work() instanceof BackgroundWork.Running running
                 && running.task() == Task.DEMOTE
-                && running.shutDownAt().isPresent();
+                && running.hasShutDown();
     }
 
     private static boolean isBecomingPrimary(View view) {

@@ -24,12 +24,10 @@ public record ReleaseView(DcsView.Seen dcs, Lease.Mine lease) {
      * @param now in nanoseconds of the monotonic clock
      */
     public static Optional<ReleaseView> of(BackgroundWork work, Memory memory, Duration ttl, long now) {
-        boolean shutDown = work instanceof BackgroundWork.Running running
-                && running.shutDownAt().isPresent();
         Optional<Deadline> until = memory.leadership()
                 .confirmedUntil()
                 .filter(end -> end.minus(ttl).nanos() - now > -FRESH.toNanos());
-        return shutDown && until.isPresent()
+        return work.hasShutDown() && until.isPresent()
                 ? memory.leadership()
                         .lastLed()
                         .map(cluster -> new ReleaseView(new DcsView.Seen(cluster), new Lease.Mine(until.orElseThrow())))

@@ -7,6 +7,11 @@ import java.util.Optional;
 /** The state of the one background slot. */
 public sealed interface BackgroundWork {
 
+    /** Whether a stopping server has written its shutdown checkpoint. It cannot commit then, however long its archiver delays the exit. */
+    default boolean hasShutDown() {
+        return this instanceof Running running && running.shutDownAt().isPresent();
+    }
+
     /** Nothing runs, and nothing ended since the last cycle. */
     record Idle() implements BackgroundWork {}
 

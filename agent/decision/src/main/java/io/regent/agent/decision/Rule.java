@@ -193,6 +193,9 @@ public enum Rule {
     LEADER_VANISHED(
             "LES-008",
             "delaying the failover until the old leader lease expires: the leader key is gone, but by my clock the unreachable leader's lease has not ended yet"),
+    UNFENCED_PRIMARY(
+            "LES-115",
+            "not promoting while I still stream from the former leader, whose agent has been unreachable since the pause"),
     CATCH_UP(
             "LES-027",
             "streaming missing WAL before the leader race, from a member that is ahead but cannot be promoted"),

@@ -38,6 +38,7 @@ final class RowsOfRaces {
                 "unfit", views -> views.withMember(views.me.value(), Map.of("unfit", Map.of("disk", "nearly full"))));
         reasons.put("leader vanished", vanished(Duration.ZERO));
         reasons.put("vanished long ago", vanished(Duration.ofSeconds(30)));
+        reasons.put("leader left paused", Situations::leftInPause);
         reasons.put("nofailover is ahead", Situations::beside);
         reasons.put("catches up", views -> Situations.beside(views).asStandbyWithoutSlotOf("pg-3"));
         reasons.put("caught up too long", views -> leaderless(Situations.beside(views), Duration.ofSeconds(30)));

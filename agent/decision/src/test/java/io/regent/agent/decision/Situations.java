@@ -5,6 +5,7 @@ import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.OtherLeader;
 import io.regent.agent.view.RewindMemory;
 import io.regent.agent.view.Task;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
 import io.regent.postgres.ControlData;
@@ -202,5 +203,15 @@ public final class Situations {
         return views.withMember("pg-1", Map.of("timeline", 3))
                 .withMember("pg-3", Map.of("timeline", 3))
                 .withMember("pg-2", Map.of("replaces_data", true));
+    }
+
+    /** The lease of pg-1 has expired while its agent was paused, and its server still streams to this standby. */
+    public static Views leftInPause(Views views) {
+        Cluster led = Views.seenBy("pg-2")
+                .withMember("pg-1", Map.of("pause", true))
+                .whileLeaseIsHeldBy("pg-1")
+                .view()
+                .cluster();
+        return views.asStandbyOf("pg-1").withoutMember("pg-1").remembering(past -> past.lastLed = Optional.of(led));
     }
 }

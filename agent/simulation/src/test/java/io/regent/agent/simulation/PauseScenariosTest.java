@@ -101,6 +101,55 @@ class PauseScenariosTest {
         });
     }
 
+    /** The pause ends before or after the lease of the stopped agent has expired. */
+    @Spec("LES-115")
+    @ParameterizedTest
+    @CsvSource({"true, 1", "true, 60", "false, 1", "false, 60"})
+    void no_standby_is_promoted_beside_a_primary_whose_agent_was_stopped_in_the_pause(
+            boolean likeInit, int secondsToResume) {
+        play(likeInit ? LikeInit.DEFAULT : Wiring.whole(), stage -> {
+            SimulatedNode primary = resumeWithoutItsAgent(stage, Duration.ofSeconds(secondsToResume));
+
+            assertThat(stage.runUntil(() -> standbyIsPromoted(stage, primary), MINUTES))
+                    .describedAs(stage::story)
+                    .isFalse();
+            assertThat(stage.story()).contains("start the agent on " + primary.name());
+
+            primary.startAgent();
+            assertThat(becomesHealthy(stage)).describedAs(stage::story).isTrue();
+            assertThat(stage.leader()).contains(primary);
+        });
+    }
+
+    @Test
+    @Spec("LES-115")
+    void a_standby_is_promoted_once_that_primary_is_lost() {
+        play(LikeInit.DEFAULT, stage -> {
+            SimulatedNode primary = resumeWithoutItsAgent(stage, Play.TTL);
+            stage.runFor(Play.TTL);
+
+            primary.cutPower();
+
+            assertThat(stage.runUntil(() -> standbyIsPromoted(stage, primary), Play.TTL.multipliedBy(3)))
+                    .describedAs(stage::story)
+                    .isTrue();
+        });
+    }
+
+    private static SimulatedNode resumeWithoutItsAgent(Stage stage, Duration after) {
+        SimulatedNode primary = leader(stage);
+        stage.runFor(Play.TTL);
+        stage.happen(Kind.PAUSE, primary.name(), Play.TURN.plus(after));
+        stage.runFor(Play.TURN);
+        primary.loseAgent();
+        stage.runFor(after);
+        return primary;
+    }
+
+    private static boolean standbyIsPromoted(Stage stage, SimulatedNode primary) {
+        return stage.world().nodes().stream().anyMatch(node -> node != primary && node.canCommit());
+    }
+
     /** Every node has work that it would begin at once without the pause. */
     @Test
     @Spec("LES-113")

@@ -36,6 +36,7 @@ final class SilentRules {
 
     static {
         because(ONE_SITE, Rule.START_FOR_NEW_TIMELINE);
+        because("the leader's agent must be away when a pause ends (PauseScenariosTest)", Rule.UNFENCED_PRIMARY);
         because("logins are refused in scenarios only (LoginScenariosTest)", Rule.RELEASE_WITHOUT_LOGIN);
         because(PEACE, Rule.ABANDON_AT_STOP, Rule.BOOTSTRAP_WITHOUT_DCS, Rule.BOOTSTRAP_FAILED);
         because(

@@ -6,6 +6,7 @@ import io.regent.agent.decision.members.NewerHistory;
 import io.regent.agent.decision.members.Sites;
 import io.regent.agent.decision.race.Candidacy;
 import io.regent.agent.decision.race.RaceBackoff;
+import io.regent.agent.decision.race.UnfencedPrimary;
 import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.decision.takeover.LeaseHandOver;
 import io.regent.agent.decision.takeover.Takeover;
@@ -53,6 +54,10 @@ final class RuleDetails {
                         ? "wal position moved since last heart beat loop"
                         : "";
             case PRIMARY_ALIVE, ANOTHER_PRIMARY, RELEASE_PRIMARY_ALIVE -> primaries(view);
+            case UNFENCED_PRIMARY ->
+                UnfencedPrimary.lastSeenPaused(view)
+                        .map(former -> "start the agent on %s, or stop PostgreSQL there".formatted(former.name()))
+                        .orElse("");
             case CANDIDATE_FIRST ->
                 view.failover()
                         .flatMap(FailoverRequest::candidate)

@@ -80,6 +80,7 @@ public final class Candidacy {
             return Decisions.waits(Rule.PRIMARY_ALIVE);
         }
         return vanished(view, facts, asked)
+                .or(() -> isChosen(view) ? Decisions.nothing() : UnfencedPrimary.decide(view, facts, asked))
                 .or(() -> request.isPresent()
                         ? SyncEntitlement.against(view, facts, asked, request)
                                 .<Optional<Decision>>map(Decisions::waits)

@@ -8,6 +8,7 @@ import io.regent.Spec;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Servers;
+import io.regent.agent.decision.Situations;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.view.Demotion;
@@ -56,6 +57,37 @@ class RaceReasonsTest {
                 vanished(Duration.ZERO, "running").withPeer("pg-1", Servers.primaryPeer(3, "0/3000000")),
                 new Action.Wait(),
                 Rule.PRIMARY_ALIVE);
+    }
+
+    @Test
+    @Spec("LES-115")
+    void a_primary_whose_agent_was_last_seen_paused_is_waited_for_while_it_streams() {
+        is(leftInPause().withoutAnswers(), new Action.Wait(), Rule.UNFENCED_PRIMARY);
+        is(leftInPause().asStandby().withoutAnswers(), RACES, Rule.RACE);
+        is(leftInPause().withPeer("pg-1", 3, "0/3000000"), RACES, Rule.RACE);
+        is(leftInPause().withFailover("", "pg-2").withoutAnswers(), RACES, Rule.RACE_ON_REQUEST);
+        is(
+                vanished(Duration.ZERO, "running")
+                        .asStandbyOf("pg-1")
+                        .withoutMember("pg-1")
+                        .withoutAnswers(),
+                RACES,
+                Rule.RACE);
+    }
+
+    @Test
+    @Spec("LES-115")
+    void a_cascading_standby_waits_for_that_primary_while_its_upstream_streams() {
+        Map<String, Object> streaming = Map.of("replication_state", "streaming");
+        Views cascading =
+                leftInPause().asStandbyOf("pg-3").withMember("pg-2", streaming).withoutAnswers();
+
+        is(cascading, RACES, Rule.RACE);
+        is(cascading.withMember("pg-3", streaming), new Action.Wait(), Rule.UNFENCED_PRIMARY);
+    }
+
+    private static Views leftInPause() {
+        return Situations.leftInPause(seenBy("pg-2").whileLeaseIsVacant());
     }
 
     @Test

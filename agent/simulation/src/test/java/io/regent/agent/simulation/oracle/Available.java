@@ -266,11 +266,20 @@ final class Available implements Oracle {
         Cluster cluster = faults.cluster(world);
         return healthy.stream()
                 .filter(node -> mayLead(node, cluster, settings) && !wouldFillUpAgain(node))
-                .filter(node -> !node.isBoundByLateCheck())
+                .filter(node -> !node.isBoundByLateCheck() && !streamsFromUnfencedPrimary(node, world))
                 .filter(node -> !settings.synchronous().strict() || !needsRemovedWal(node))
                 .filter(node -> !hearsOfNewerTimeline(node, world, cluster, settings))
                 .filter(node -> keepsEveryCommit(node, reachedBy(node, healthy, world), cluster, settings))
                 .findFirst();
+    }
+
+    /** The last leader was paused until its lease was last renewed. */
+    private boolean streamsFromUnfencedPrimary(SimulatedNode node, World world) {
+        SimulatedNode holder = faults.lastLeader().orElseThrow();
+        Duration sinceRenewal = faults.outage().plus(holder.timing().unhurried().ttl());
+        return world.leader().isEmpty()
+                && node.server().isStreaming()
+                && holder.supervision().wasPausedWithin(sinceRenewal);
     }
 
     /** That causes no failover: the standby has to be reinitialized. */

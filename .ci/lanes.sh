@@ -10,7 +10,9 @@ lanes=()
 
 # run_lanes quick|full MAVEN-ARGUMENT...: returns when all lanes have ended
 run_lanes() {
-    local phase=package goals=(surefire:test failsafe:integration-test failsafe:verify) last=clusters
+    local phase=package goals=(surefire:test failsafe:integration-test failsafe:verify) last=clusters before_simulation=build
+    # Beside all clusters, the simulation gets so little processor time for an hour that its tests time out.
+    if [[ " $* " == *" -Dregent.test.all=true "* ]]; then before_simulation=build,clusters; fi
     if [ "$1" = quick ]; then phase=test-compile goals=(surefire:test) last=architecture; fi
     local tests=(test_modules "${goals[@]}" "${@:2}")
     rm -rf "$LANES"
@@ -26,7 +28,7 @@ run_lanes() {
     lane dcs        normal    -         agent-settings  "${tests[@]}" -Dskip.dcs=false -T 3 -pl dcs,restapi,watchdog -am
     lane agent      normal    postgres  distribution    "${tests[@]}" -Dskip.agent=false -T 2 -pl agent/distribution -am
     lane "$last"    normal    build     -               "${tests[@]}"
-    lane simulation low       build     -               "${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am
+    lane simulation low       "$before_simulation" -    "${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am
     if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then
         lane packages normal  build,dcs -               check_packages
         last+=,packages

@@ -220,11 +220,21 @@ final class Truthful implements Oracle {
         boolean keysAreCurrent = !world.isStoreFull() || world.leader().isPresent();
         return world.settings()
                         .filter(settings -> settings.standbyCluster().isEmpty()
-                                && ((allSee && keysAreCurrent) || !settings.paused()))
+                                && ((allSee && keysAreCurrent && !streamsInACircle(world)) || !settings.paused()))
                         .isPresent()
                 && !onlyItsAgentCouldTell
                 && !onlyAQueryCouldTell
                 && world.nodes().stream().anyMatch(this::sees);
+    }
+
+    /** Member keys do not name the upstream, so this looks like standbys of a primary that runs without its agent. */
+    private static boolean streamsInACircle(World world) {
+        return world.leader().isEmpty()
+                && world.nodes().stream()
+                        .map(SimulatedNode::server)
+                        .filter(Server::accepts)
+                        .allMatch(Server::isStreaming)
+                && world.nodes().stream().anyMatch(node -> node.server().isStreaming());
     }
 
     /** {@code list} reads the DCS. For a leader that cannot update its member key the standbys report, and they may have to agree. */

@@ -97,7 +97,7 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
                 sawVacancy.add(report.member());
                 return;
             }
-            boolean again = report.holdsLease() ? report.leads() : sawVacancy.contains(report.member());
+            boolean again = report.leads() || (!report.holdsLease() && sawVacancy.contains(report.member()));
             if (!same || (loss.isPresent() && again)) {
                 sawVacancy.clear();
                 term = Optional.of(new Term(report.holder(), report.first(), loss));

@@ -62,7 +62,7 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
         /** What has ended the term. */
         private Optional<LeadLoss> loss = Optional.empty();
 
-        /** The members that have seen the lease vacant in this term. A leader that they name afterwards has acquired it anew. */
+        /** The members that have seen the lease vacant in this term. A leader that they name afterwards has acquired it again. */
         private final Set<String> sawVacancy = new HashSet<>();
 
         Story(List<LeadReport> reports) {

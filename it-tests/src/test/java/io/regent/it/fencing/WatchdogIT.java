@@ -44,7 +44,7 @@ class WatchdogIT {
         int leading = watchdogPipe.history().length();
         processCluster.configure("{\"ttl\": 30}");
         awaitKeepalives(watchdogPipe, leading, 25);
-        assertThat(watchdogPipe.history().substring(leading)).doesNotContain("x");
+        assertThat(watchdogPipe.history()).doesNotContain("x");
 
         processCluster.pause();
         awaitClose(watchdogPipe);

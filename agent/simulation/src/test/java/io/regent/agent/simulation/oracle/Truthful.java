@@ -229,12 +229,15 @@ final class Truthful implements Oracle {
 
     /** Member keys do not name the upstream, so this looks like standbys of a primary that runs without its agent. */
     private static boolean streamsInACircle(World world) {
+        List<SimulatedNode> running =
+                world.nodes().stream().filter(node -> node.server().accepts()).toList();
+        List<String> names = running.stream().map(node -> node.name().value()).toList();
         return world.leader().isEmpty()
-                && world.nodes().stream()
+                && !running.isEmpty()
+                && running.stream()
                         .map(SimulatedNode::server)
-                        .filter(Server::accepts)
-                        .allMatch(Server::isStreaming)
-                && world.nodes().stream().anyMatch(node -> node.server().isStreaming());
+                        .allMatch(server -> server.isStreaming()
+                                && server.upstream().filter(names::contains).isPresent());
     }
 
     /** {@code list} reads the DCS. For a leader that cannot update its member key the standbys report, and they may have to agree. */

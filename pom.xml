@@ -127,6 +127,12 @@
       </dependency>
       <dependency>
         <groupId>io.regent</groupId>
+        <artifactId>regent-restapi</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
         <artifactId>regent-agent-settings</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -50,6 +50,12 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>regent-restapi</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>regent-dcs-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

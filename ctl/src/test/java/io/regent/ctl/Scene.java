@@ -1,0 +1,106 @@
+package io.regent.ctl;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterPath;
+import io.regent.dcs.ReadAnswer;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A cluster with the settings of {@code regent init} and one thing wrong. pg-2 leads, and pg-1 is the standby whose console is open.
+ *
+ * @param findings the ids that every surface has to report, the worst first
+ */
+record Scene(String name, Consumer<Cli> change, List<String> findings) {
+
+    private static final String STANDBY_CLUSTER = "'standby_cluster':{'host':'far'}";
+
+    static final List<Scene> ALL = List.of(
+            of("healthy", _ -> {}),
+            of("no leader", cli -> cli.delete("leader"), "no-leader"),
+            of("stopped primary", patch("members/pg-2", "'state':'crashed'"), "writes-blocked"),
+            of("waiting commits", patch("members/pg-2", "'commits_wait':true"), "commits-wait"),
+            of("read-only primary", blocked("read_only"), "read-only"),
+            of("full disk", blocked("disk_full"), "disk-full"),
+            of("no connection slot", standby("'connections_problem':'no slot'"), "connections-exhausted"),
+            of("refused login", standby("'problem':'PostgreSQL refuses the login'"), "agent-login-refused"),
+            of("TLS failure", standby("'problem':'TLS verification with PostgreSQL fails'"), "agent-tls-fails"),
+            of("other problem", standby("'problem':'pg_rewind failed'"), "member-problem"),
+            of("PgBouncer", standby("'pgbouncer_problem':'PgBouncer is paused'"), "pgbouncer-problem"),
+            of("VIP of a standby", standby("'vip_problem':'no eth1','cannot_hold_vip':true"), "vip-problem"),
+            of("stuck standby", standby("'stuck':'WAL is missing'"), "member-stuck"),
+            of("unfit standby", standby("'unfit':{'disk':'its disk is nearly full'}"), "standby-unfit"),
+            of("stopped voter of the quorum", standby("'state':'stopped'"), "no-candidate", "server-down"),
+            of("no synchronous standby", patch("sync", "'quorum':0,'sync_standby':null"), "no-candidate"),
+            of("missing member", patch("status", "'retain_slots':['pg_4']"), "member-missing"),
+            of("drained member", patch("config", "'regent':{'drained':['pg-3']}"), "member-drained"),
+            of("pause", patch("config", "'pause':true"), "paused"),
+            of("pending restart", standby("'pending_restart':true"), "restart-pending"),
+            of("unmet survival goal", patch("config", "'survive':'host'"), "survival-unmet"),
+            of("standby leader without WAL", standbyLeader("null"), "standby-leader-stalled"),
+            of("standby leader on the archive", standbyLeader("'in archive recovery'"), "standby-leader-stalled"),
+            of("healthy standby cluster", standbyLeader("'streaming'")),
+            of("restore", put("restore", "{'step':'swapping','member':'pg-3','copy':true}"), "restore-open"),
+            of("rolling restart", put("rollout", "{'rollouts':[{'by':'eve','state':'running'}]}"), "rollout-open"),
+            of("stopped rolling restart", put("rollout", "{'rollouts':[{'state':'stopped'}]}"), "rollout-open"),
+            of("upgrade", put("upgrade", "{'step':'waiting','from':17,'to':18}"), "upgrade-open"),
+            of("cluster switch", put("switch", "{'phase':'catch-up','by':'eve'}"), "switch-open"));
+
+    private static Scene of(String name, Consumer<Cli> change, String... findings) {
+        return new Scene(name, change, List.of(findings));
+    }
+
+    /** The keys of the scene, with members whose REST APIs are these. */
+    Cli with(StubMembers apis) {
+        var cli = new Cli().put("leader", "pg-2").put("initialize", "7");
+        put("config", "{'synchronous_mode':'quorum','failsafe_mode':true}").accept(cli);
+        put("sync", "{'leader':'pg-2','quorum':1,'sync_standby':'pg-1,pg-3'}").accept(cli);
+        put("status", "{'optime':83886080}").accept(cli);
+        for (String name : List.of("pg-1", "pg-2", "pg-3")) {
+            put(
+                            "members/" + name,
+                            "{'api_url':'http://%s/patroni','regent':'0.3.0','state':'running','xlog_location':83886080}"
+                                    .formatted(apis.address(name)))
+                    .andThen(patch(
+                            "members/" + name,
+                            name.equals("pg-2")
+                                    ? "'role':'primary'"
+                                    : "'role':'replica','replication_state':'streaming'"))
+                    .accept(cli);
+        }
+        change.accept(cli);
+        return cli;
+    }
+
+    static Cluster read(Cli cli) {
+        try (var store = cli.dcs().connect(new ClusterPath("/service", "demo"))) {
+            return ((ReadAnswer.Seen) store.read()).cluster();
+        }
+    }
+
+    private static Consumer<Cli> standbyLeader(String replication) {
+        return patch("config", STANDBY_CLUSTER)
+                .andThen(patch("members/pg-2", "'role':'standby_leader','replication_state':" + replication));
+    }
+
+    private static Consumer<Cli> blocked(String cause) {
+        return patch("members/pg-2", "'writes_blocked':{'cause':'%s','detail':'pg-2 says why'}".formatted(cause));
+    }
+
+    private static Consumer<Cli> standby(String fields) {
+        return patch("members/pg-3", fields);
+    }
+
+    private static Consumer<Cli> patch(String key, String fields) {
+        return cli -> cli.patch(key, fields.replace('\'', '"'));
+    }
+
+    private static Consumer<Cli> put(String key, String json) {
+        return cli -> cli.put(key, json.replace('\'', '"'));
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

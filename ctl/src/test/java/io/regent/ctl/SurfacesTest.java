@@ -1,0 +1,87 @@
+package io.regent.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.restapi.TestNode;
+import io.regent.restapi.history.ClusterHistory;
+import io.regent.restapi.status.ConsoleDocument;
+import io.regent.restapi.status.MemberReports;
+import io.regent.transport.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What {@code list}, {@code doctor} and the console report of each {@link Scene}. {@code ./test golden} rewrites the reviewed file. */
+class SurfacesTest {
+
+    private static final Path REVIEWED = Path.of("src/test/resources/io/regent/ctl/surfaces.txt");
+
+    private final StubMembers apis = new StubMembers().answering("GET /patroni", 200, "{}");
+
+    SurfacesTest() throws IOException {}
+
+    @AfterEach
+    void close() {
+        apis.close();
+    }
+
+    @Test
+    void the_reports_are_the_reviewed_ones() throws IOException {
+        String reports = Scene.ALL.stream().map(this::reports).collect(Collectors.joining("\n"));
+        if ("rewrite".equals(System.getProperty("golden"))) {
+            Files.writeString(REVIEWED, reports);
+        }
+
+        assertThat(reports).isEqualTo(Files.readString(REVIEWED));
+    }
+
+    private String reports(Scene scene) {
+        return "== %s\n".formatted(scene)
+                + section("list", scene.with(apis).run("list", "demo").linesBesideTables())
+                + section("list on a screen", onScreen(scene))
+                + section("doctor", doctor(scene).stream().map(Json::compact).toList())
+                + section("console", console(scene).stream().map(Json::compact).toList());
+    }
+
+    private static String section(String surface, List<String> lines) {
+        return lines.isEmpty() ? "" : "-- %s\n%s\n".formatted(surface, String.join("\n", lines));
+    }
+
+    private List<String> onScreen(Scene scene) {
+        return scene.with(apis).onScreen(400).run("list", "demo").linesBesideTables();
+    }
+
+    /** Without what it finds in a healthy cluster, which concerns the configuration and this host. */
+    private List<Map<?, ?>> doctor(Scene scene) {
+        List<Map<?, ?>> usual = allOfDoctor(Scene.ALL.getFirst());
+        return allOfDoctor(scene).stream()
+                .filter(finding -> !usual.contains(finding))
+                .toList();
+    }
+
+    private List<Map<?, ?>> allOfDoctor(Scene scene) {
+        String report = scene.with(apis).run("doctor", "demo", "-f", "json").output();
+        return objects(
+                Objects.requireNonNull(Json.parseObject(report).orElseThrow().get("findings")));
+    }
+
+    private List<Map<?, ?>> console(Scene scene) {
+        var document =
+                ConsoleDocument.of(observer(scene).snapshot(), MemberReports.NONE, new ClusterHistory(), TestNode.NOW);
+        return objects(Objects.requireNonNull(document.get("troubles")));
+    }
+
+    private TestNode observer(Scene scene) {
+        return TestNode.replica().withCluster(Scene.read(scene.with(apis)));
+    }
+
+    private static List<Map<?, ?>> objects(Object array) {
+        return ((List<?>) array).stream().<Map<?, ?>>map(Map.class::cast).toList();
+    }
+}

@@ -116,6 +116,11 @@
       </dependency>
       <dependency>
         <groupId>io.regent</groupId>
+        <artifactId>regent-dcs-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
         <artifactId>regent-dcs</artifactId>
         <version>${project.version}</version>
         <type>pom</type>

@@ -12,6 +12,7 @@
   <modules>
     <module>transport</module>
     <module>core</module>
+    <module>cluster</module>
     <!-- the longest tests first -->
     <module>raft</module>
     <module>etcd3</module>

@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>regent-dcs-cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>regent-postgres</artifactId>
     </dependency>
     <dependency>

@@ -18,6 +18,10 @@
       <groupId>io.regent</groupId>
       <artifactId>regent-dcs-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>regent-dcs-cluster</artifactId>
+    </dependency>
     <!-- each says of itself what its section may hold -->
     <dependency>
       <groupId>io.regent</groupId>

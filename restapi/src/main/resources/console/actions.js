@@ -37,7 +37,7 @@ export function memberActions(cluster, member) {
 }
 
 function switchover(cluster, standbys) {
-  const fit = standbys.filter(member => !member.may_not_lead);
+  const fit = standbys.filter(member => !member.no_switchover);
   ask({
     title: `Switchover from ${cluster.leader}`,
     what: [
@@ -48,7 +48,7 @@ function switchover(cluster, standbys) {
     fields: [
       choice('candidate', 'New leader', [
         ['', fit.length ? 'Best candidate' : 'No standby is eligible now'],
-        ...standbys.map(member => [member.name, member.may_not_lead ? `${member.name} – ${member.may_not_lead}` : member.name]),
+        ...standbys.map(member => [member.name, member.no_switchover ? `${member.name} – ${member.no_switchover}` : member.name]),
       ]),
       field('at', SCHEDULE, { type: 'datetime-local' }),
     ],

@@ -20,6 +20,8 @@ const BLOCKED = {
   write_hold: 'Write hold for a restore',
 };
 
+const FAULTS = { 'standby-unfit': 'Unfit', 'member-drained': 'Drained' };
+
 const rated = (tone, text, ...details) => ({ tone, text, details: details.filter(Boolean) });
 const byTone = (one, other) => TONES.indexOf(one.tone) - TONES.indexOf(other.tone);
 const leaderOf = cluster => cluster.members.find(member => member.name === cluster.leader);
@@ -31,26 +33,31 @@ export const isLeaderUnreachable = cluster => (leaderOf(cluster)?.state ?? 'unre
 /** Actions need the DCS, and must not be chosen from an outdated picture. */
 export const isActionable = cluster => !cluster.staleSince && cluster.dcs.reachable;
 
+/** The label says what the member is doing. How bad that is, the findings say where they name the member. */
 export function memberStatus(cluster, member) {
-  const { state } = member;
   if (cluster.staleSince) return rated('neutral', 'Stale');
+  const status = activity(cluster, member);
+  const worst = cluster.troubles.find(({ subject }) => subject === member.name);
+  if (!worst) return status;
+  return rated(worst.severity, status.tone === 'good' ? FAULTS[worst.id] ?? STATUS_WORDS[worst.severity] : status.text);
+}
+
+function activity(cluster, member) {
+  const { state } = member;
   if (state === 'unreachable') return rated('critical', 'Unreachable');
   if (state === 'missing') return rated('critical', 'Missing');
   if (!state || state === 'unknown') return rated('neutral', 'Unknown');
-  if (/stopped|crashed|failed/.test(state)) return rated('critical', 'Down');
-  if (member.stuck) return rated('critical', 'Stuck');
+  if (/stopped|crashed|failed/.test(state)) return rated('warning', 'Down');
   if (state === 'creating replica') return rated('warning', 'Cloning');
   if (!['running', 'streaming', 'in archive recovery'].includes(state)) return rated('warning', 'Not ready');
+  if (member.stuck) return rated('warning', 'Stuck');
   if (isLeader(member)) {
     if (cluster.split_brain) return rated('critical', 'Split brain');
     if (cluster.taking_over) return rated('warning', 'Promoting');
     if (cluster.writes_blocked) return rated('critical', 'Blocked');
   }
   if (state === 'running' && member.role !== 'leader') return rated('warning', 'No stream');
-  if (isLagging(cluster, member)) return rated('warning', 'Lagging');
-  if (member.unfit) return rated('warning', 'Unfit');
-  const problem = member.problem ?? member.vip_problem ?? member.connections_problem ?? member.pgbouncer_problem;
-  return problem ? rated('warning', 'Warning') : rated('good', 'Healthy');
+  return isLagging(cluster, member) ? rated('warning', 'Lagging') : rated('good', 'Healthy');
 }
 
 /** Members publish their LSNs at different times, so on a busy cluster the bytes alone prove nothing. */

@@ -65,7 +65,7 @@ function troubleItem({ severity, text, details = [], next, command }) {
     element('p', { className: 'next' }, `${next} `, command ? element('code', {}, command) : null));
 }
 
-function notes({ scheduled_switchover: switchover, members }, now) {
+function notes({ scheduled_switchover: switchover, members, notices }, now) {
   const lines = [];
   if (switchover) {
     const { from, to, at } = switchover;
@@ -74,9 +74,7 @@ function notes({ scheduled_switchover: switchover, members }, now) {
   for (const { name, scheduled_restart: restart } of members) {
     if (restart?.schedule) lines.push(`Scheduled restart of ${name} at ${clock(restart.schedule, now)}`);
   }
-  const pending = members.filter(member => member.pending_restart).map(member => member.name);
-  if (pending.length) lines.push(`Pending restart: ${pending.join(', ')}`);
-  return lines;
+  return [...lines, ...notices.map(notice => notice.text)];
 }
 
 function workItem({ name, progress }) {

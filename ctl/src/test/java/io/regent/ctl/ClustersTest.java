@@ -25,17 +25,18 @@ class ClustersTest {
                 +---------------+--------+---------+-----------+----------+
                 | Cluster       | Leader | Members | Lag in MB | State    |
                 +---------------+--------+---------+-----------+----------+
+                | members       | m1     |       1 |           | critical |
                 | shop          |        |       1 |           | critical |
                 | wide, group 1 |        |       0 |           | critical |
-                | members       | m1     |       1 |           | warning  |
                 | demo          | pg-1   |       3 |        10 | well     |
                 +---------------+--------+---------+-----------+----------+
+                 members: There is no standby: failover is impossible if m1 fails.
                  shop: Writes are blocked (no_leader): no member holds the leader lease. A standby is promoted as soon as one is eligible.
                  wide, group 1: No member of this cluster is registered in the DCS.
-                 members: There is no standby: failover is impossible if m1 fails.
                 """);
         assertThat(cli.run("clusters", "-f", "json").output())
-                .startsWith("{\"clusters\": [{\"name\": \"shop\", \"members\": 1, \"troubles\": [{\"severity\": ")
+                .startsWith("{\"clusters\": [{\"name\": \"members\"")
+                .contains("{\"name\": \"shop\", \"members\": 1, \"troubles\": [{\"severity\": ")
                 .contains("\"leader\": \"m1\", \"members\": 1, \"api_url\": \"http://127.0.0.1:1/patroni\"");
     }
 

@@ -2,8 +2,8 @@ package io.regent.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cluster.finding.Check;
 import io.regent.ctl.Cli.Outcome;
-import io.regent.ctl.doctor.finding.Check;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,8 @@ class DoctorTest {
         Outcome outcome = members.without("pg-2").cluster().run("doctor", "demo");
 
         assertThat(outcome.output())
-                .contains("WARNING   The REST API of a member is unreachable [member-silent]\n    seen: pg-2: ");
+                .contains(
+                        "WARNING   The REST API of a member is unreachable [member-silent]\n    seen: The REST API of pg-2 is unreachable: ");
     }
 
     @Test

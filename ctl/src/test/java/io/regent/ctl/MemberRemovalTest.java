@@ -68,6 +68,15 @@ class MemberRemovalTest {
                 .contains("No standby will be eligible for promotion", "pg-3 replicates from pg-2");
     }
 
+    @Test
+    void a_stuck_standby_does_not_count_as_eligible() {
+        assertThat(unchangedBy("remove", "pg-2").errors()).doesNotContain("No standby will be eligible");
+
+        cli.patch("members/pg-3", "\"stuck\":\"WAL is missing\"");
+
+        assertThat(unchangedBy("remove", "pg-2").errors()).contains("No standby will be eligible");
+    }
+
     private void assertRefused(String member, String reason) {
         for (String action : List.of("remove", "replace")) {
             assertThat(unchangedBy(action, member, "--force").errors()).contains(reason);

@@ -9,6 +9,8 @@ import io.regent.dcs.StoreHost;
 import io.regent.dcs.StoreMember;
 import io.regent.dcs.raft.RaftBackend;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +87,11 @@ class RaftTest {
 
         await(this::list, "Voter %s of the embedded DCS is unreachable. 2 of 3 voters are up".formatted(third));
         await(this::list, "regentctl raft remove " + third);
+        try (var _ = new ServerSocket(Integer.parseInt(third.split(":", -1)[1]), 5, InetAddress.getLoopbackAddress())) {
+            await(this::list, "Voter %s of the embedded DCS could not be checked (timed out".formatted(third));
+            assertThat(list()).doesNotContain("raft remove");
+            await(() -> run("", "status").output(), "regentctl raft remove " + third);
+        }
         await(() -> run("", "remove", third, "--force").output(), "Success");
         assertThat(list()).doesNotContain(third);
     }

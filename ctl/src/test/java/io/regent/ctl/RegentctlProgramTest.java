@@ -169,6 +169,20 @@ class RegentctlProgramTest {
                 .endsWith("The state of cluster demo is unknown; query a member: curl http://HOST:8008/patroni\n");
     }
 
+    @Test
+    void without_the_embedded_dcs_the_error_names_the_recovery_and_the_scheme_of_the_rest_api() {
+        Outcome outcome = new Cli()
+                .standingFor("raft")
+                .without("PATRONI_ETCD3_HOST")
+                .variable("PATRONI_RAFT_PARTNER_ADDRS", "127.0.0.1:1")
+                .variable("PATRONI_RESTAPI_CONNECT_ADDRESS", "127.0.0.1:8443")
+                .variable("PATRONI_RESTAPI_CERTFILE", "/etc/regent/host.crt")
+                .refusing("no quorum")
+                .run("list", "demo");
+
+        assertThat(outcome.errors()).contains("curl https://HOST:8443/patroni", "regentctl raft recover");
+    }
+
     @Spec("CTL-010")
     @Test
     void who_names_no_store_is_asked_for_one(@TempDir Path folder) throws IOException {

@@ -11,11 +11,11 @@ import java.util.function.Consumer;
  *
  * @param findings the ids that every surface has to report, the worst first
  */
-record Scene(String name, Consumer<Cli> change, List<String> findings) {
+public record Scene(String name, Consumer<Cli> change, List<String> findings) {
 
     private static final String STANDBY_CLUSTER = "'standby_cluster':{'host':'far'}";
 
-    static final List<Scene> ALL = List.of(
+    public static final List<Scene> ALL = List.of(
             of("healthy", _ -> {}),
             of("no leader", cli -> cli.delete("leader"), "no-leader"),
             of("stopped primary", patch("members/pg-2", "'state':'crashed'"), "writes-blocked"),
@@ -36,13 +36,27 @@ record Scene(String name, Consumer<Cli> change, List<String> findings) {
             of("drained member", patch("config", "'regent':{'drained':['pg-3']}"), "member-drained"),
             of("pause", patch("config", "'pause':true"), "paused"),
             of("pending restart", standby("'pending_restart':true"), "restart-pending"),
-            of("unmet survival goal", patch("config", "'survive':'host'"), "survival-unmet"),
+            of(
+                    "unmet survival goal",
+                    patch("config", "'survive':'host','regent':{'survive_strict':false}"),
+                    "survival-unmet"),
             of("standby leader without WAL", standbyLeader("null"), "standby-leader-stalled"),
             of("standby leader on the archive", standbyLeader("'in archive recovery'"), "standby-leader-stalled"),
             of("healthy standby cluster", standbyLeader("'streaming'")),
-            of("restore", put("restore", "{'step':'swapping','member':'pg-3','copy':true}"), "restore-open"),
-            of("rolling restart", put("rollout", "{'rollouts':[{'by':'eve','state':'running'}]}"), "rollout-open"),
-            of("stopped rolling restart", put("rollout", "{'rollouts':[{'state':'stopped'}]}"), "rollout-open"),
+            of(
+                    "restore",
+                    put("restore", "{'step':'swapping','member':'pg-3','copy':true,'by':'eve','target':'latest'}"),
+                    "restore-open"),
+            of(
+                    "rolling restart",
+                    put("rollout", "{'rollouts':[{'by':'eve','what':'restarts','state':'running'}]}"),
+                    "rollout-open"),
+            of(
+                    "stopped rolling restart",
+                    put(
+                            "rollout",
+                            "{'rollouts':[{'by':'eve','what':'restarts','state':'stopped','reason':'pg-3 is down'}]}"),
+                    "rollout-open"),
             of("upgrade", put("upgrade", "{'step':'waiting','from':17,'to':18}"), "upgrade-open"),
             of("cluster switch", put("switch", "{'phase':'catch-up','by':'eve'}"), "switch-open"));
 

@@ -2,22 +2,33 @@ package io.regent.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.dcs.operation.OperationKind;
+import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.history.ClusterHistory;
+import io.regent.restapi.metrics.AgentFacts;
+import io.regent.restapi.metrics.Metrics;
 import io.regent.restapi.status.ConsoleDocument;
 import io.regent.restapi.status.MemberReports;
 import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@code list}, {@code doctor} and the console report of each {@link Scene}. {@code ./test golden} rewrites the reviewed file. */
+/** What {@code list}, {@code doctor}, the console and the metrics report of each {@link Scene}. {@code ./test golden} rewrites the reviewed file. */
 class SurfacesTest {
 
     private static final Path REVIEWED = Path.of("src/test/resources/io/regent/ctl/surfaces.txt");
@@ -39,6 +50,53 @@ class SurfacesTest {
         }
 
         assertThat(reports).isEqualTo(Files.readString(REVIEWED));
+    }
+
+    @ParameterizedTest
+    @MethodSource("scenes")
+    void every_surface_reports_the_same_findings_with_the_same_severity(Scene scene) {
+        List<Map<?, ?>> findings = console(scene);
+        assertThat(findings).<Object>map(finding -> finding.get("id")).isEqualTo(scene.findings());
+
+        assertThat(doctor(scene).stream()
+                        .map(found ->
+                                summary(found, ((List<?>) Objects.requireNonNull(found.get("evidence"))).getFirst())))
+                .containsExactlyElementsOf(findings.stream()
+                        .map(found -> summary(found, found.get("text")))
+                        .toList());
+        assertThat(onScreen(scene).stream().filter(line -> !line.startsWith("  ")))
+                .containsExactlyElementsOf(findings.stream()
+                        .map(found -> " %s: %s"
+                                .formatted(
+                                        String.valueOf(found.get("severity")).toUpperCase(Locale.ROOT),
+                                        found.get("text"))
+                                .replace("NOTICE: ", ""))
+                        .toList());
+        assertThat(metrics(scene).lines().filter(line -> line.startsWith("regent_findings")))
+                .zipSatisfy(
+                        findings,
+                        (sample, found) -> assertThat(sample)
+                                .contains(
+                                        "id=\"%s\",severity=\"%s\"".formatted(found.get("id"), found.get("severity"))));
+    }
+
+    @Test
+    void every_kind_of_operation_has_a_scene() {
+        assertThat(OperationKind.values())
+                .allMatch(kind -> scenes().anyMatch(scene -> scene.findings().contains(kind.word() + "-open")));
+    }
+
+    static Stream<Scene> scenes() {
+        return Scene.ALL.stream();
+    }
+
+    private static String summary(Map<?, ?> finding, @Nullable Object cause) {
+        return "%s %s: %s".formatted(finding.get("severity"), finding.get("id"), cause);
+    }
+
+    private String metrics(Scene scene) {
+        var agent = new AgentFacts(0, Instant.EPOCH, Optional.empty(), new ClusterHistory(), Map.of());
+        return Metrics.of(observer(scene).snapshot(), DecisionTrail.EMPTY, agent, TestNode.NOW);
     }
 
     private String reports(Scene scene) {
@@ -74,7 +132,9 @@ class SurfacesTest {
     private List<Map<?, ?>> console(Scene scene) {
         var document =
                 ConsoleDocument.of(observer(scene).snapshot(), MemberReports.NONE, new ClusterHistory(), TestNode.NOW);
-        return objects(Objects.requireNonNull(document.get("troubles")));
+        return Stream.of("troubles", "notices")
+                .flatMap(field -> objects(Objects.requireNonNull(document.get(field))).stream())
+                .toList();
     }
 
     private TestNode observer(Scene scene) {

@@ -54,6 +54,7 @@ class ArchitectureTest {
         "io.regent.postgres.wal",
         "io.regent.postgres.parameters",
         "io.regent.dcs.backup",
+        "io.regent.cluster..",
         "io.regent.dcs.wire",
         "io.regent.dcs.raft.voters",
         "io.regent.agent.forecast",
@@ -110,8 +111,16 @@ class ArchitectureTest {
                 arrow("io.regent.transport..", 20, "io.regent.postgres.tls"),
                 arrow("io.regent.dcs..", 30, "io.regent.transport..", "io.regent.postgres.wal"),
                 arrow(
+                        "io.regent.cluster..",
+                        20,
+                        "io.regent.dcs",
+                        "io.regent.dcs.operation",
+                        "io.regent.postgres",
+                        "io.regent.postgres.wal"),
+                arrow(
                         "io.regent.settings..",
                         20,
+                        "io.regent.cluster",
                         "io.regent.dcs",
                         "io.regent.postgres",
                         "io.regent.postgres.sql.survey",
@@ -122,6 +131,7 @@ class ArchitectureTest {
                 arrow(
                         "io.regent.restapi..",
                         20,
+                        "io.regent.cluster..",
                         "io.regent.dcs",
                         "io.regent.dcs.[audit|backup|operation|wire]",
                         "io.regent.transport..",
@@ -131,6 +141,7 @@ class ArchitectureTest {
                 arrow(
                         "io.regent.agent.view",
                         20,
+                        "io.regent.cluster",
                         "io.regent.dcs",
                         "io.regent.postgres",
                         "io.regent.postgres.wal",
@@ -139,6 +150,7 @@ class ArchitectureTest {
                 arrow(
                         "io.regent.agent.decision..",
                         30,
+                        "io.regent.cluster",
                         "io.regent.agent.view",
                         "io.regent.dcs",
                         "io.regent.dcs.operation",
@@ -159,6 +171,7 @@ class ArchitectureTest {
                 arrow(
                         "io.regent.operation..",
                         20,
+                        "io.regent.cluster",
                         "io.regent.dcs",
                         "io.regent.dcs.[operation|wire]",
                         "io.regent.transport.json",
@@ -171,6 +184,7 @@ class ArchitectureTest {
                 arrow(
                         "io.regent.ctl..",
                         10,
+                        "io.regent.cluster..",
                         "io.regent.agent.[forecast|trace]",
                         "io.regent.pki",
                         "io.regent.operation..",

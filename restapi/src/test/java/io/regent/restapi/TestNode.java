@@ -191,8 +191,8 @@ public final class TestNode {
 
     /** With an embedded DCS whose voters are a:2222, b:2222 and c:2222. */
     public TestNode withUnreachableVoters(String... addresses) {
-        var missing = new TreeMap<String, String>();
-        List.of(addresses).forEach(address -> missing.put(address, "is unreachable"));
+        var missing = new TreeMap<String, Quorum.Absence>();
+        List.of(addresses).forEach(address -> missing.put(address, new Quorum.Absence.Unreachable()));
         quorum = Optional.of(new Quorum(List.of("a:2222", "b:2222", "c:2222"), missing, Map.of()));
         return this;
     }

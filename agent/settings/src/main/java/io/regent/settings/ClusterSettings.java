@@ -1,6 +1,6 @@
 package io.regent.settings;
 
-import io.regent.dcs.Cluster;
+import io.regent.cluster.FailoverPolicy;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.WriteHold;
@@ -53,8 +53,6 @@ public record ClusterSettings(
         ServerSettings server,
         boolean managesStandbySlots) {
 
-    public static final long DEFAULT_MAXIMUM_LAG_ON_FAILOVER = 1L << 20;
-
     private static final Duration DEFAULT_PRIMARY_START_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration DEFAULT_MEMBER_SLOTS_TTL = Duration.ofMinutes(30);
 
@@ -71,17 +69,6 @@ public record ClusterSettings(
     /** Reads a dynamic document as an agent does, for a reader that must go on after a fault: an invalid value counts as its default. */
     public static ClusterSettings lenient(Map<String, Object> document) {
         return read(new Section("", document, new Problems()), Map.of(), new Problems());
-    }
-
-    /** How many bytes a member may lag and take over, as a reading of the cluster says; the default where it says so wrongly. */
-    public static long maximumLagOnFailover(Cluster cluster) {
-        Map<String, Object> document =
-                cluster.config().map(config -> config.value().document()).orElse(Map.of());
-        return maximumLagOnFailover(new Section("", document, new Problems()));
-    }
-
-    private static long maximumLagOnFailover(Section document) {
-        return document.bytes("maximum_lag_on_failover", DEFAULT_MAXIMUM_LAG_ON_FAILOVER, 0);
     }
 
     /** The names of everything that a document may hold. */
@@ -136,7 +123,7 @@ public record ClusterSettings(
                 shortLease.map(ShortLease::otherwise).orElseGet(() -> LeaseTiming.from(document)),
                 shortLease,
                 document.flag("pause", false),
-                maximumLagOnFailover(document),
+                document.bytes("maximum_lag_on_failover", FailoverPolicy.DEFAULT_LAG_LIMIT, 0),
                 document.flag("check_timeline", false),
                 document.number("max_timelines_history", 0, 0, Integer.MAX_VALUE),
                 renamed(document, "start_timeout", DEFAULT_PRIMARY_START_TIMEOUT, 0),

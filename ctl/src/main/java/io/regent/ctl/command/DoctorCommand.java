@@ -1,10 +1,10 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.finding.Check;
 import io.regent.ctl.doctor.Diagnosis;
 import io.regent.ctl.doctor.examination.ClusterExamination;
-import io.regent.ctl.doctor.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.DoctorReport;
-import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.output.BackupText;
@@ -72,7 +72,7 @@ final class DoctorCommand implements Command {
                 arguments.has(RESTORE_TEST) ? Optional.of(trial(arguments, commandContext)) : Optional.empty();
         var findings = new ArrayList<>(Diagnosis.of(seen));
         trial.flatMap(BackupTrial::failure)
-                .ifPresent(reason -> findings.add(new Finding(
+                .ifPresent(reason -> findings.add(new DoctorFinding(
                         Check.RESTORE_FAILS,
                         reason,
                         new RemedyStep(

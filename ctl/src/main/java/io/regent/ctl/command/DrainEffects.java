@@ -1,7 +1,9 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.Candidates;
+import io.regent.cluster.FailoverPolicy;
+import io.regent.cluster.Purpose;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.CrossSiteMode;
 import io.regent.dcs.Drain;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
@@ -43,7 +45,7 @@ record DrainEffects(Cluster cluster, MemberName member) {
         if (cluster.isLedBy(member)) {
             warnings.add("%s is the leader, so the drain begins with a switchover".formatted(member));
         }
-        if (successors() == promoted()) {
+        if (leavesNoSuccessor()) {
             warnings.add("No standby will be eligible for promotion: failover is impossible while %s is drained"
                     .formatted(member));
         }
@@ -68,6 +70,11 @@ record DrainEffects(Cluster cluster, MemberName member) {
             warnings.add("The base backup that is running on %s will be cancelled".formatted(member));
         }
         return warnings;
+    }
+
+    /** Whether no standby is eligible for promotion without this member. */
+    boolean leavesNoSuccessor() {
+        return successors() <= promoted();
     }
 
     /** What the member has not given up yet; empty when the drain is complete. */
@@ -96,10 +103,9 @@ record DrainEffects(Cluster cluster, MemberName member) {
         return cluster.isLedBy(member) ? 1 : 0;
     }
 
-    /** Lag does not count: member keys are up to {@code loop_wait} old, so every standby of a busy cluster seems to lag. */
     private long successors() {
-        return otherStandbys()
-                .filter(other -> other.tags().mayLead() && other.stuck().isEmpty())
+        return Candidates.of(cluster, Purpose.LATER_FAILOVER).eligible().stream()
+                .filter(other -> !other.name().equals(member))
                 .count();
     }
 
@@ -111,10 +117,9 @@ record DrainEffects(Cluster cluster, MemberName member) {
     }
 
     private long synchronousStandbysOf(Member primary) {
-        CrossSiteMode sites = settings().synchronous().crossSite();
+        var policy = FailoverPolicy.of(cluster);
         return otherStandbys()
-                .filter(other -> !other.equals(primary) && sites.allows(primary.site(), other.site()))
-                .filter(other -> other.isStreaming() && !other.tags().nosync())
+                .filter(other -> policy.maySynchronize(primary, other))
                 .filter(other -> other.tags().isRelayed()
                         || other.tags()
                                 .replicatefrom()

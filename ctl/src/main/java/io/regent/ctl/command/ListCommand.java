@@ -1,5 +1,6 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.FaultTolerance;
 import io.regent.ctl.output.BackupText;
 import io.regent.ctl.output.ClusterText;
 import io.regent.ctl.output.Format;
@@ -12,7 +13,7 @@ import io.regent.ctl.session.EmbeddedStore;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
-import io.regent.dcs.FaultTolerance;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.raft.RaftStatus;
 import java.time.Instant;
 import java.util.List;
@@ -53,23 +54,36 @@ final class ListCommand implements Command {
         WatchOption.show(arguments, commandContext.terminal(), () -> {
             List<Sighting> sightings =
                     clusters.stream().map(commandContext::look).toList();
+            Optional<RaftStatus> embedded =
+                    format == Format.PRETTY ? EmbeddedStore.glance(commandContext.config()) : Optional.empty();
+            Optional<Quorum> quorum = embedded.flatMap(RaftStatus::quorum);
             return (timed ? commandContext.terminal().time() + "\n" : "")
                     + sightings.stream()
-                            .map(sighting -> seen(sighting, format, extent, arguments.text("--site"), commandContext))
+                            .map(sighting ->
+                                    seen(sighting, quorum, format, extent, arguments.text("--site"), commandContext))
                             .collect(Collectors.joining())
-                    + (format == Format.PRETTY ? store(sightings, commandContext) : "");
+                    + embedded.map(status -> voters(status, commandContext) + tolerance(sightings, status))
+                            .orElse("");
         });
     }
 
     /** Programs get nothing between the rows, and the table of Patroni; so do scripts that call its program in a terminal. */
+    private static OptionalInt screenColumns(CommandContext commandContext) {
+        return Commands.isOwnName() ? commandContext.terminal().columns() : OptionalInt.empty();
+    }
+
     private static String seen(
-            Sighting sighting, Format format, Extent extent, Optional<String> site, CommandContext commandContext) {
-        OptionalInt columns = format == Format.PRETTY && Commands.isOwnName()
-                ? commandContext.terminal().columns()
-                : OptionalInt.empty();
+            Sighting sighting,
+            Optional<Quorum> quorum,
+            Format format,
+            Extent extent,
+            Optional<String> site,
+            CommandContext commandContext) {
+        OptionalInt columns = format == Format.PRETTY ? screenColumns(commandContext) : OptionalInt.empty();
         String backups = extent == Extent.EXTENDED ? BackupText.of(sighting.cluster(), Instant.now()) : "";
         if (columns.isPresent()) {
-            return ClusterText.onScreen(sighting.cluster(), extent, site, sighting.silence(), columns.getAsInt())
+            return ClusterText.onScreen(
+                            sighting.cluster(), extent, site, sighting.silence(), quorum, columns.getAsInt())
                     + backups;
         }
         String members = ClusterText.list(sighting.cluster(), format, extent, site);
@@ -83,10 +97,9 @@ final class ListCommand implements Command {
         return members;
     }
 
-    private static String store(List<Sighting> sightings, CommandContext commandContext) {
-        return EmbeddedStore.glance(commandContext.config())
-                .map(status -> StoreText.below(status) + tolerance(sightings, status))
-                .orElse("");
+    /** On a screen, missing voters are among the findings. */
+    private static String voters(RaftStatus status, CommandContext commandContext) {
+        return screenColumns(commandContext).isPresent() ? StoreText.withoutVote(status) : StoreText.below(status);
     }
 
     /** Only where Regent assigns the votes: scripts may parse the output of older clusters. */

@@ -1,5 +1,6 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.Successors;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
@@ -10,7 +11,6 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.Drain;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -57,8 +57,8 @@ final class MemberDrain {
         var warnings = new ArrayList<>(new DrainEffects(cluster, member).warnings());
         OperationKind.openIn(cluster).forEach(warnings::add);
         if (cluster.isLedBy(member)) {
-            warnings.addAll(
-                    Fitness.warnings(cluster, new FailoverRequest(Optional.of(member), candidate, Optional.empty())));
+            warnings.addAll(Successors.warnings(
+                    cluster, new FailoverRequest(Optional.of(member), candidate, Optional.empty())));
         }
         warnings.forEach(terminal::warn);
         if (!warnings.isEmpty()

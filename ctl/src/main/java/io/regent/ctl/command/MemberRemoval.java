@@ -1,5 +1,6 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.FaultTolerance;
 import io.regent.ctl.pki.PkiKeys;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.EmbeddedStore;
@@ -8,7 +9,6 @@ import io.regent.ctl.session.Refusal;
 import io.regent.ctl.session.Terminal;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Deadline;
-import io.regent.dcs.FaultTolerance;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.WriteAnswer;

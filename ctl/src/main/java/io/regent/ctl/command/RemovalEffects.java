@@ -1,13 +1,12 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.Successors;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.Quorum;
 import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.StoreHost;
 import io.regent.dcs.operation.OperationKind;
@@ -68,16 +67,10 @@ record RemovalEffects(
         var warnings = new ArrayList<String>();
         if (cluster.isLedBy(member)) {
             warnings.add("%s is the leader, so the removal begins with a switchover".formatted(member));
-            warnings.addAll(
-                    Fitness.warnings(cluster, new FailoverRequest(Optional.of(member), candidate, Optional.empty())));
+            warnings.addAll(Successors.warnings(
+                    cluster, new FailoverRequest(Optional.of(member), candidate, Optional.empty())));
         }
-        if (hasPostgres()
-                && cluster.members().stream()
-                                .filter(other -> !other.name().equals(member)
-                                        && other.isRunning()
-                                        && other.tags().mayLead())
-                                .count()
-                        < 2) {
+        if (hasPostgres() && new DrainEffects(cluster, member).leavesNoSuccessor()) {
             warnings.add(
                     "No standby will be eligible for promotion: the cluster will not survive the loss of its primary");
         }
@@ -87,7 +80,9 @@ record RemovalEffects(
                     "Fewer than three hosts of the embedded DCS will be up, so automatic failover will be impossible. To avoid that, use regentctl member replace");
         }
         if (raftAddress().isEmpty()
-                && embedded.flatMap(RaftStatus::quorum).flatMap(Quorum::problem).isPresent()) {
+                && embedded.flatMap(RaftStatus::quorum)
+                        .filter(quorum -> !quorum.missing().isEmpty())
+                        .isPresent()) {
             warnings.add(
                     "If %s is a missing voter, also run regentctl raft remove with its address: without raft.auto_voters, only a running voter is known by name"
                             .formatted(member));

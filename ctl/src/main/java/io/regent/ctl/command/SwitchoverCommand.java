@@ -1,12 +1,12 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.Successors;
 import io.regent.ctl.output.Roles;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.MemberName;
 import java.time.OffsetDateTime;
 import java.util.List;
@@ -44,7 +44,7 @@ final class SwitchoverCommand implements Command {
             Optional<MemberName> candidate = leaderChange.candidate(arguments.text("--candidate"), forced);
             Optional<OffsetDateTime> at = when(leaderChange, arguments.text("--scheduled"), forced);
             var request = new FailoverRequest(Optional.of(leader), candidate, at).toSite(arguments.text("--site"));
-            List<String> unfit = Fitness.warnings(leaderChange.cluster(), request);
+            List<String> unfit = Successors.warnings(leaderChange.cluster(), request);
             unfit.forEach(leaderChange.terminal()::warn);
             if (!forced
                     && !unfit.isEmpty()

@@ -1,16 +1,16 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.ARCHIVE_FOREIGN_TIMELINE;
-import static io.regent.ctl.doctor.finding.Check.ARCHIVE_GAP;
-import static io.regent.ctl.doctor.finding.Check.ARCHIVE_STUCK;
-import static io.regent.ctl.doctor.finding.Check.BACKUPS_UNKNOWN;
-import static io.regent.ctl.doctor.finding.Check.BACKUP_FAILED;
-import static io.regent.ctl.doctor.finding.Check.BACKUP_OLD;
-import static io.regent.ctl.doctor.finding.Check.RESTORE_IMPOSSIBLE;
-import static io.regent.ctl.doctor.finding.Check.RESTORE_UNSUPPORTED;
+import static io.regent.cluster.finding.Check.ARCHIVE_FOREIGN_TIMELINE;
+import static io.regent.cluster.finding.Check.ARCHIVE_GAP;
+import static io.regent.cluster.finding.Check.ARCHIVE_STUCK;
+import static io.regent.cluster.finding.Check.BACKUPS_UNKNOWN;
+import static io.regent.cluster.finding.Check.BACKUP_FAILED;
+import static io.regent.cluster.finding.Check.BACKUP_OLD;
+import static io.regent.cluster.finding.Check.RESTORE_IMPOSSIBLE;
+import static io.regent.cluster.finding.Check.RESTORE_UNSUPPORTED;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.output.BackupText;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 /** Whether the cluster could be restored, as its members tell. */
 final class BackupRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(
             BackupRules::impossible,
             BackupRules::stuck,
             BackupRules::unsupported,
@@ -57,11 +57,11 @@ final class BackupRules {
     }
 
     /** Only for clusters from {@code regent init}: others often have backups that Regent does not know of. */
-    private static Optional<Finding> none(Observations seen) {
+    private static Optional<DoctorFinding> none(Observations seen) {
         return seen.file().has("tls.directory")
                         && !seen.file().has("backup")
                         && backups(seen).isEmpty()
-                ? Optional.of(new Finding(
+                ? Optional.of(new DoctorFinding(
                         Check.NO_BACKUP,
                         "no member has a backup section; replication does not protect against DROP TABLE",
                         new RemedyStep(
@@ -70,17 +70,17 @@ final class BackupRules {
                 : Optional.empty();
     }
 
-    private static Optional<Finding> impossible(Observations seen) {
+    private static Optional<DoctorFinding> impossible(Observations seen) {
         return catalogue(seen)
                 .flatMap(Catalogue::lack)
-                .map(lack -> new Finding(RESTORE_IMPOSSIBLE, lack, takeOne(seen)));
+                .map(lack -> new DoctorFinding(RESTORE_IMPOSSIBLE, lack, takeOne(seen)));
     }
 
-    private static Optional<Finding> stuck(Observations seen) {
+    private static Optional<DoctorFinding> stuck(Observations seen) {
         return backups(seen)
                 .flatMap(ClusterBackups::archive)
                 .flatMap(archive -> archive.stuckSince()
-                        .map(since -> new Finding(
+                        .map(since -> new DoctorFinding(
                                 ARCHIVE_STUCK,
                                 "since %s: %s"
                                         .formatted(
@@ -91,12 +91,12 @@ final class BackupRules {
                                         "psql -c 'SHOW archive_command'"))));
     }
 
-    private static Optional<Finding> unsupported(Observations seen) {
+    private static Optional<DoctorFinding> unsupported(Observations seen) {
         return backups(seen)
                 .flatMap(_ -> seen.cluster().seen())
                 .map(ClusterBackups::restoreObstacles)
                 .filter(obstacles -> !obstacles.isEmpty())
-                .map(obstacles -> new Finding(
+                .map(obstacles -> new DoctorFinding(
                         RESTORE_UNSUPPORTED,
                         obstacles,
                         List.of(new RemedyStep(
@@ -107,14 +107,14 @@ final class BackupRules {
     }
 
     /** The archive may have been listed between a promotion and its publication. */
-    private static Optional<Finding> foreignTimeline(Observations seen) {
+    private static Optional<DoctorFinding> foreignTimeline(Observations seen) {
         Optional<Timeline> own =
                 seen.cluster().seen().flatMap(Cluster::leaderMember).flatMap(Member::timeline);
         return catalogue(seen)
                 .flatMap(Catalogue::foreignTimeline)
                 .filter(foreign ->
                         own.filter(timeline -> timeline.number() >= foreign).isEmpty())
-                .map(foreign -> new Finding(
+                .map(foreign -> new DoctorFinding(
                         ARCHIVE_FOREIGN_TIMELINE,
                         "a clone, a test restore or a manually promoted standby has archived timeline %d. WAL archiving can fail when this cluster reaches the same timeline"
                                 .formatted(foreign),
@@ -124,22 +124,22 @@ final class BackupRules {
                                 "psql -c 'SHOW archive_command'")));
     }
 
-    private static Optional<Finding> old(Observations seen) {
+    private static Optional<DoctorFinding> old(Observations seen) {
         return catalogue(seen)
                 .filter(Catalogue::tooOld)
                 .flatMap(Catalogue::newest)
-                .map(finished -> new Finding(
+                .map(finished -> new DoctorFinding(
                         BACKUP_OLD,
                         "the newest base backup finished at %s, longer ago than backup.maximum_age"
                                 .formatted(BackupText.time(finished)),
                         takeOne(seen)));
     }
 
-    private static Optional<Finding> failed(Observations seen) {
+    private static Optional<DoctorFinding> failed(Observations seen) {
         return backups(seen)
                 .map(ClusterBackups::failures)
                 .filter(failures -> !failures.isEmpty())
-                .map(failures -> new Finding(
+                .map(failures -> new DoctorFinding(
                         BACKUP_FAILED,
                         failures.entrySet().stream()
                                 .map(failure -> "on %s at %s: %s"
@@ -158,14 +158,15 @@ final class BackupRules {
                 "journalctl -u regent | grep -i backup");
     }
 
-    private static Optional<Finding> unknown(Observations seen) {
-        Optional<Finding> unanswered = catalogue(seen)
+    private static Optional<DoctorFinding> unknown(Observations seen) {
+        Optional<DoctorFinding> unanswered = catalogue(seen)
                 .flatMap(Catalogue::error)
-                .map(words -> new Finding(BACKUPS_UNKNOWN, words, agentsLog("on the member that manages backups")));
+                .map(words ->
+                        new DoctorFinding(BACKUPS_UNKNOWN, words, agentsLog("on the member that manages backups")));
         return unanswered.or(() -> backups(seen)
                 .filter(backups -> backups.entitled().isEmpty())
                 .flatMap(ClusterBackups::leader)
-                .map(leader -> new Finding(
+                .map(leader -> new DoctorFinding(
                         BACKUPS_UNKNOWN,
                         "no standby manages backups, and the leader %s has no backup section".formatted(leader),
                         new RemedyStep(
@@ -173,11 +174,11 @@ final class BackupRules {
                                 new Remedies(seen).run("reload", "").change()))));
     }
 
-    private static Optional<Finding> gap(Observations seen) {
+    private static Optional<DoctorFinding> gap(Observations seen) {
         return catalogue(seen)
                 .flatMap(catalogue -> catalogue
                         .olderGap()
-                        .map(gap -> new Finding(
+                        .map(gap -> new DoctorFinding(
                                 ARCHIVE_GAP,
                                 "the WAL archive lacks " + gap,
                                 new RemedyStep(

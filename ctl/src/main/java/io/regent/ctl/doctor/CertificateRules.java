@@ -1,7 +1,7 @@
 package io.regent.ctl.doctor;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.pki.EnrolledHost;
@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 
 /** Whether managed certificates are renewed in time. */
 final class CertificateRules {
-    static final List<Function<Observations, Optional<Finding>>> RULES =
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES =
             List.of(CertificateRules::renewal, CertificateRules::rotation);
 
     private static final Duration CA_NOTICE = Duration.ofDays(90);
 
     private CertificateRules() {}
 
-    private static Optional<Finding> renewal(Observations seen) {
+    private static Optional<DoctorFinding> renewal(Observations seen) {
         List<String> evidence;
         try {
             evidence = state(seen)
@@ -34,7 +34,7 @@ final class CertificateRules {
         } catch (PkiFailure unreadable) {
             evidence = List.of(String.valueOf(unreadable.getMessage()));
         }
-        return Finding.ifAny(
+        return DoctorFinding.ifAny(
                 Check.CERTIFICATE_RENEWAL_FAILS,
                 evidence,
                 List.of(new RemedyStep(
@@ -54,7 +54,7 @@ final class CertificateRules {
                 : Stream.empty();
     }
 
-    private static Optional<Finding> rotation(Observations seen) {
+    private static Optional<DoctorFinding> rotation(Observations seen) {
         try {
             return state(seen).findFirst().flatMap(state -> rotation(state.trust(), today(seen)));
         } catch (PkiFailure reportedByRenewal) {
@@ -62,16 +62,16 @@ final class CertificateRules {
         }
     }
 
-    private static Optional<Finding> rotation(Trust trust, Instant now) {
+    private static Optional<DoctorFinding> rotation(Trust trust, Instant now) {
         if (trust.isRotating()) {
-            return Optional.of(new Finding(
+            return Optional.of(new DoctorFinding(
                     Check.CA_ROTATION_DUE,
                     "a CA rotation is not finished",
                     new RemedyStep("on a member", "regentctl ca status")));
         }
         return Optional.of(trust.issuer().expires())
                 .filter(expires -> expires.isBefore(now.plus(CA_NOTICE)))
-                .map(expires -> new Finding(
+                .map(expires -> new DoctorFinding(
                         Check.CA_ROTATION_DUE,
                         "the CA is valid until " + expires,
                         new RemedyStep("on a member", "regentctl ca rotate")));

@@ -1,16 +1,18 @@
 package io.regent.ctl.doctor;
 
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.observation.Observations;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** All rules, one a finding. */
+/** The findings that every surface reports, and those of the rules that need the configuration, the host or SQL. */
 public final class Diagnosis {
 
-    private static final List<Function<Observations, Optional<Finding>>> RULES = Stream.of(
+    private static final List<Function<Observations, Optional<DoctorFinding>>> RULES = Stream.of(
                     Visibility.RULES,
                     StoreRules.RULES,
                     RestApiRules.RULES,
@@ -21,7 +23,6 @@ public final class Diagnosis {
                     RewindRules.RULES,
                     ServerRules.RULES,
                     ParameterRules.RULES,
-                    ClientRules.RULES,
                     DiskRules.RULES,
                     BackupRules.RULES,
                     LoginRules.RULES,
@@ -33,8 +34,11 @@ public final class Diagnosis {
 
     private Diagnosis() {}
 
-    /** What is not well. */
-    public static List<Finding> of(Observations seen) {
-        return RULES.stream().flatMap(rule -> rule.apply(seen).stream()).toList();
+    /** What is wrong, one entry for each kind. */
+    public static List<DoctorFinding> of(Observations seen) {
+        var byKind = new EnumMap<Check, DoctorFinding>(Check.class);
+        Stream.concat(new SharedFindings(seen).all(), RULES.stream().flatMap(rule -> rule.apply(seen).stream()))
+                .forEach(finding -> byKind.merge(finding.check(), finding, DoctorFinding::and));
+        return List.copyOf(byKind.values());
     }
 }

@@ -1,10 +1,10 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.DISK_FULL;
-import static io.regent.ctl.doctor.finding.Check.DISK_SPACE_LOW;
+import static io.regent.cluster.finding.Check.DISK_FULL;
+import static io.regent.cluster.finding.Check.DISK_SPACE_LOW;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
@@ -21,9 +21,13 @@ import java.util.function.Predicate;
 /** The free space that members report of their data, WAL and tablespace volumes. The limits are those of the sample alert. */
 final class DiskRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(
             seen -> finding(DISK_FULL, seen, VolumeSpace::isFull),
             seen -> finding(DISK_SPACE_LOW, seen, space -> !space.isFull() && isLow(space)));
+
+    static final RemedyStep FREE_SPACE = new RemedyStep(
+            "free or add disk space, but never delete files in pg_wal; on that host, in the data directory",
+            "df -h . pg_wal/ && df -i . pg_wal/ && du -sh -- *");
 
     private static final double LOW = 0.05;
     private static final double LOW_WHILE_FILLING = 0.25;
@@ -42,16 +46,13 @@ final class DiskRules {
         return space.inodes().filter(inodes -> inodes.free() < inodes.total() * LOW);
     }
 
-    private static Optional<Finding> finding(Check check, Observations seen, Predicate<VolumeSpace> applies) {
+    private static Optional<DoctorFinding> finding(Check check, Observations seen, Predicate<VolumeSpace> applies) {
         var evidence = new ArrayList<String>();
         seen.members()
                 .forEach((member, status) -> status.seen().map(DiskRules::volumes).orElse(List.of()).stream()
                         .filter(applies)
                         .forEach(space -> evidence.addAll(words(member, space))));
-        var remedy = new RemedyStep(
-                "free or add disk space, but never delete files in pg_wal; on that host, in the data directory",
-                "df -h . pg_wal/ && df -i . pg_wal/ && du -sh -- *");
-        return Finding.ifAny(check, evidence, List.of(remedy));
+        return DoctorFinding.ifAny(check, evidence, List.of(FREE_SPACE));
     }
 
     private static List<VolumeSpace> volumes(Document status) {

@@ -1,12 +1,12 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.AGENT_STOPS_SERVER;
-import static io.regent.ctl.doctor.finding.Check.FOREIGN_STARTER;
-import static io.regent.ctl.doctor.finding.Check.MEMORY_STOPS_SERVER;
-import static io.regent.ctl.doctor.finding.Check.SECRETS_READABLE;
+import static io.regent.cluster.finding.Check.AGENT_STOPS_SERVER;
+import static io.regent.cluster.finding.Check.FOREIGN_STARTER;
+import static io.regent.cluster.finding.Check.MEMORY_STOPS_SERVER;
+import static io.regent.cluster.finding.Check.SECRETS_READABLE;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.SecretFile;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** What the host of a member does to it. */
 final class HostRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(
             HostRules::foreignStarter, HostRules::agentStopsServer, HostRules::memoryStopsServer, HostRules::secrets);
 
     /** What a service starts when it starts an agent; a witness of the embedded store has no server to stop. */
@@ -30,34 +30,34 @@ final class HostRules {
 
     private HostRules() {}
 
-    private static Optional<Finding> foreignStarter(Observations seen) {
+    private static Optional<DoctorFinding> foreignStarter(Observations seen) {
         return seen.file()
                 .text("postgresql.data_dir")
                 .map(path -> path.replaceFirst("/+$", ""))
                 .flatMap(data -> unitFor(data, seen).or(() -> debianClusterIn(data, seen)));
     }
 
-    private static Optional<Finding> unitFor(String data, Observations seen) {
+    private static Optional<DoctorFinding> unitFor(String data, Observations seen) {
         return seen.host().units().stream()
                 .filter(unit -> unit.text().contains(data))
                 .filter(unit ->
                         SERVER.matcher(unit.setting("ExecStart").orElse("")).find())
                 .findFirst()
-                .map(unit -> new Finding(
+                .map(unit -> new DoctorFinding(
                         FOREIGN_STARTER,
                         "%s is enabled and starts %s".formatted(unit.name(), data),
                         new RemedyStep("on this host", "systemctl disable " + unit.name())));
     }
 
     /** {@code postgresql.service} itself starts nothing; with it come all clusters that are to be started with the host. */
-    private static Optional<Finding> debianClusterIn(String data, Observations seen) {
+    private static Optional<DoctorFinding> debianClusterIn(String data, Observations seen) {
         return seen.host().debianClusters().stream()
                 .filter(cluster -> cluster.isStartedWithTheHost()
                         && cluster.dataDirectory().equals(data))
                 .filter(cluster -> seen.host().units().stream()
                         .anyMatch(unit -> unit.name().equals("postgresql.service")))
                 .findFirst()
-                .map(cluster -> new Finding(
+                .map(cluster -> new DoctorFinding(
                         FOREIGN_STARTER,
                         "postgresql.service is enabled and starts %s, because %s says auto"
                                 .formatted(data, cluster.startFile()),
@@ -70,22 +70,22 @@ final class HostRules {
                 .isPresent();
     }
 
-    private static Optional<Finding> agentStopsServer(Observations seen) {
+    private static Optional<DoctorFinding> agentStopsServer(Observations seen) {
         return agentWithout("KillMode", "process", "control-group", AGENT_STOPS_SERVER, seen);
     }
 
-    private static Optional<Finding> memoryStopsServer(Observations seen) {
+    private static Optional<DoctorFinding> memoryStopsServer(Observations seen) {
         return agentWithout("OOMPolicy", "continue", "stop", MEMORY_STOPS_SERVER, seen);
     }
 
     /** An agent's service for which systemd is told something else than it needs, or nothing, so that systemd's own default counts. */
-    private static Optional<Finding> agentWithout(
+    private static Optional<DoctorFinding> agentWithout(
             String setting, String needed, String usual, Check check, Observations seen) {
         return seen.host().units().stream()
                 .filter(HostRules::isAgent)
                 .filter(unit -> !unit.setting(setting).orElse(usual).equals(needed))
                 .findFirst()
-                .map(unit -> new Finding(
+                .map(unit -> new DoctorFinding(
                         check,
                         "%s has %s=%s"
                                 .formatted(
@@ -99,13 +99,13 @@ final class HostRules {
                             """.formatted(unit.name(), setting, needed))));
     }
 
-    private static Optional<Finding> secrets(Observations seen) {
+    private static Optional<DoctorFinding> secrets(Observations seen) {
         List<SecretFile> readable = seen.host().secrets().stream()
                 .filter(SecretFile::readableByOthers)
                 .toList();
         return readable.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         SECRETS_READABLE,
                         readable.stream()
                                 .map(file -> "%s (%s) has mode %s".formatted(file.path(), file.holds(), file.mode()))

@@ -1,12 +1,12 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.HOST_PAUSES;
-import static io.regent.ctl.doctor.finding.Check.LEASE_LONG;
-import static io.regent.ctl.doctor.finding.Check.LEASE_TIMING;
-import static io.regent.ctl.doctor.finding.Check.VIP_SHORT_LEASE;
+import static io.regent.cluster.finding.Check.HOST_PAUSES;
+import static io.regent.cluster.finding.Check.LEASE_LONG;
+import static io.regent.cluster.finding.Check.LEASE_TIMING;
+import static io.regent.cluster.finding.Check.VIP_SHORT_LEASE;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
 import io.regent.restapi.client.RenewalDelay;
@@ -25,7 +25,7 @@ import java.util.function.Function;
 /** Whether a leader can renew its lease in time. */
 final class LeaseRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES =
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES =
             List.of(LeaseRules::timing, LeaseRules::pauses, LeaseRules::virtualIp, LeaseRules::longerThanNeeded);
 
     /** Long enough to have seen the backup and the nightly jobs. */
@@ -34,12 +34,12 @@ final class LeaseRules {
     private LeaseRules() {}
 
     /** Members keep the rule by themselves, with shorter waits than were asked for. */
-    private static Optional<Finding> timing(Observations seen) {
+    private static Optional<DoctorFinding> timing(Observations seen) {
         LeaseTiming asked = LeaseTiming.requested(seen.shared().values());
         long needed = asked.minimumTtl().toSeconds();
         return asked.ttl().toSeconds() >= needed || ShortLease.isShort(asked.ttl())
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         LEASE_TIMING,
                         "ttl is %d s; with loop_wait %d s and retry_timeout %d s it must be at least %d s"
                                 .formatted(
@@ -50,7 +50,7 @@ final class LeaseRules {
                         new Remedies(seen).share(new SuggestedSetting("ttl", needed))));
     }
 
-    private static Optional<Finding> pauses(Observations seen) {
+    private static Optional<DoctorFinding> pauses(Observations seen) {
         Duration ttl = seen.settings().preferredTtl();
         SortedMap<MemberName, RenewalDelay> delays = delays(seen);
         Duration wanted = ShortLease.outlasting(longest(delays)).orElse(LeaseTiming.DEFAULT.ttl());
@@ -59,13 +59,13 @@ final class LeaseRules {
                 : Optional.empty();
     }
 
-    private static Optional<Finding> virtualIp(Observations seen) {
+    private static Optional<DoctorFinding> virtualIp(Observations seen) {
         boolean used = seen.file().has("vip")
                 || seen.cluster().seen().stream()
                         .flatMap(cluster -> cluster.members().stream())
                         .anyMatch(member -> member.data().containsKey("vip"));
         return used && ShortLease.letsVipLapse(seen.settings().preferredTtl())
-                ? Optional.of(new Finding(
+                ? Optional.of(new DoctorFinding(
                         VIP_SHORT_LEASE,
                         "ttl is %d s: the kernel removes the virtual IP when a renewal of the lease is a second late"
                                 .formatted(seen.settings().preferredTtl().toSeconds()),
@@ -74,7 +74,7 @@ final class LeaseRules {
     }
 
     /** Members of Patroni, and earlier ones of ours, measure nothing, and could keep no short lease. Consul grants none. */
-    private static Optional<Finding> longerThanNeeded(Observations seen) {
+    private static Optional<DoctorFinding> longerThanNeeded(Observations seen) {
         SortedMap<MemberName, RenewalDelay> delays = delays(seen);
         boolean known = delays.size() > 1
                 && delays.size() == seen.members().size()
@@ -87,13 +87,13 @@ final class LeaseRules {
                 .map(wanted -> finding(LEASE_LONG, delays, wanted, seen));
     }
 
-    private static Finding finding(
+    private static DoctorFinding finding(
             Check check, SortedMap<MemberName, RenewalDelay> delays, Duration wanted, Observations seen) {
         var evidence = new ArrayList<>(
                 List.of("ttl is %d s".formatted(seen.settings().preferredTtl().toSeconds())));
         delays.forEach((member, delay) -> evidence.add("%s reached the DCS up to %d ms late in the last %d minutes"
                 .formatted(member, delay.longest().toMillis(), delay.watched().toMinutes())));
-        return new Finding(
+        return new DoctorFinding(
                 check, evidence, List.of(new Remedies(seen).share(new SuggestedSetting("ttl", wanted.toSeconds()))));
     }
 

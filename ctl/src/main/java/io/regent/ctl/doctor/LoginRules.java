@@ -1,13 +1,13 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.ACCESS_RULES_BROKEN;
-import static io.regent.ctl.doctor.finding.Check.OPEN_TO_THE_WORLD;
-import static io.regent.ctl.doctor.finding.Check.REPLICATION_REFUSED;
-import static io.regent.ctl.doctor.finding.Check.TRUST;
-import static io.regent.ctl.doctor.finding.Check.TRUST_ON_HOST;
+import static io.regent.cluster.finding.Check.ACCESS_RULES_BROKEN;
+import static io.regent.cluster.finding.Check.OPEN_TO_THE_WORLD;
+import static io.regent.cluster.finding.Check.REPLICATION_REFUSED;
+import static io.regent.cluster.finding.Check.TRUST;
+import static io.regent.cluster.finding.Check.TRUST_ON_HOST;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.Cluster;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Who may log in to PostgreSQL, by {@code pg_hba.conf}. */
 final class LoginRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(
             LoginRules::replication, LoginRules::trust, LoginRules::trustOnHost, LoginRules::world, LoginRules::broken);
 
     private static final String SAFE = "scram-sha-256";
@@ -37,11 +37,11 @@ final class LoginRules {
 
     private LoginRules() {}
 
-    private static Optional<Finding> trust(Observations seen) {
+    private static Optional<DoctorFinding> trust(Observations seen) {
         return lines(TRUST, seen, rule -> isTrust(rule) && !isOnHost(rule), rule -> rule.with(SAFE));
     }
 
-    private static Optional<Finding> trustOnHost(Observations seen) {
+    private static Optional<DoctorFinding> trustOnHost(Observations seen) {
         return lines(
                 TRUST_ON_HOST,
                 seen,
@@ -49,7 +49,7 @@ final class LoginRules {
                 rule -> rule.with(rule.range().isPresent() ? SAFE : "peer"));
     }
 
-    private static Optional<Finding> world(Observations seen) {
+    private static Optional<DoctorFinding> world(Observations seen) {
         return lines(
                 OPEN_TO_THE_WORLD,
                 seen,
@@ -68,13 +68,13 @@ final class LoginRules {
         return rule.range().map(AddressRange::isThisHost).orElse(true);
     }
 
-    private static Optional<Finding> lines(
+    private static Optional<DoctorFinding> lines(
             Check check, Observations seen, Predicate<AccessRule> symptom, UnaryOperator<AccessRule> better) {
         AccessLists lists = AccessLists.of(seen);
         Map<AccessRule, List<String>> found = lists.where(symptom);
         return found.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         check,
                         found.entrySet().stream()
                                 .map(line -> "%s (line %d, %s)"
@@ -87,12 +87,12 @@ final class LoginRules {
                                 .toList()));
     }
 
-    private static Optional<Finding> broken(Observations seen) {
+    private static Optional<DoctorFinding> broken(Observations seen) {
         var evidence = new ArrayList<String>();
         seen.surveys()
                 .forEach((member, server) -> server.brokenRules()
                         .forEach((line, error) -> evidence.add("%s, line %d: %s".formatted(member, line, error))));
-        return Finding.ifAny(
+        return DoctorFinding.ifAny(
                 ACCESS_RULES_BROKEN,
                 evidence,
                 List.of(new RemedyStep(
@@ -101,7 +101,7 @@ final class LoginRules {
     }
 
     /** Each server may be the next to be streamed from, by all others. */
-    private static Optional<Finding> replication(Observations seen) {
+    private static Optional<DoctorFinding> replication(Observations seen) {
         AccessLists lists = AccessLists.of(seen);
         var evidence = new ArrayList<String>();
         var missing = new LinkedHashSet<String>();
@@ -116,7 +116,7 @@ final class LoginRules {
                         })));
         return evidence.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         REPLICATION_REFUSED,
                         evidence,
                         Stream.concat(Stream.of(lists.add(List.copyOf(missing))), lists.apply().stream())

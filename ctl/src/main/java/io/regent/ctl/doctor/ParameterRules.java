@@ -1,7 +1,7 @@
 package io.regent.ctl.doctor;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Parameters whose value changes for the applications when another member is promoted. */
 final class ParameterRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(ParameterRules::differences);
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(ParameterRules::differences);
 
     /** They depend on a member's role, or on its paths. */
     private static final Set<String> MAY_DIFFER = Set.of(
@@ -41,7 +41,7 @@ final class ParameterRules {
 
     private ParameterRules() {}
 
-    private static Optional<Finding> differences(Observations seen) {
+    private static Optional<DoctorFinding> differences(Observations seen) {
         var servers = new TreeMap<>(seen.parameterFiles());
         servers.values().removeIf(server -> server.values().isEmpty());
         List<String> evidence = servers.values().stream()
@@ -53,7 +53,7 @@ final class ParameterRules {
                 .toList();
         return evidence.isEmpty()
                 ? Optional.empty()
-                : Finding.ifAny(
+                : DoctorFinding.ifAny(
                         Check.PARAMETERS_DIFFER,
                         evidence,
                         List.of(

@@ -1,9 +1,9 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.PASSWORD_PLACEHOLDER;
-import static io.regent.ctl.doctor.finding.Check.SECRETS_SHARED;
+import static io.regent.cluster.finding.Check.PASSWORD_PLACEHOLDER;
+import static io.regent.cluster.finding.Check.SECRETS_SHARED;
 
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /** What the passwords in the configuration are worth. */
 final class PasswordRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES =
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES =
             List.of(PasswordRules::shared, PasswordRules::placeholder);
 
     private static final String SERVER = "postgresql.";
@@ -25,11 +25,11 @@ final class PasswordRules {
     private PasswordRules() {}
 
     /** The file of a member was given to {@code edit-config}, for example. */
-    private static Optional<Finding> shared(Observations seen) {
+    private static Optional<DoctorFinding> shared(Observations seen) {
         List<String> paths = seen.exists() ? List.copyOf(seen.shared().secrets().keySet()) : List.of();
         return paths.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         SECRETS_SHARED,
                         paths.stream()
                                 .map(path -> path + " is exposed by GET /config")
@@ -45,7 +45,7 @@ final class PasswordRules {
     }
 
     /** The samples are public, and so are the words that stand for passwords there. */
-    private static Optional<Finding> placeholder(Observations seen) {
+    private static Optional<DoctorFinding> placeholder(Observations seen) {
         List<String> paths = seen.file().secrets().entrySet().stream()
                 .filter(secret -> secret.getValue().equals(Document.PLACEHOLDER))
                 .map(Map.Entry::getKey)
@@ -64,7 +64,7 @@ final class PasswordRules {
                 .configure(paths.stream()
                         .map(path -> new SuggestedSetting(path, "a password of your choice"))
                         .toArray(SuggestedSetting[]::new)));
-        return Optional.of(new Finding(
+        return Optional.of(new DoctorFinding(
                 PASSWORD_PLACEHOLDER,
                 paths.stream()
                         .map(path -> "%s is %s in %s"

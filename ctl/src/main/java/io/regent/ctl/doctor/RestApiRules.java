@@ -1,10 +1,10 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.REST_ALLOWLIST_WIDE;
-import static io.regent.ctl.doctor.finding.Check.REST_IN_CLEAR;
-import static io.regent.ctl.doctor.finding.Check.REST_OPEN;
+import static io.regent.cluster.finding.Check.REST_ALLOWLIST_WIDE;
+import static io.regent.cluster.finding.Check.REST_IN_CLEAR;
+import static io.regent.cluster.finding.Check.REST_OPEN;
 
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.HostPort;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Whether only those who may give orders over the REST API can. */
 final class RestApiRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES =
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES =
             List.of(RestApiRules::open, RestApiRules::clear, RestApiRules::allowlist);
 
     /** A network of 65,536 addresses is as wide as one that somebody looks after gets. */
@@ -29,7 +29,7 @@ final class RestApiRules {
 
     private RestApiRules() {}
 
-    private static Optional<Finding> open(Observations seen) {
+    private static Optional<DoctorFinding> open(Observations seen) {
         boolean asksForPassword = Stream.of("username", "password")
                 .allMatch(
                         key -> seen.file().text("restapi.authentication." + key).isPresent());
@@ -37,7 +37,7 @@ final class RestApiRules {
                 .contains(seen.file().text("restapi.verify_client").orElse("none"));
         return !seen.file().has("restapi") || asksForPassword || asksForCertificate
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         REST_OPEN,
                         List.of("restapi.authentication is not set in "
                                 + seen.site().source("restapi.authentication")),
@@ -48,7 +48,7 @@ final class RestApiRules {
                                                 "restapi.authentication.password", "a password of your choice"))));
     }
 
-    private static Optional<Finding> clear(Observations seen) {
+    private static Optional<DoctorFinding> clear(Observations seen) {
         List<String> evidence = seen.cluster()
                 .seen()
                 .map(Cluster::members)
@@ -60,7 +60,7 @@ final class RestApiRules {
                         : List.of());
         return evidence.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         REST_IN_CLEAR,
                         evidence,
                         new Remedies(seen)
@@ -82,13 +82,13 @@ final class RestApiRules {
                 .stream();
     }
 
-    private static Optional<Finding> allowlist(Observations seen) {
+    private static Optional<DoctorFinding> allowlist(Observations seen) {
         List<String> wide = seen.file().texts("restapi.allowlist").stream()
                 .filter(entry -> isWide(AddressRange.of(entry, Optional.empty())))
                 .toList();
         return wide.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         REST_ALLOWLIST_WIDE,
                         List.of("restapi.allowlist in %s has %s"
                                 .formatted(seen.site().source("restapi.allowlist"), String.join(", ", wide))),

@@ -1,9 +1,9 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.REWIND_IMPOSSIBLE;
-import static io.regent.ctl.doctor.finding.Check.REWIND_OFF;
+import static io.regent.cluster.finding.Check.REWIND_IMPOSSIBLE;
+import static io.regent.cluster.finding.Check.REWIND_OFF;
 
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
@@ -15,14 +15,14 @@ import java.util.function.Function;
 /** Whether a former primary comes back without a new copy. */
 final class RewindRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES =
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES =
             List.of(RewindRules::impossible, RewindRules::off);
 
     private static final String HINTS = "postgresql.parameters.wal_log_hints";
 
     private RewindRules() {}
 
-    private static Optional<Finding> impossible(Observations seen) {
+    private static Optional<DoctorFinding> impossible(Observations seen) {
         List<String> evidence = seen.surveys().entrySet().stream()
                 .filter(server -> isOff(server.getValue().settings(), "data_checksums")
                         && isOff(server.getValue().settings(), "wal_log_hints"))
@@ -33,7 +33,7 @@ final class RewindRules {
         }
         return evidence.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(REWIND_IMPOSSIBLE, evidence, hints(seen)));
+                : Optional.of(new DoctorFinding(REWIND_IMPOSSIBLE, evidence, hints(seen)));
     }
 
     private static List<RemedyStep> hints(Observations seen) {
@@ -53,10 +53,10 @@ final class RewindRules {
         return file.texts("bootstrap.initdb").stream().anyMatch(option -> option.contains("data-checksums"));
     }
 
-    private static Optional<Finding> off(Observations seen) {
+    private static Optional<DoctorFinding> off(Observations seen) {
         String setting = "postgresql.use_pg_rewind";
         return seen.knowsShared() && !seen.file().flag(setting, seen.shared().flag(setting, false))
-                ? Optional.of(new Finding(
+                ? Optional.of(new DoctorFinding(
                         REWIND_OFF,
                         List.of(setting + " is off: after a failover the former primary may have to be reinitialized"),
                         seen.file().has(setting)

@@ -1,18 +1,15 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.CLOCKS_DIFFER;
-import static io.regent.ctl.doctor.finding.Check.LOG_NOT_ROTATED;
-import static io.regent.ctl.doctor.finding.Check.POSTGRESQL_UNSUPPORTED;
-import static io.regent.ctl.doctor.finding.Check.RESTART_PENDING;
-import static io.regent.ctl.doctor.finding.Check.SLOT_HOLDS_LOG;
-import static io.regent.ctl.doctor.finding.Check.UNSAFE_WRITES;
+import static io.regent.cluster.finding.Check.CLOCKS_DIFFER;
+import static io.regent.cluster.finding.Check.LOG_NOT_ROTATED;
+import static io.regent.cluster.finding.Check.POSTGRESQL_UNSUPPORTED;
+import static io.regent.cluster.finding.Check.SLOT_HOLDS_LOG;
+import static io.regent.cluster.finding.Check.UNSAFE_WRITES;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
-import io.regent.dcs.Cluster;
-import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.sql.survey.SlotUse;
 import io.regent.postgres.sql.survey.Survey;
@@ -32,13 +29,12 @@ import java.util.function.Function;
 /** What the servers tell of themselves. */
 final class ServerRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(
             ServerRules::unsafeWrites,
             ServerRules::slots,
             ServerRules::clocks,
             ServerRules::versions,
-            ServerRules::log,
-            ServerRules::pendingRestart);
+            ServerRules::log);
 
     private static final Duration TOLERATED = Duration.ofSeconds(1);
     private static final int MAJOR = 10_000;
@@ -48,7 +44,7 @@ final class ServerRules {
 
     private ServerRules() {}
 
-    private static Optional<Finding> unsafeWrites(Observations seen) {
+    private static Optional<DoctorFinding> unsafeWrites(Observations seen) {
         return each(
                 UNSAFE_WRITES,
                 seen,
@@ -58,7 +54,7 @@ final class ServerRules {
                 new ParameterRemedy(seen, "fsync", "on")::on);
     }
 
-    private static Optional<Finding> versions(Observations seen) {
+    private static Optional<DoctorFinding> versions(Observations seen) {
         return each(
                 POSTGRESQL_UNSUPPORTED,
                 seen,
@@ -72,7 +68,7 @@ final class ServerRules {
     }
 
     /** Without the collector everything goes where the agent, like Patroni, sends the words of a server that starts. */
-    private static Optional<Finding> log(Observations seen) {
+    private static Optional<DoctorFinding> log(Observations seen) {
         return each(
                 LOG_NOT_ROTATED,
                 seen,
@@ -91,7 +87,7 @@ final class ServerRules {
         return LocalDate.of(LAST_YEAR_OF_VERSION_0 + major, Month.NOVEMBER, 30);
     }
 
-    private static Optional<Finding> each(
+    private static Optional<DoctorFinding> each(
             Check check,
             Observations seen,
             BiFunction<MemberName, Survey, Optional<String>> symptom,
@@ -100,11 +96,11 @@ final class ServerRules {
         seen.surveys()
                 .forEach((member, server) ->
                         symptom.apply(member, server).ifPresent(text -> evidence.put(member, text)));
-        return Finding.ifAny(check, List.copyOf(evidence.values()), remedy.apply(evidence.keySet()));
+        return DoctorFinding.ifAny(check, List.copyOf(evidence.values()), remedy.apply(evidence.keySet()));
     }
 
     /** The log that a server keeps anyway is no trouble, whatever a slot says. */
-    private static Optional<Finding> slots(Observations seen) {
+    private static Optional<DoctorFinding> slots(Observations seen) {
         var evidence = new ArrayList<String>();
         var remedy = new ArrayList<RemedyStep>();
         seen.surveys().forEach((member, server) -> {
@@ -127,7 +123,7 @@ final class ServerRules {
                 .on(unlimited)
                 .forEach(step -> remedy.add(new RemedyStep(
                         "to limit retained WAL to a size that fits your disk, " + step.where(), step.change())));
-        return Optional.of(new Finding(SLOT_HOLDS_LOG, evidence, remedy));
+        return Optional.of(new DoctorFinding(SLOT_HOLDS_LOG, evidence, remedy));
     }
 
     private static String use(SlotUse slot, MemberName member) {
@@ -152,7 +148,7 @@ final class ServerRules {
     }
 
     /** Leases do not depend on them; scheduled actions, certificates and every comparison of logs do. */
-    private static Optional<Finding> clocks(Observations seen) {
+    private static Optional<DoctorFinding> clocks(Observations seen) {
         var evidence = new ArrayList<String>();
         Map<MemberName, Survey> servers = seen.surveys();
         servers.forEach((member, server) -> servers.forEach((other, slower) -> {
@@ -161,20 +157,9 @@ final class ServerRules {
                 evidence.add("%s is %.1f s ahead of %s".formatted(member, ahead.toMillis() / 1000.0, other));
             }
         }));
-        return Finding.ifAny(
+        return DoctorFinding.ifAny(
                 CLOCKS_DIFFER,
                 evidence,
                 List.of(new RemedyStep("on the host of each member", "timedatectl set-ntp true && timedatectl")));
-    }
-
-    private static Optional<Finding> pendingRestart(Observations seen) {
-        List<String> waiting = seen.cluster().seen().map(Cluster::members).orElse(List.of()).stream()
-                .filter(Member::pendingRestart)
-                .map(member -> member.name() + " has a pending restart")
-                .toList();
-        return waiting.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new Finding(RESTART_PENDING, waiting, List.of(new Remedies(seen).run("restart", "--pending"))));
     }
 }

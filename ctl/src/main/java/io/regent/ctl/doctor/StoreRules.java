@@ -1,15 +1,14 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.DCS_BESIDE_POSTGRESQL;
-import static io.regent.ctl.doctor.finding.Check.DCS_EVEN;
-import static io.regent.ctl.doctor.finding.Check.DCS_IN_CLEAR;
-import static io.regent.ctl.doctor.finding.Check.DCS_MEMBERS_DIFFER;
-import static io.regent.ctl.doctor.finding.Check.DCS_OPEN;
-import static io.regent.ctl.doctor.finding.Check.DCS_SINGLE;
-import static io.regent.ctl.doctor.finding.Check.DCS_TOGETHER;
-import static io.regent.ctl.doctor.finding.Check.DCS_VOTER_MISSING;
+import static io.regent.cluster.finding.Check.DCS_BESIDE_POSTGRESQL;
+import static io.regent.cluster.finding.Check.DCS_EVEN;
+import static io.regent.cluster.finding.Check.DCS_IN_CLEAR;
+import static io.regent.cluster.finding.Check.DCS_MEMBERS_DIFFER;
+import static io.regent.cluster.finding.Check.DCS_OPEN;
+import static io.regent.cluster.finding.Check.DCS_SINGLE;
+import static io.regent.cluster.finding.Check.DCS_TOGETHER;
 
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.StoreSettings;
@@ -32,10 +31,9 @@ import java.util.stream.Stream;
 /** Whether the DCS is safe and outlives the loss of a host. */
 final class StoreRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(
             StoreRules::clear,
             StoreRules::open,
-            StoreRules::voters,
             StoreRules::even,
             StoreRules::members,
             StoreRules::single,
@@ -44,10 +42,10 @@ final class StoreRules {
 
     private StoreRules() {}
 
-    private static Optional<Finding> clear(Observations seen) {
+    private static Optional<DoctorFinding> clear(Observations seen) {
         return seen.store()
                 .filter(store -> !store.isEncrypted() && !store.isOnThisHost())
-                .map(store -> new Finding(
+                .map(store -> new DoctorFinding(
                         DCS_IN_CLEAR,
                         List.of("%s is configured without TLS in %s"
                                 .formatted(store.kind(), seen.site().source(store.kind()))),
@@ -70,10 +68,10 @@ final class StoreRules {
                 .toList();
     }
 
-    private static Optional<Finding> open(Observations seen) {
+    private static Optional<DoctorFinding> open(Observations seen) {
         return seen.store()
                 .filter(store -> seen.storeIsOpen() || (!seen.isLive() && !store.hasCredentials()))
-                .map(store -> new Finding(
+                .map(store -> new DoctorFinding(
                         DCS_OPEN,
                         List.of(
                                 seen.storeIsOpen()
@@ -122,16 +120,6 @@ final class StoreRules {
                 : List.of(write);
     }
 
-    private static Optional<Finding> voters(Observations seen) {
-        return seen.embedded()
-                .flatMap(RaftStatus::quorum)
-                .flatMap(quorum -> quorum.problem()
-                        .map(problem -> new Finding(
-                                DCS_VOTER_MISSING,
-                                problem,
-                                new RemedyStep(quorum.advice(), seen.site().program() + " " + quorum.command()))));
-    }
-
     /** With {@code raft.auto_voters} the file does not list the voters; only the running DCS knows them. */
     private static Optional<StoreSettings> withVoters(Observations seen) {
         return seen.store()
@@ -140,10 +128,10 @@ final class StoreRules {
                         : Optional.of(store));
     }
 
-    private static Optional<Finding> even(Observations seen) {
+    private static Optional<DoctorFinding> even(Observations seen) {
         return withVoters(seen)
                 .filter(store -> !store.members().isEmpty() && store.members().size() % 2 == 0)
-                .map(store -> new Finding(
+                .map(store -> new DoctorFinding(
                         DCS_EVEN,
                         List.of("%s lists %d members: %s. One fewer would tolerate as many failures"
                                 .formatted(store.kind(), store.members().size(), String.join(", ", store.members()))),
@@ -151,7 +139,7 @@ final class StoreRules {
     }
 
     /** Somebody was forgotten in one of the lists, so the store has fewer votes than hosts, or a member finds fewer others when it starts. */
-    private static Optional<Finding> members(Observations seen) {
+    private static Optional<DoctorFinding> members(Observations seen) {
         return seen.embedded()
                 .filter(store -> !store.voteless().isEmpty() || !store.isNamedAlike())
                 .map(store -> {
@@ -159,7 +147,7 @@ final class StoreRules {
                     String all = store.members().stream()
                             .map(member -> member.address().text())
                             .collect(Collectors.joining(","));
-                    return new Finding(
+                    return new DoctorFinding(
                             DCS_MEMBERS_DIFFER,
                             store.members().stream()
                                     .filter(RaftStatus.Member::isReachable)
@@ -181,10 +169,10 @@ final class StoreRules {
                 });
     }
 
-    private static Optional<Finding> single(Observations seen) {
+    private static Optional<DoctorFinding> single(Observations seen) {
         return withVoters(seen)
                 .filter(store -> store.members().size() == 1)
-                .map(store -> new Finding(
+                .map(store -> new DoctorFinding(
                         DCS_SINGLE,
                         List.of("%s lists only %s; no agent can start while that server is down"
                                 .formatted(store.kind(), store.members().getFirst())),
@@ -212,14 +200,14 @@ final class StoreRules {
     }
 
     /** So many members on one host that the others are no majority. */
-    private static Optional<Finding> together(Observations seen) {
+    private static Optional<DoctorFinding> together(Observations seen) {
         return withVoters(seen).flatMap(store -> {
             List<String> hosts = store.hosts();
             return hosts.stream()
                     .filter(host -> Collections.frequency(hosts, host) > 1)
                     .filter(host -> Collections.frequency(hosts, host) * 2 >= hosts.size())
                     .findFirst()
-                    .map(host -> new Finding(
+                    .map(host -> new DoctorFinding(
                             DCS_TOGETHER,
                             List.of("%s runs %d of the %d DCS members"
                                     .formatted(host, Collections.frequency(hosts, host), hosts.size())),
@@ -234,7 +222,7 @@ final class StoreRules {
                 .toList();
     }
 
-    private static Optional<Finding> beside(Observations seen) {
+    private static Optional<DoctorFinding> beside(Observations seen) {
         List<String> servers = seen.cluster()
                 .seen()
                 .map(Cluster::members)
@@ -252,7 +240,7 @@ final class StoreRules {
                 .toList();
         return shared.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(new DoctorFinding(
                         DCS_BESIDE_POSTGRESQL,
                         String.join(", ", shared)
                                 + ": a busy PostgreSQL can slow the DCS until the leader loses its lease",

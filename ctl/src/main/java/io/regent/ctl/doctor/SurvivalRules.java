@@ -1,10 +1,10 @@
 package io.regent.ctl.doctor;
 
-import io.regent.ctl.doctor.finding.Check;
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.cluster.Survival;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
-import io.regent.dcs.Survival;
 import io.regent.dcs.SurvivalGoal;
 import io.regent.dcs.raft.RaftStatus;
 import io.regent.settings.CrossSiteFailover;
@@ -13,24 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Whether the cluster survives what the setting {@code survive} asks for. */
+/** The settings with which the loss that {@code survive} names needs an operator. */
 final class SurvivalRules {
-    static final List<Function<Observations, Optional<Finding>>> RULES =
-            List.of(SurvivalRules::unmet, SurvivalRules::needsOperator);
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(SurvivalRules::needsOperator);
 
     private SurvivalRules() {}
 
-    private static Optional<Finding> unmet(Observations seen) {
-        return survival(seen)
-                .flatMap(survival -> Finding.ifAny(
-                        Check.SURVIVAL_UNMET,
-                        survival.gaps().stream().map(Survival.Gap::text).toList(),
-                        List.of(new RemedyStep(
-                                "show the members with their sites and roles",
-                                seen.site().program() + " list"))));
-    }
-
-    private static Optional<Finding> needsOperator(Observations seen) {
+    private static Optional<DoctorFinding> needsOperator(Observations seen) {
         return survival(seen).flatMap(survival -> {
             var evidence = new ArrayList<String>();
             var remedy = new ArrayList<RemedyStep>();
@@ -46,7 +35,7 @@ final class SurvivalRules {
                         "regent.cross_site_failover is manual, and the synchronous standbys are in other sites: even the loss of the primary's host may need regentctl failover");
                 remedy.add(new Remedies(seen).share(new SuggestedSetting("regent.cross_site_failover", "automatic")));
             }
-            return Finding.ifAny(Check.SURVIVAL_NEEDS_OPERATOR, evidence, remedy);
+            return DoctorFinding.ifAny(Check.SURVIVAL_NEEDS_OPERATOR, evidence, remedy);
         });
     }
 

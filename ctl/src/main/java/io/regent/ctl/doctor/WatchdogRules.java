@@ -1,8 +1,8 @@
 package io.regent.ctl.doctor;
 
-import static io.regent.ctl.doctor.finding.Check.WATCHDOG_ABSENT;
+import static io.regent.cluster.finding.Check.WATCHDOG_ABSENT;
 
-import io.regent.ctl.doctor.finding.Finding;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;
 import io.regent.ctl.doctor.observation.Observations;
@@ -16,11 +16,11 @@ import java.util.function.Function;
 /** Whether something resets a leader that hangs with its whole machine. */
 final class WatchdogRules {
 
-    static final List<Function<Observations, Optional<Finding>>> RULES = List.of(WatchdogRules::absent);
+    static final List<Function<Observations, Optional<DoctorFinding>>> RULES = List.of(WatchdogRules::absent);
 
     private WatchdogRules() {}
 
-    private static Optional<Finding> absent(Observations seen) {
+    private static Optional<DoctorFinding> absent(Observations seen) {
         var evidence = new ArrayList<String>();
         var remedy = new ArrayList<RemedyStep>();
         if (WatchdogSettings.isOff(seen.file().below("watchdog").values())) {
@@ -38,7 +38,7 @@ final class WatchdogRules {
                 remedy.add(new RemedyStep("on the host of " + member, "ls -l /dev/watchdog*"));
             }
         });
-        return Finding.ifAny(WATCHDOG_ABSENT, evidence, remedy);
+        return DoctorFinding.ifAny(WATCHDOG_ABSENT, evidence, remedy);
     }
 
     /**

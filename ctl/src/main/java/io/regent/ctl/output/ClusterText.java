@@ -1,14 +1,19 @@
 package io.regent.ctl.output;
 
+import io.regent.cluster.finding.Advice;
+import io.regent.cluster.finding.Evidence;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.Findings;
+import io.regent.cluster.finding.MemberFindings;
 import io.regent.ctl.output.MemberSheet.Extent;
 import io.regent.ctl.output.MemberSheet.Style;
 import io.regent.ctl.output.NamedCluster.Part;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.operation.OperationStatus;
@@ -16,21 +21,18 @@ import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
-import io.regent.restapi.summary.Advice;
 import io.regent.restapi.summary.ProgressText;
-import io.regent.restapi.summary.Troubles;
-import io.regent.restapi.summary.Troubles.Store;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The members of a cluster in any format, with its title and what is to be known of it as a whole. */
 public final class ClusterText {
 
     private static final String SCHEDULED = "Switchover scheduled at:";
+    private static final String FROM_MEMBERS = "The table shows what the members report directly";
     private static final long MEGABYTE = 1 << 20;
     private static final long SEGMENT = 16 * MEGABYTE;
 
@@ -58,18 +60,25 @@ public final class ClusterText {
      * The members for somebody who looks at a screen: a table that fits it, and below what is wrong and what to do about it.
      *
      * @param silence what is wrong with the DCS when the members themselves were asked
+     * @param quorum of the embedded DCS
      */
     public static String onScreen(
-            NamedCluster shown, Extent extent, Optional<String> site, Optional<String> silence, int columns) {
+            NamedCluster shown,
+            Extent extent,
+            Optional<String> site,
+            Optional<String> silence,
+            Optional<Quorum> quorum,
+            int columns) {
         var fitted = FittedSheet.of(MemberSheet.of(shown, Style.TABLE, extent, site), columns);
-        Store store = silence.isPresent() ? Store.SILENT : Store.ANSWERS;
         var text = new StringBuilder(Table.of(fitted.sheet(), title(shown)))
-                .append(Wrapped.lines(fitted.below() + silence(silence), columns));
+                .append(Wrapped.lines(
+                        fitted.below() + (silence.isPresent() ? " " + FROM_MEMBERS + "\n" : ""), columns));
         for (Part part : shown.parts()) {
             Cluster cluster = part.cluster();
             String notes = underWay(cluster) + (extent == Extent.EXTENDED ? slots(cluster) : "");
-            String troubles = TroublesText.of(cluster, new Advice(shown.name(), part.group()), store, columns);
-            text.append(headed(shown, part, Wrapped.lines(notes, columns) + troubles));
+            List<Finding> findings =
+                    Findings.of(Evidence.of(cluster, silence, quorum), new Advice(shown.name(), part.group()));
+            text.append(headed(shown, part, Wrapped.lines(notes, columns) + FindingsText.of(findings, columns)));
         }
         return text.toString();
     }
@@ -82,17 +91,17 @@ public final class ClusterText {
 
     /** What stands below members that were asked themselves, because the DCS says nothing. */
     public static String silence(Optional<String> reason) {
-        return reason.map(what -> " %s. The table shows what the members report directly\n".formatted(onOneLine(what)))
+        return reason.map(what -> " %s. %s\n".formatted(onOneLine(what), FROM_MEMBERS))
                 .orElse("");
     }
 
     /** What stands below the table for programs. A cluster of Patroni alone is shown as {@code patronictl} shows it. */
     public static String blockedWrites(NamedCluster shown, Optional<String> silence) {
-        Store store = silence.isPresent() ? Store.SILENT : Store.ANSWERS;
         return below(
                 shown,
-                cluster -> Troubles.blockedWrites(cluster, store)
-                        .filter(_ -> store == Store.SILENT
+                cluster -> Evidence.of(cluster, silence, Optional.empty())
+                        .blocked()
+                        .filter(_ -> silence.isPresent()
                                 || cluster.members().stream().anyMatch(Member::isRegent))
                         .map(blocked -> " %s\n".formatted(onOneLine(blocked.sentence())))
                         .orElse(""));
@@ -138,14 +147,21 @@ public final class ClusterText {
         };
     }
 
-    /** What holds for the whole cluster. */
+    /** Scripts read this, so it has only what the members and the operations have published, and no advice. */
     private static String footer(Cluster cluster) {
         String paused = new Roles(cluster).isPaused() ? " Maintenance mode: on\n" : "";
         String operations = OperationKind.openIn(cluster).stream()
                 .map(ClusterText::onOneLine)
                 .map(" %s\n"::formatted)
                 .collect(Collectors.joining());
-        return paused + operations + troubles(cluster) + unfit(cluster) + underWay(cluster);
+        return paused + operations + reportedByMembers(cluster) + underWay(cluster);
+    }
+
+    private static String reportedByMembers(Cluster cluster) {
+        return cluster.members().stream()
+                .flatMap(member -> MemberFindings.causesReportedBy(member).stream())
+                .map(cause -> " " + onOneLine(cause) + "\n")
+                .collect(Collectors.joining());
     }
 
     /** What is being done, and what is planned. */
@@ -169,32 +185,6 @@ public final class ClusterText {
                         restore.target(),
                         restore.by(),
                         OperationStatus.of(restore).state().name().toLowerCase(Locale.ROOT));
-    }
-
-    private static String unfit(Cluster cluster) {
-        return cluster.members().stream()
-                .flatMap(member -> Fitness.sentence(member).stream())
-                .map(line -> " " + onOneLine(line) + "\n")
-                .collect(Collectors.joining());
-    }
-
-    private static String troubles(Cluster cluster) {
-        return cluster.members().stream()
-                .flatMap(member -> Stream.concat(
-                        member
-                                .stuck()
-                                .filter(why -> member.isRunning())
-                                .map(why -> "%s is stuck: %s".formatted(member.name(), why))
-                                .stream(),
-                        Stream.of(
-                                        member.problem(),
-                                        member.connectionsProblem(),
-                                        member.pgbouncerProblem(),
-                                        member.vipProblem())
-                                .flatMap(Optional::stream)
-                                .map(what -> "%s: %s".formatted(member.name(), onOneLine(what)))))
-                .map(line -> " " + line + "\n")
-                .collect(Collectors.joining());
     }
 
     static String onOneLine(String words) {

@@ -1,21 +1,20 @@
 package io.regent.ctl.output;
 
+import io.regent.cluster.finding.Advice;
+import io.regent.cluster.finding.Check;
+import io.regent.cluster.finding.Evidence;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.Findings;
+import io.regent.cluster.finding.Remedy;
+import io.regent.cluster.finding.Severity;
 import io.regent.ctl.output.NamedCluster.Part;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.restapi.summary.Advice;
-import io.regent.restapi.summary.Trouble;
-import io.regent.restapi.summary.Trouble.Next;
-import io.regent.restapi.summary.Trouble.Severity;
-import io.regent.restapi.summary.Troubles;
-import io.regent.restapi.summary.Troubles.Store;
-import io.regent.settings.ClusterSettings;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,14 +32,14 @@ public final class ClustersText {
             Column.right("Lag in MB"),
             Column.left("State"));
 
-    private record Glance(String name, Optional<Integer> group, Cluster cluster, List<Trouble> troubles) {
+    private record Glance(String name, Optional<Integer> group, Cluster cluster, List<Finding> troubles) {
 
         String title() {
             return name + group.map(number -> ", group " + number).orElse("");
         }
 
         Optional<Severity> worst() {
-            return troubles.stream().map(Trouble::severity).findFirst();
+            return troubles.stream().map(Finding::severity).findFirst();
         }
 
         /** Of the standby that has replayed least. */
@@ -55,7 +54,7 @@ public final class ClustersText {
         /** Of a member that has a console; the leader's knows most. */
         Optional<String> apiUrl() {
             return Stream.concat(cluster.leaderMember().stream(), cluster.members().stream())
-                    .filter(member -> member.data().containsKey("regent"))
+                    .filter(Member::isRegent)
                     .map(Member::apiUrl)
                     .flatMap(Optional::stream)
                     .findFirst();
@@ -87,15 +86,19 @@ public final class ClustersText {
     }
 
     private static Glance glance(String name, Part part) {
-        var troubles = new Troubles(
-                part.cluster(), new Advice(name, part.group()), ClusterSettings.maximumLagOnFailover(part.cluster()));
-        return new Glance(name, part.group(), part.cluster(), troubles.all(Store.ANSWERS, Map.of()));
+        List<Finding> findings = Findings.of(
+                Evidence.of(part.cluster(), Optional.empty(), Optional.empty()), new Advice(name, part.group()));
+        return new Glance(
+                name,
+                part.group(),
+                part.cluster(),
+                findings.stream().filter(Finding::isProblem).toList());
     }
 
     private static Glance unknown(Map.Entry<String, String> cause) {
-        var trouble =
-                new Trouble(Severity.WARNING, cause.getValue(), new Next("Query the REST API of one of its members."));
-        return new Glance(cause.getKey(), Optional.empty(), Cluster.EMPTY, List.of(trouble));
+        var unread = new Finding(
+                Check.DCS_SILENT, cause.getValue(), new Remedy("Query the REST API of one of its members."));
+        return new Glance(cause.getKey(), Optional.empty(), Cluster.EMPTY, List.of(unread.rated(Severity.WARNING)));
     }
 
     /** A row for each, and below the worst that is wrong with each. Each line is ended. */
@@ -106,7 +109,7 @@ public final class ClustersText {
                         .flatMap(glance -> glance.troubles().stream()
                                 .limit(1)
                                 .map(worst ->
-                                        " %s: %s\n".formatted(glance.title(), ClusterText.onOneLine(worst.text()))))
+                                        " %s: %s\n".formatted(glance.title(), ClusterText.onOneLine(worst.cause()))))
                         .collect(Collectors.joining());
     }
 
@@ -117,9 +120,7 @@ public final class ClustersText {
                 glance.cluster().leader().map(MemberName::value).orElse(""),
                 glance.cluster().members().size(),
                 lag.isPresent() ? Math.round(lag.getAsLong() / MEGABYTE) : "",
-                glance.worst()
-                        .map(worst -> worst.name().toLowerCase(Locale.ROOT))
-                        .orElse("well"));
+                glance.worst().map(Severity::word).orElse("well"));
     }
 
     /** For machines, on one line that is ended. */
@@ -136,7 +137,7 @@ public final class ClustersText {
         fields.put("members", glance.cluster().members().size());
         glance.lag().ifPresent(bytes -> fields.put("lag", bytes));
         glance.apiUrl().ifPresent(url -> fields.put("api_url", url));
-        fields.put("troubles", glance.troubles().stream().map(Trouble::fields).toList());
+        fields.put("troubles", glance.troubles().stream().map(Finding::fields).toList());
         return fields;
     }
 }

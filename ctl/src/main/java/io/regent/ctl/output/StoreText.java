@@ -1,5 +1,7 @@
 package io.regent.ctl.output;
 
+import io.regent.cluster.finding.Advice;
+import io.regent.cluster.finding.DcsFindings;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.RaftStatus;
 import java.util.ArrayList;
@@ -41,19 +43,26 @@ public final class StoreText {
         };
     }
 
-    /** What is to be known of the store below the members of a cluster that it keeps, each line ended; mostly nothing. */
+    /** What is wrong with the voters, each line ended; mostly nothing. */
     public static String below(RaftStatus status) {
+        return status.quorum()
+                        .flatMap(quorum -> DcsFindings.voters(quorum, Advice.PROGRAM))
+                        .map(finding -> " %s\n %s %s\n"
+                                .formatted(
+                                        finding.cause(),
+                                        finding.remedy().words(),
+                                        finding.remedy().command().orElse("")))
+                        .orElse("")
+                + withoutVote(status);
+    }
+
+    /** A line for each member that runs and should have a vote. */
+    public static String withoutVote(RaftStatus status) {
         String voters = addresses(status.voters());
-        String missing = status.quorum()
-                .flatMap(quorum -> quorum.problem()
-                        .map(problem ->
-                                " %s\n %s: regentctl %s\n".formatted(problem, quorum.advice(), quorum.command())))
-                .orElse("");
-        return missing
-                + status.voteless().stream()
-                        .map(member -> " %1$s is not a voter of the embedded DCS (%2$s): run regentctl raft add %1$s\n"
-                                .formatted(member.address().text(), voters))
-                        .collect(Collectors.joining());
+        return status.voteless().stream()
+                .map(member -> " %1$s is not a voter of the embedded DCS (%2$s): run regentctl raft add %1$s\n"
+                        .formatted(member.address().text(), voters))
+                .collect(Collectors.joining());
     }
 
     private static boolean isSpare(RaftStatus.Member member) {

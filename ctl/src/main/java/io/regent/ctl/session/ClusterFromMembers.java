@@ -1,5 +1,6 @@
 package io.regent.ctl.session;
 
+import io.regent.cluster.finding.MemberFindings;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.HostPort;
@@ -108,7 +109,7 @@ final class ClusterFromMembers {
         members.stream().filter(member -> member.name().equals(name)).forEach(member -> record.putAll(member.data()));
         answer(answer).ifPresentOrElse(status -> tell(name, status, record), () -> {
             record.put("state", "silent");
-            record.put("problem", "REST API is unreachable: " + cause(answer));
+            record.put("problem", MemberFindings.UNREACHABLE_API + cause(answer));
         });
         put(ClusterKey.member(name), Json.compact(record));
     }

@@ -209,7 +209,8 @@ public final class CommandContext {
                         Optional.empty(),
                         backend,
                         section.settings(),
-                        audit);
+                        audit,
+                        config.anyMemberUrl());
             }
         }
         throw nowhere();

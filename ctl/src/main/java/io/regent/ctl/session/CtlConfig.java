@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,6 +117,16 @@ public record CtlConfig(
         return scope.orElseThrow(() -> new Refusal(source.file()
                 .map("No cluster name: pass it as an argument, or set scope in %s"::formatted)
                 .orElse("No cluster name: pass it as an argument, or use -c FILE")));
+    }
+
+    /** Where members report their status, with {@code HOST} in place of an address. */
+    String anyMemberUrl() {
+        boolean hasTls = Stream.of("ctl", "restapi")
+                .anyMatch(name -> source.settings().get(name) instanceof Map<?, ?> section
+                        && Stream.of("cacert", "cafile", "certfile").anyMatch(section::containsKey));
+        return memberUrl
+                .map(url -> url.replaceFirst("//.*:", "//HOST:"))
+                .orElse((hasTls ? "https" : "http") + "://HOST:8008/patroni");
     }
 
     private static CtlConfig of(CtlConfiguration configuration, GlobalOptions options) {

@@ -47,11 +47,15 @@ public final class RecordedCluster implements AutoCloseable {
 
     private static final Pattern USER_IN_URL = Pattern.compile("//([^:@/]+)(:[^@/]*)?@");
 
+    private static final String QUORUM_ADVICE =
+            ". Check the voters with regentctl raft status. If half of them or more are permanently lost and powered off, run regentctl raft recover";
+
     private final ClusterPath path;
     private final Optional<Integer> group;
     private final DcsBackend backend;
     private final Map<String, Object> settings;
     private final CommandAudit audit;
+    private final String anyMemberUrl;
     private volatile Optional<Versioned<DynamicConfig>> lastConfig = Optional.empty();
     private Optional<DcsStore> store = Optional.empty();
 
@@ -60,8 +64,10 @@ public final class RecordedCluster implements AutoCloseable {
             Optional<Integer> group,
             DcsBackend backend,
             Map<String, Object> settings,
-            CommandAudit audit) {
+            CommandAudit audit,
+            String anyMemberUrl) {
         this.audit = audit;
+        this.anyMemberUrl = anyMemberUrl;
         this.path = path;
         this.group = group;
         this.backend = backend;
@@ -85,7 +91,7 @@ public final class RecordedCluster implements AutoCloseable {
 
     /** One group of the Citus cluster of this name. */
     public RecordedCluster group(int number) {
-        return new RecordedCluster(path, Optional.of(number), backend, settings, audit);
+        return new RecordedCluster(path, Optional.of(number), backend, settings, audit, anyMemberUrl);
     }
 
     /**
@@ -155,8 +161,9 @@ public final class RecordedCluster implements AutoCloseable {
         return new Refusal(complaint(cause)
                 + (isDenial(cause)
                         ? ""
-                        : ". The state of cluster %s is unknown; query a member: curl http://HOST:8008/patroni"
-                                .formatted(name())));
+                        : ". The state of cluster %s is unknown; query a member: curl %s%s"
+                                .formatted(
+                                        name(), anyMemberUrl, backend.section().equals("raft") ? QUORUM_ADVICE : "")));
     }
 
     private static boolean isDenial(String cause) {

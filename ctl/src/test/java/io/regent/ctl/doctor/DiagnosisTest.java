@@ -5,9 +5,10 @@ import static io.regent.ctl.doctor.Patient.PG_2;
 import static io.regent.ctl.doctor.Patient.PG_3;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.ctl.doctor.finding.Check;
+import io.regent.cluster.finding.Check;
+import io.regent.ctl.Scene;
+import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.finding.DoctorReport;
-import io.regent.ctl.doctor.finding.Finding;
 import io.regent.ctl.doctor.observation.DebianCluster;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;
@@ -71,11 +72,11 @@ class DiagnosisTest {
                         Check.NO_LEADER,
                         Patient::leaderless,
                         "no member holds the leader lease",
-                        "explain --since 15m"),
+                        "explain --cluster demo"),
                 new Ill(
                         Check.NO_CANDIDATE,
                         ill -> ill.without(PG_2, PG_3),
-                        "pg-1 is the only member",
+                        "failover is impossible if pg-1 fails",
                         "systemctl enable --now regent"),
                 new Ill(
                         Check.NO_CANDIDATE,
@@ -89,7 +90,7 @@ class DiagnosisTest {
                         "failover_priority: 1"),
                 new Ill(
                         Check.NO_CANDIDATE,
-                        ill -> ill.member(PG_2, "state", "stopped").member(PG_3, "xlog_location", 1L << 29),
+                        ill -> ill.member(PG_2, "state", "starting").member(PG_3, "xlog_location", 1L << 29),
                         "pg-3: 512 MB behind, limit 1 MB",
                         "explain pg-3"),
                 new Ill(
@@ -144,7 +145,7 @@ class DiagnosisTest {
                         ill -> ill.member(PG_1, "commits_wait", true)
                                 .member(PG_1, "problem", "commits wait: pg-2 does not stream; 2 sessions wait"),
                         "pg-1: commits wait: pg-2 does not stream; 2 sessions wait",
-                        "regentctl -c /etc/regent/regent.yml list"),
+                        "regentctl -c /etc/regent/regent.yml explain pg-1"),
                 new Ill(
                         Check.READ_ONLY,
                         ill -> ill.member(PG_1, "writes_blocked", Map.of("cause", "read_only", "detail", "it is on")),
@@ -177,7 +178,7 @@ class DiagnosisTest {
                         Check.SURVIVAL_UNMET,
                         ill -> ill.shared("survive", "site").shared("regent.dcs_sites", List.of("a", "a", "b")),
                         "Two sites cannot fail over by themselves",
-                        "list"),
+                        "the setting survive"),
                 new Ill(
                         Check.SURVIVAL_NEEDS_OPERATOR,
                         ill -> ill.shared("survive", "host")
@@ -306,7 +307,11 @@ class DiagnosisTest {
                                 .late(PG_3, 20, 86_400),
                         "pg-2 reached the DCS up to 300 ms late",
                         "-s ttl=5"),
-                new Ill(Check.RESTART_PENDING, ill -> ill.member(PG_2, "pending_restart", true), "pg-2", "--pending"));
+                new Ill(
+                        Check.RESTART_PENDING,
+                        ill -> ill.member(PG_2, "pending_restart", true),
+                        "pg-2",
+                        "rollout run demo"));
     }
 
     private static List<Ill> store() {
@@ -384,6 +389,11 @@ class DiagnosisTest {
                         "the quorum is lost",
                         "raft recover"),
                 new Ill(
+                        Check.DCS_VOTER_UNKNOWN,
+                        ill -> ill.embedded(Map.of()).uncheckedVoter(),
+                        "could not be checked (TLS verification failed)",
+                        "regent.yml raft status"),
+                new Ill(
                         Check.DCS_EVEN,
                         ill -> ill.embedded(Map.of("partner_addrs", List.of("10.0.0.2:2222"))),
                         "raft lists 2 members: 10.0.0.1:2222, 10.0.0.2:2222",
@@ -441,7 +451,7 @@ class DiagnosisTest {
                 new Ill(
                         Check.MEMBER_SILENT,
                         ill -> ill.status(PG_3, new Sight.Silent<>("connection refused")),
-                        "pg-3: connection refused",
+                        "pg-3 is unreachable: connection refused",
                         "systemctl status regent"),
                 new Ill(
                         Check.NOT_EXAMINED,
@@ -647,9 +657,10 @@ class DiagnosisTest {
     @ParameterizedTest
     @MethodSource("corpus")
     void exactly_what_is_wrong_is_found_with_its_evidence_and_its_remedy(Ill ill) {
-        List<Finding> findings = Diagnosis.of(ill.cause().apply(new Patient()).seen());
+        List<DoctorFinding> findings =
+                Diagnosis.of(ill.cause().apply(new Patient()).seen());
 
-        assertThat(findings).extracting(Finding::check).containsExactly(ill.check());
+        assertThat(findings).extracting(DoctorFinding::check).containsExactly(ill.check());
         assertThat(String.join("\n", findings.getFirst().evidence())).contains(ill.evidence());
         assertThat(findings.getFirst().remedy())
                 .anySatisfy(remedyStep -> assertThat(remedyStep.change()).contains(ill.remedy()));
@@ -693,14 +704,21 @@ class DiagnosisTest {
     void an_invalid_setting_does_not_hide_the_others() {
         var patient = new Patient().shared("ttl", "soon").shared("slots", 1).shared("pause", "on");
 
-        assertThat(Diagnosis.of(patient.seen())).extracting(Finding::check).containsExactly(Check.PAUSED);
+        assertThat(Diagnosis.of(patient.seen()))
+                .extracting(DoctorFinding::check)
+                .containsExactly(Check.PAUSED);
     }
 
     @Test
     void the_corpus_has_a_cluster_for_every_finding() {
-        assertThat(corpus().map(Ill::check).collect(Collectors.toCollection(() -> EnumSet.noneOf(Check.class))))
-                .as("but for the one that is found by doing something, see RestoreTest")
-                .isEqualTo(EnumSet.complementOf(EnumSet.of(Check.RESTORE_FAILS)));
+        Stream<String> tested = Stream.concat(
+                corpus().map(ill -> ill.check().id()), Scene.ALL.stream().flatMap(scene -> scene.findings().stream()));
+
+        assertThat(tested.collect(Collectors.toSet()))
+                .as("but for those of RestoreTest and FindingsTest")
+                .hasSameElementsAs(EnumSet.complementOf(EnumSet.of(Check.RESTORE_FAILS, Check.SPLIT_BRAIN)).stream()
+                        .map(Check::id)
+                        .toList());
         assertThat(Arrays.stream(Check.values()).map(Check::id)).doesNotHaveDuplicates();
     }
 
@@ -720,11 +738,13 @@ class DiagnosisTest {
                 .withoutSection("watchdog")
                 .watchdog(WatchdogDevice.ABSENT)
                 .shared("ttl", 5);
-        assertThat(Diagnosis.of(patient.seen())).extracting(Finding::check).containsExactly(Check.WATCHDOG_ABSENT);
+        assertThat(Diagnosis.of(patient.seen()))
+                .extracting(DoctorFinding::check)
+                .containsExactly(Check.WATCHDOG_ABSENT);
         assertThat(Diagnosis.of(patient.shared("synchronous_mode", "quorum").seen()))
                 .isEmpty();
         assertThat(Diagnosis.of(patient.file("regent.supervisor", false).seen()))
-                .extracting(Finding::check)
+                .extracting(DoctorFinding::check)
                 .containsExactly(Check.WATCHDOG_ABSENT);
     }
 
@@ -736,6 +756,8 @@ class DiagnosisTest {
                         ClusterKey.UPGRADE,
                         "{\"step\":\"waiting\",\"primary\":\"pg-1\",\"kept\":\"pg-2\",\"new_system\":\"7000000000000000002\"}");
 
-        assertThat(Diagnosis.of(patient.seen())).extracting(Finding::check).containsExactly(Check.UPGRADE_OPEN);
+        assertThat(Diagnosis.of(patient.seen()))
+                .extracting(DoctorFinding::check)
+                .containsExactly(Check.UPGRADE_OPEN);
     }
 }

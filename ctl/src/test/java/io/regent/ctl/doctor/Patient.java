@@ -128,7 +128,7 @@ final class Patient {
                         "state",
                         "running",
                         "role",
-                        "replica",
+                        name.equals(PG_1) ? "primary" : "replica",
                         "xlog_location",
                         GIGABYTE)));
         statuses.put(name, new Sight.Seen<>(Document.EMPTY));
@@ -349,14 +349,29 @@ final class Patient {
                                         1,
                                         member.getValue(),
                                         RaftMemberState.Placement.MANUAL))
-                                .toList()));
+                                .toList(),
+                Map.of()));
         return this;
     }
 
     /** The embedded DCS has voters on these hosts, and some are unreachable. */
     Patient voters(List<String> hosts, String... unreachable) {
+        return voters(Optional.empty(), Map.of(), hosts, unreachable);
+    }
+
+    /** The embedded DCS has a Raft leader, and its voter c fails the TLS verification. */
+    Patient uncheckedVoter() {
+        return voters(
+                Optional.of(new HostPort("a", 2222)),
+                Map.of(new HostPort("c", 2222), "TLS verification failed"),
+                List.of("a", "b", "c"),
+                "c");
+    }
+
+    private Patient voters(
+            Optional<HostPort> raftLeader, Map<HostPort, String> inDoubt, List<String> hosts, String... unreachable) {
         votes = Optional.of(new RaftStatus(
-                Optional.empty(),
+                raftLeader,
                 1,
                 hosts.stream()
                         .map(host -> new RaftStatus.Member(
@@ -368,7 +383,8 @@ final class Patient {
                                 1,
                                 hosts,
                                 RaftMemberState.Placement.MANUAL))
-                        .toList()));
+                        .toList(),
+                inDoubt));
         return this;
     }
 

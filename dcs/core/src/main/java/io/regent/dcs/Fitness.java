@@ -8,11 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Why a standby would be a bad primary, as it publishes that in its member key. Unlike a {@link TakeoverObstacle} this never forbids a
+ * Why a standby would be a bad primary, as it publishes that in its member key. This never forbids a
  * promotion: it ranks the member last. A member that publishes nothing, like one of Patroni, counts as fit.
  */
 public record Fitness(Map<Cause, String> findings) {
@@ -72,42 +71,6 @@ public record Fitness(Map<Cause, String> findings) {
         return Stream.concat(of(member).findings.values().stream(), missingSlots(member).stream())
                 .reduce((one, other) -> one + "; " + other)
                 .map(text -> "%s is unfit for promotion: %s".formatted(member.name(), text));
-    }
-
-    /**
-     * The members of which a switchover is going to promote one: the candidate, or else the best of the standbys that may lead. The DCS may be a
-     * cycle behind a standby that has just restarted, so one that does not stream or is not synchronous there counts if there is no better one.
-     */
-    public static List<Member> successors(Cluster cluster, FailoverRequest request) {
-        if (request.candidate().isPresent()) {
-            return request.candidate().flatMap(cluster::member).stream().toList();
-        }
-        boolean synchronous = ClusterModes.of(cluster).synchronous() != SynchronousMode.OFF;
-        List<Member> standbys = cluster.members().stream()
-                .filter(member ->
-                        !cluster.isLedBy(member.name()) && member.tags().mayLead())
-                .filter(member -> member.matchesSite(request.site()))
-                .toList();
-        List<Member> ready = preferring(
-                standbys,
-                member -> member.isStreaming()
-                        && (!synchronous
-                                || cluster.sync()
-                                        .filter(sync -> sync.value().isStandby(member.name()))
-                                        .isPresent()));
-        return preferring(ready, member -> !isUnfit(member));
-    }
-
-    private static List<Member> preferring(List<Member> members, Predicate<Member> preferred) {
-        List<Member> found = members.stream().filter(preferred).toList();
-        return found.isEmpty() ? members : found;
-    }
-
-    /** What an operator has to accept before that switchover. */
-    public static List<String> warnings(Cluster cluster, FailoverRequest request) {
-        return successors(cluster, request).stream()
-                .flatMap(member -> sentence(member).stream())
-                .toList();
     }
 
     /** The member as if it had published these findings. */

@@ -204,6 +204,13 @@ public record Member(MemberName name, Map<String, Object> data) {
                 : List.of();
     }
 
+    /** Why its own agent would not enter the leader race, one word for each cause. Absent if it does not check that, as with Patroni. */
+    public Optional<List<String>> failoverObstacles() {
+        return data.get("failover_obstacles") instanceof List<?> causes
+                ? Optional.of(causes.stream().map(String::valueOf).toList())
+                : Optional.empty();
+    }
+
     /** Whether its data are being replaced by a new copy, or are about to be, so that it has none that count. */
     public boolean replacesData() {
         return isTrue("replaces_data");

@@ -24,6 +24,14 @@ public record Tags(Map<String, Object> values) {
 
     private static final String RELAYED = "site_relay";
 
+    /**
+     * A tag that forbids promotion.
+     *
+     * @param tag that tag, with its value where that matters
+     * @param instead the tag setting that would allow promotion
+     */
+    public record Veto(String tag, String instead) {}
+
     public Tags {
         values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
     }
@@ -42,15 +50,12 @@ public record Tags(Map<String, Object> values) {
      * The tag that keeps the member from becoming leader: {@code nofailover} when it is given, else a {@code failover_priority} of zero or
      * less.
      */
-    public Optional<TakeoverObstacle.Tagged> obstacle() {
+    public Optional<Veto> obstacle() {
         if (values.containsKey("nofailover")) {
-            return isTrue("nofailover")
-                    ? Optional.of(new TakeoverObstacle.Tagged("nofailover", "nofailover: false"))
-                    : Optional.empty();
+            return isTrue("nofailover") ? Optional.of(new Veto("nofailover", "nofailover: false")) : Optional.empty();
         }
         return failoverPriority() <= 0
-                ? Optional.of(
-                        new TakeoverObstacle.Tagged("failover_priority " + failoverPriority(), "failover_priority: 1"))
+                ? Optional.of(new Veto("failover_priority " + failoverPriority(), "failover_priority: 1"))
                 : Optional.empty();
     }
 

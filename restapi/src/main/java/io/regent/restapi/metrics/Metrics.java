@@ -1,11 +1,13 @@
 package io.regent.restapi.metrics;
 
+import io.regent.cluster.Survival;
+import io.regent.cluster.finding.Finding;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.Quorum;
-import io.regent.dcs.Survival;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ClientAccess;
 import io.regent.postgres.ReplayProgress;
@@ -22,7 +24,9 @@ import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.Takeovers;
 import io.regent.restapi.history.ClusterHistory;
+import io.regent.restapi.status.MemberReports;
 import io.regent.restapi.status.NodeDocument;
+import io.regent.restapi.status.ObservedCluster;
 import io.regent.restapi.status.SyncRole;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,6 +83,8 @@ public final class Metrics {
                 .viewAt(nowNanos)
                 .flatMap(cluster -> Survival.of(cluster, status.dcs().quorum()))
                 .ifPresent(metrics::survival);
+        metrics.findings(ObservedCluster.of(status, MemberReports.NONE, agent.history(), nowNanos)
+                .findings());
         metrics.state();
         metrics.slots();
         metrics.lag(agent.history());
@@ -213,6 +219,21 @@ public final class Metrics {
                 "Value is 1 if the cluster does not meet its setting survive for this cause, 0 otherwise.",
                 "cause",
                 unmet);
+    }
+
+    private void findings(List<Finding> findings) {
+        var counts = new LinkedHashMap<Map<String, String>, Long>();
+        for (Finding finding : findings) {
+            var labels = new LinkedHashMap<String, String>();
+            labels.put("id", finding.check().id());
+            labels.put("severity", finding.severity().word());
+            labels.put("subject", finding.subject().map(MemberName::value).orElse(""));
+            counts.merge(labels, 1L, Long::sum);
+        }
+        text.gauges(
+                "regent_findings",
+                "Findings of regentctl list and the console as this node sees them, by id, severity and member.",
+                counts);
     }
 
     private void modes() {

@@ -1,10 +1,11 @@
 package io.regent.restapi.operations;
 
+import io.regent.cluster.Successors;
+import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
@@ -12,7 +13,6 @@ import io.regent.dcs.MonotonicClock;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
-import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.WriteAnswer;
 import io.regent.restapi.FailoverAnswer.NotSupported;
 import io.regent.restapi.FailoverAnswer.NotWritten;
@@ -129,7 +129,7 @@ public final class Switchover {
 
     /** A primary that the others cannot replicate from loses its standbys. If the leader could choose such a member, another one is named. */
     private ApiReply switchOverIfFollowed(SwitchoverRules rules) {
-        List<Member> successors = Fitness.successors(rules.cluster(), request(rules.body(), Optional.empty()));
+        List<Member> successors = Successors.of(rules.cluster(), request(rules.body(), Optional.empty()));
         Map<MemberName, String> obstacles = operations.obstaclesToFollowing(successors);
         if (obstacles.isEmpty()) {
             return changeLeaderNow(rules);

@@ -1,12 +1,14 @@
 package io.regent.restapi.operations;
 
+import io.regent.cluster.Candidates;
+import io.regent.cluster.Purpose;
+import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
-import io.regent.dcs.TakeoverObstacle;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.CandidateAnswer.Answered;
 import io.regent.restapi.CandidateAnswer.Silent;
@@ -108,9 +110,12 @@ record SwitchoverRules(FailoverAction action, FailoverBody body, Cluster cluster
     /** A failover is the operator's way to a member that cannot hold the virtual IP. */
     private Optional<String> obstacle(MemberName candidate, CandidateAnswer answer) {
         return obstacle(answer)
-                .or(() -> cluster.member(candidate)
+                .or(() -> Candidates.of(cluster, Purpose.SWITCHOVER).named(candidate).stream()
                         .filter(_ -> action == FailoverAction.SWITCHOVER)
-                        .flatMap(Member::leaderVipProblem)
+                        .flatMap(found -> found.obstacles().stream())
+                        .filter(TakeoverObstacle.CannotHoldVip.class::isInstance)
+                        .findFirst()
+                        .map(TakeoverObstacle::words)
                         .map(why -> "%s. To promote it without the virtual IP: regentctl failover --candidate %s"
                                 .formatted(why, candidate)));
     }

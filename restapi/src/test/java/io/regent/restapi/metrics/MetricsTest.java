@@ -197,7 +197,9 @@ class MetricsTest {
                         "patroni_postgres_timeline 0",
                         "patroni_postgres_state 12");
         assertThat(down).noneMatch(line -> line.contains("streaming") || line.contains("archive_recovery"));
-        assertThat(down).hasSize(lines(TestNode.replica()).length - 2);
+        assertThat(down)
+                .filteredOn(line -> !line.startsWith("regent_findings"))
+                .hasSize(lines(TestNode.replica()).length - 2);
     }
 
     @Test

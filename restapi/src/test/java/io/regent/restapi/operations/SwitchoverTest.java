@@ -6,6 +6,7 @@ import static io.regent.restapi.TestNode.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
@@ -14,7 +15,6 @@ import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
 import io.regent.dcs.SyncState;
 import io.regent.dcs.Tags;
-import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.WriteAnswer;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.FailoverAnswer;

@@ -252,7 +252,7 @@ class ConsoleBrowserTest {
         pictures("rollout");
 
         node = rollingOut("stopped");
-        browser.awaitText("The rolling restart (max_connections: 100->200) has stopped: pg-3 did not restart");
+        browser.awaitText("has stopped (max_connections: 100->200): pg-3 did not restart");
         browser.press("Abort rolling restart");
         browser.press("Abort");
         browser.awaitText("The rolling restart is aborted");

@@ -124,9 +124,9 @@ class ConsoleDocumentTest {
         assertThat(troubles)
                 .containsExactly(
                         "critical: Writes are blocked (sync_standby): commits on pg-1 wait for a synchronous standby.",
+                        "critical: No standby is eligible for promotion if pg-1 fails. [pg-2: it is stuck: its log is gone]",
                         "warning: pg-2 is stuck: its log is gone",
                         "warning: pg-2: pg_hba.conf line 3",
-                        "warning: No standby is eligible for promotion if pg-1 fails. [pg-2: it is stuck: its log is gone]",
                         "warning: The cluster is paused (maintenance mode): automatic failover is disabled.");
     }
 

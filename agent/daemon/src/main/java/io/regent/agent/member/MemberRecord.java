@@ -4,6 +4,7 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.explanation.BlockedWrites;
 import io.regent.agent.decision.explanation.ClientLimits;
 import io.regent.agent.decision.explanation.MemberProblem;
+import io.regent.agent.decision.race.OwnObstacles;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.decision.sync.WaitingCommits;
@@ -12,6 +13,7 @@ import io.regent.agent.decision.takeover.ReachableStandbys;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.cluster.OwnObstacle;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
@@ -85,6 +87,10 @@ public final class MemberRecord {
             server(record, view, facts);
         }
         StuckStandby.of(view).ifPresent(stuck -> record.put("stuck", stuck.reason()));
+        OwnObstacles.of(view)
+                .ifPresent(obstacles -> record.put(
+                        "failover_obstacles",
+                        obstacles.stream().map(OwnObstacle::word).toList()));
         problem(view, settings).ifPresent(problem -> record.put("problem", problem));
         if (WaitingCommits.areStuck(view)) {
             record.put("commits_wait", true);

@@ -1,9 +1,14 @@
 package io.regent.agent.setup;
 
+import io.regent.cluster.Candidates;
+import io.regent.cluster.FaultTolerance;
+import io.regent.cluster.Purpose;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
-import io.regent.dcs.FaultTolerance;
+import io.regent.dcs.Deadline;
+import io.regent.dcs.Member;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.raft.RaftAdmin;
@@ -16,12 +21,15 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** The setup's own connection to the DCS. */
 record DcsClient(DcsSection section, DcsStore store) implements AutoCloseable {
 
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);
     private static final Duration VOTE_LIMIT = Duration.ofSeconds(90);
+    private static final Duration SYNC_LIMIT = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(200);
 
     static DcsClient of(Path file) {
         CtlConfiguration read =
@@ -58,10 +66,28 @@ record DcsClient(DcsSection section, DcsStore store) implements AutoCloseable {
     String faultTolerance() {
         try {
             Optional<Quorum> quorum = awaitVoters();
-            return FaultTolerance.of(read(), quorum).sentence();
+            return FaultTolerance.of(awaitSyncKey(), quorum).sentence();
         } catch (SetupFailure e) {
             return "Warning: the cluster's fault tolerance is unknown: " + e.getMessage();
         }
+    }
+
+    /** The leader lists a new standby in the sync key some HA cycles after it has begun to stream. */
+    private Cluster awaitSyncKey() {
+        var deadline = Deadline.after(System.nanoTime(), SYNC_LIMIT);
+        Cluster cluster = read();
+        while (isSyncKeyBehind(cluster) && !deadline.passedAt(System.nanoTime())) {
+            LockSupport.parkNanos(POLL.toNanos());
+            cluster = read();
+        }
+        return cluster;
+    }
+
+    private static boolean isSyncKeyBehind(Cluster cluster) {
+        return !ClusterModes.of(cluster).paused()
+                && Candidates.of(cluster, Purpose.FAILOVER).eligible().isEmpty()
+                && Candidates.of(cluster, Purpose.LATER_FAILOVER).eligible().stream()
+                        .anyMatch(Member::isStreaming);
     }
 
     /** Empty for an external DCS. */

@@ -4,10 +4,10 @@ import io.regent.agent.clock.MachineClock;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.cluster.Successors;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.CachedBlocks;
@@ -50,7 +50,7 @@ public final class CandidatePrewarming implements Prewarming {
             return false;
         }
         List<MemberName> members =
-                Fitness.successors(cluster, request).stream().map(Member::name).toList();
+                Successors.of(cluster, request).stream().map(Member::name).toList();
         if (cluster.isLedBy(components.settings().file().name())) {
             sendTo(members);
         } else {

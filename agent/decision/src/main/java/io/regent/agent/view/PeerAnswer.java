@@ -1,7 +1,7 @@
 package io.regent.agent.view;
 
+import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.Tags;
-import io.regent.dcs.TakeoverObstacle;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;

@@ -1,9 +1,10 @@
 package io.regent.operation.rollout;
 
+import io.regent.cluster.Candidates;
+import io.regent.cluster.Purpose;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SynchronousMode;
@@ -12,7 +13,6 @@ import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.wire.Wire;
 import io.regent.operation.model.Exclusion;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,25 +75,15 @@ public final class RolloutPlan {
     }
 
     /**
-     * Who takes over from the leader: one that may lead and has all commits, and rather one that follows the leader itself.
+     * The best candidate for a switchover.
      *
-     * @param preferred who does when it can
+     * @param preferred comes first if it is eligible
      */
     public static Optional<MemberName> successor(Cluster cluster, Optional<MemberName> preferred) {
-        boolean synchronous = isSynchronous(cluster);
-        return cluster.members().stream()
-                .filter(member -> !cluster.isLedBy(member.name()))
-                .filter(member -> member.tags().mayLead()
-                        && member.isRunning()
-                        && member.stuck().isEmpty())
-                .filter(member -> !synchronous || RestartOrder.isSynchronous(cluster, member.name()))
-                .min(Comparator.<Member, Boolean>comparing(member -> !preferred.equals(Optional.of(member.name())))
-                        .thenComparing(member -> Fitness.isUnfit(member))
-                        .thenComparing(
-                                member -> !member.matchesSite(cluster.status().currentSite()))
-                        .thenComparingInt(member -> -member.tags().failoverPriority())
-                        .thenComparing(member -> member.tags().replicatefrom().isPresent()))
-                .map(Member::name);
+        List<MemberName> eligible = Candidates.of(cluster, Purpose.SWITCHOVER).eligible().stream()
+                .map(Member::name)
+                .toList();
+        return preferred.filter(eligible::contains).or(() -> eligible.stream().findFirst());
     }
 
     /**

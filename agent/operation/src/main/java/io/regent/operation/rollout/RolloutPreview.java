@@ -1,8 +1,8 @@
 package io.regent.operation.rollout;
 
+import io.regent.cluster.Successors;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.RolloutRun;
 import io.regent.dcs.operation.Rollouts;
@@ -113,7 +113,7 @@ public record RolloutPreview(
                                 AbsentMembers.warnings(
                                         facts.cluster(), "It is skipped; check it with regentctl list when it returns.")
                                         .stream(),
-                                Fitness.warnings(facts.cluster(), toAny).stream())
+                                Successors.warnings(facts.cluster(), toAny).stream())
                         .toList();
     }
 

@@ -1,11 +1,11 @@
 package io.regent.operation.upgrade;
 
+import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
-import io.regent.dcs.TakeoverObstacle;
 import io.regent.dcs.operation.Execution;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.dcs.operation.UpgradeWork;

@@ -172,6 +172,17 @@ class RolloutPlanTest {
         return names(RolloutPlan.restarts(cluster(), RestartNeed.in(cluster()), Optional.empty()));
     }
 
+    @Test
+    void a_standby_that_the_rest_api_would_refuse_is_no_successor() {
+        member("pg-2").putAll(Map.of("vip_problem", "no eth1", "cannot_hold_vip", true));
+        assertThat(RolloutPlan.successor(cluster(), Optional.of(new MemberName("pg-2"))))
+                .contains(new MemberName("pg-3"));
+
+        member("pg-3").put("failover_obstacles", List.of("watchdog"));
+
+        assertThat(RolloutPlan.successor(cluster(), Optional.empty())).isEmpty();
+    }
+
     private static List<String> names(List<RolloutStep> steps) {
         return steps.stream().map(RolloutStep::name).toList();
     }

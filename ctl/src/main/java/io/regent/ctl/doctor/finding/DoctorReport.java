@@ -1,5 +1,6 @@
 package io.regent.ctl.doctor.finding;
 
+import io.regent.cluster.finding.Severity;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
  * @param subject what was looked at: a cluster or a file
  * @param findings the worst first
  */
-public record DoctorReport(String subject, List<Finding> findings) {
+public record DoctorReport(String subject, List<DoctorFinding> findings) {
 
     private static final String LABELLED = "    seen: ";
     private static final String REMEDY = "     fix: ";
@@ -20,15 +21,28 @@ public record DoctorReport(String subject, List<Finding> findings) {
     private static final String BELOW = " ".repeat(LABELLED.length());
 
     public DoctorReport {
-        findings = findings.stream().sorted(Finding.WORST_FIRST).toList();
+        findings = findings.stream().sorted(DoctorFinding.WORST_FIRST).toList();
     }
 
     /** 0 when nothing was found, else as the worst finding says. */
     public int exitCode() {
         return findings.stream()
                 .findFirst()
-                .map(worst -> worst.check().severity().exitCode())
+                .map(worst -> exitCode(worst.severity()))
                 .orElse(0);
+    }
+
+    /** 1 and 2 are taken: refused, and misused. */
+    private static int exitCode(Severity worst) {
+        return switch (worst) {
+            case CRITICAL -> 5;
+            case WARNING -> 4;
+            case NOTICE -> 3;
+        };
+    }
+
+    private static String count(Severity severity, long findings) {
+        return findings + " " + severity.word() + (findings > 1 && severity != Severity.CRITICAL ? "s" : "");
     }
 
     /** For people: what is the matter at the margin, evidence and remedy indented below it. */
@@ -44,17 +58,17 @@ public record DoctorReport(String subject, List<Finding> findings) {
                 .map(severity -> Map.entry(
                         severity,
                         findings.stream()
-                                .filter(finding -> finding.check().severity() == severity)
+                                .filter(finding -> finding.severity() == severity)
                                 .count()))
                 .filter(count -> count.getValue() > 0)
-                .map(count -> count.getKey().count(count.getValue()))
+                .map(count -> count(count.getKey(), count.getValue()))
                 .collect(Collectors.joining(", ", subject + ": ", ""));
     }
 
-    private static String text(Finding finding) {
+    private static String text(DoctorFinding finding) {
         var text = new StringBuilder("%-8s  %s [%s]%n"
                 .formatted(
-                        finding.check().severity(),
+                        finding.severity(),
                         finding.check().title(),
                         finding.check().id()));
         labelled(text, LABELLED, finding.evidence());
@@ -83,10 +97,10 @@ public record DoctorReport(String subject, List<Finding> findings) {
         return document;
     }
 
-    private static Map<String, Object> document(Finding finding) {
+    private static Map<String, Object> document(DoctorFinding finding) {
         var document = new LinkedHashMap<String, Object>();
         document.put("id", finding.check().id());
-        document.put("severity", finding.check().severity().word());
+        document.put("severity", finding.severity().word());
         document.put("finding", finding.check().title());
         document.put("evidence", finding.evidence());
         document.put(

@@ -2,19 +2,21 @@ package io.regent.ctl.doctor.finding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cluster.finding.Check;
 import io.regent.ctl.output.JsonText;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DoctorReportTest {
 
-    private static final Finding NOTICE =
-            new Finding(Check.RESTART_PENDING, "pg-2 waits", new RemedyStep("run", "regentctl restart demo --pending"));
-    private static final Finding WARNING = new Finding(
+    private static final DoctorFinding NOTICE = new DoctorFinding(
+            Check.RESTART_PENDING, "pg-2 waits", new RemedyStep("run", "regentctl restart demo --pending"));
+    private static final DoctorFinding WARNING = new DoctorFinding(
             Check.DCS_EVEN,
             List.of("two members", "both in one room"),
             List.of(new RemedyStep("in a.yml", "etcd3:\n  hosts: a,b,c\n"), new RemedyStep("run", "restart")));
-    private static final Finding CRITICAL = new Finding(Check.NO_LEADER, "nobody", new RemedyStep("see", "why"));
+    private static final DoctorFinding CRITICAL =
+            new DoctorFinding(Check.NO_LEADER, "nobody", new RemedyStep("see", "why"));
 
     @Test
     void the_worst_comes_first_and_what_is_the_matter_stands_at_the_margin() {

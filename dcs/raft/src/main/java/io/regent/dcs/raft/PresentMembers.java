@@ -5,15 +5,30 @@ import io.regent.dcs.raft.link.Addresses;
 import io.regent.dcs.raft.member.PartnerViews;
 import io.regent.dcs.raft.member.RaftMemberState;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What is known of the store from what its members have just answered. */
 record PresentMembers(PartnerViews partners) {
 
     RaftStatus status() {
+        return status(_ -> false);
+    }
+
+    /**
+     * @param provesNothing for the cause of a failed request, whether the member may be up all the same
+     */
+    RaftStatus status(Predicate<String> provesNothing) {
+        var inDoubt = new HashMap<HostPort, String>();
+        partners.silent()
+                .forEach((address, cause) -> Addresses.parse(address)
+                        .filter(_ -> provesNothing.test(cause) || isRefusal(cause))
+                        .ifPresent(member -> inDoubt.put(member, cause)));
         Optional<RaftMemberState.Progress> newest = newest();
         return new RaftStatus(
                 newest.flatMap(RaftMemberState.Progress::leader),
@@ -25,7 +40,20 @@ record PresentMembers(PartnerViews partners) {
                                 || isVoter(member)
                                 || state(member).isPresent())
                         .map(this::member)
-                        .toList());
+                        .toList(),
+                inDoubt);
+    }
+
+    /** Something has answered at the member's address. */
+    private static boolean isRefusal(String cause) {
+        return cause.startsWith("TLS") || cause.contains("authentication failed");
+    }
+
+    /** Only a DCS with a single voter leaves copies, and while that voter is down nobody reports who it is. */
+    private boolean isLostSingleVoter(HostPort member) {
+        return newest().isEmpty()
+                && partners.silent().keySet().equals(Set.of(member.text()))
+                && partners.answers().values().stream().anyMatch(RaftMemberState::hasCopy);
     }
 
     /** Those that vote; nobody as long as there is no store. */
@@ -87,7 +115,7 @@ record PresentMembers(PartnerViews partners) {
         Optional<RaftMemberState> state = state(address);
         return new RaftStatus.Member(
                 address,
-                isVoter(address),
+                isVoter(address) || isLostSingleVoter(address),
                 state.isPresent(),
                 state.flatMap(RaftMemberState::waitsFor),
                 state.flatMap(RaftMemberState::progress)

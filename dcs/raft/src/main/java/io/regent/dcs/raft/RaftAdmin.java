@@ -70,12 +70,12 @@ public final class RaftAdmin implements AutoCloseable {
     /**
      * Asks every member, and whoever else is configured here, for somebody who has no time for those that are away.
      *
-     * @param atMost how long each may take
+     * @param atMost how long each may take; if that is less than usual, a timeout does not show that a member is down
      * @throws RaftFailure when none answers
      */
     public RaftStatus glance(Duration atMost) throws RaftFailure {
         return present(members -> PartnerViews.ask(members, memberConnections, atMost))
-                .status();
+                .status(cause -> cause.startsWith("timed out") && atMost.compareTo(PartnerViews.TO_ANSWER) < 0);
     }
 
     /**

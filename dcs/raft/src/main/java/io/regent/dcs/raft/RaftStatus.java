@@ -2,8 +2,10 @@ package io.regent.dcs.raft;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Quorum;
+import io.regent.dcs.Quorum.Absence;
 import io.regent.dcs.raft.member.RaftMemberState;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -14,11 +16,13 @@ import java.util.stream.Stream;
  * @param leader of the consensus, which has nothing to do with the leader of the PostgreSQL cluster; empty without a majority
  * @param term how many elections there were
  * @param members sorted by address
+ * @param inDoubt why the request to a member failed, where that does not show that the member is down
  */
-public record RaftStatus(Optional<HostPort> leader, long term, List<Member> members) {
+public record RaftStatus(Optional<HostPort> leader, long term, List<Member> members, Map<HostPort, String> inDoubt) {
 
     public RaftStatus {
         members = List.copyOf(members);
+        inDoubt = Map.copyOf(inDoubt);
     }
 
     /** The members that vote. */
@@ -31,9 +35,9 @@ public record RaftStatus(Optional<HostPort> leader, long term, List<Member> memb
      * fault is between them and whoever has asked.
      */
     public Optional<Quorum> quorum() {
-        var missing = new TreeMap<String, String>();
+        var missing = new TreeMap<String, Absence>();
         voters().forEach(voter ->
-                voter.fault().ifPresent(fault -> missing.put(voter.address().text(), fault)));
+                absence(voter).ifPresent(absence -> missing.put(voter.address().text(), absence)));
         var sites = new TreeMap<String, String>();
         voters().forEach(voter -> voter.placement()
                 .host()
@@ -42,6 +46,17 @@ public record RaftStatus(Optional<HostPort> leader, long term, List<Member> memb
         var quorum = new Quorum(
                 voters().stream().map(voter -> voter.address().text()).toList(), missing, sites);
         return voters().isEmpty() || (quorum.isLost() && leader.isPresent()) ? Optional.empty() : Optional.of(quorum);
+    }
+
+    /** A voter that knows no Raft leader confirms that the others are unreachable. */
+    private Optional<Absence> absence(Member voter) {
+        if (voter.isReachable()) {
+            return voter.waitsFor().map(Absence.NotVoting::new);
+        }
+        return Optional.ofNullable(inDoubt.get(voter.address()))
+                .filter(_ -> leader.isPresent())
+                .<Absence>map(Absence.Unknown::new)
+                .or(() -> Optional.of(new Absence.Unreachable()));
     }
 
     /** Members that run and have no vote, in a store that there is: it outlives less than their number promises. */
@@ -89,10 +104,6 @@ public record RaftStatus(Optional<HostPort> leader, long term, List<Member> memb
 
         public Member {
             names = List.copyOf(names);
-        }
-
-        private Optional<String> fault() {
-            return isReachable ? waitsFor.map("does not vote (%s)"::formatted) : Optional.of("is unreachable");
         }
     }
 }

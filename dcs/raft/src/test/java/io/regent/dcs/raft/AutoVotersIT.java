@@ -225,6 +225,11 @@ class AutoVotersIT {
         join(members, admin, 1);
         RaftMemberIT.await(() -> Files.exists(members.directory(1).resolve("raft-copy.json")));
         members.stop(0);
+        RaftMemberIT.await(() -> status(admin)
+                .quorum()
+                .filter(quorum -> quorum.isLost()
+                        && quorum.voters().equals(List.of(members.address(0).text())))
+                .isPresent());
     }
 
     private static void awaitHold(TestMembers members, RaftAdmin admin) throws Exception {

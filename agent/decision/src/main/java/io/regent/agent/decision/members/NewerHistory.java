@@ -2,8 +2,8 @@ package io.regent.agent.decision.members;
 
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
+import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.History;
-import io.regent.dcs.TakeoverObstacle;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;

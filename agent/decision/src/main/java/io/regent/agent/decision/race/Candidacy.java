@@ -18,10 +18,10 @@ import io.regent.agent.decision.takeover.WatchdogArming;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
+import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.TakeoverObstacle;
 import io.regent.postgres.ServerFacts;
 import java.time.Duration;
 import java.util.List;
@@ -106,7 +106,7 @@ public final class Candidacy {
         boolean failedLately = view.promotionFailedAt().isPresent();
         return Stream.of(
                         when(!view.isOfThisCluster() && !isForgotten(view), Rule.IDENTITY_UNKNOWN),
-                        when(UnhealthyServer.isSick(view) || view.vitals().postmasterStopped(), Rule.AILING_STANDBY),
+                        when(isAiling(view), Rule.AILING_STANDBY),
                         when(failedLately && !chosen, Rule.PROMOTION_FAILED),
                         when(!view.settings().tags().mayLead(), Rule.NOFAILOVER),
                         CrossSiteHold.on(view, view.me()),
@@ -114,6 +114,10 @@ public final class Candidacy {
                         when(WatchdogArming.isImpossible(view), Rule.WITHOUT_WATCHDOG),
                         when(view.paused() && !chosen && !StandbyLeader.mayTakeBack(view), Rule.NO_LEADER_PAUSED))
                 .flatMap(Optional::stream);
+    }
+
+    static boolean isAiling(View view) {
+        return UnhealthyServer.isSick(view) || view.vitals().postmasterStopped();
     }
 
     private static boolean isForgotten(View view) {

@@ -5,20 +5,20 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.members.KnownMembers;
-import io.regent.agent.decision.members.Sites;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.agent.view.WriteTrial;
+import io.regent.cluster.Candidate;
+import io.regent.cluster.Candidates;
+import io.regent.cluster.Purpose;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.VolumeSpace;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -107,14 +107,9 @@ public final class FullDiskSwitchover {
     }
 
     private static List<FailoverRequest> bestFirst(View view) {
-        return view.cluster().members().stream()
+        return Candidates.of(view.cluster(), Purpose.FULL_DISK).all().stream()
+                .map(Candidate::member)
                 .filter(member -> !member.name().equals(view.me()) && offered(member) >= ENOUGH_BYTES)
-                .sorted(Comparator.comparing(
-                                (Member member) -> member.leaderVipProblem().isEmpty())
-                        .thenComparing(member -> !Fitness.isUnfit(member))
-                        .thenComparing(member -> Sites.isPreferred(view, member.name()))
-                        .thenComparingLong(FullDiskSwitchover::offered)
-                        .reversed())
                 .map(member ->
                         new FailoverRequest(Optional.of(view.me()), Optional.of(member.name()), Optional.empty()))
                 .toList();

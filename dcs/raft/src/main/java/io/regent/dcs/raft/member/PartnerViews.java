@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, String> silent) {
 
     /** With the handshake of a new connection, which can take a second on a busy machine. */
-    private static final Duration TO_ANSWER = Duration.ofSeconds(3);
+    public static final Duration TO_ANSWER = Duration.ofSeconds(3);
 
     private static final byte[] NOBODY = {};
 

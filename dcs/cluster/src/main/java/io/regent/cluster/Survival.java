@@ -1,6 +1,12 @@
-package io.regent.dcs;
+package io.regent.cluster;
 
-import io.regent.postgres.wal.Lsn;
+import io.regent.dcs.BooleanText;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.Member;
+import io.regent.dcs.Quorum;
+import io.regent.dcs.SurvivalGoal;
+import io.regent.dcs.Versioned;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -132,9 +138,7 @@ public final class Survival {
         return quorum.filter(known -> known.toleratedFailures() < 1).stream()
                 .map(known ->
                         "The DCS loses its quorum with one more host: %d of %d voters are up. Start or add a voter; a witness will do"
-                                .formatted(
-                                        known.voters().size() - known.missing().size(),
-                                        known.voters().size()))
+                                .formatted(known.up(), known.voters().size()))
                 .toList();
     }
 
@@ -189,11 +193,9 @@ public final class Survival {
     }
 
     private List<String> eligibleMembers(String lost) {
-        List<Member> eligible = outside(lost)
-                .filter(member -> TakeoverObstacle.inRecord(member, Lsn.NONE, Long.MAX_VALUE)
-                        .findAny()
-                        .isEmpty())
-                .toList();
+        List<Member> promotable =
+                Candidates.of(cluster, Purpose.MANUAL_FAILOVER).eligible();
+        List<Member> eligible = outside(lost).filter(promotable::contains).toList();
         if (eligible.isEmpty()) {
             return List.of("No member outside %s is eligible for promotion. Start one, without the tag nofailover"
                     .formatted(lost));

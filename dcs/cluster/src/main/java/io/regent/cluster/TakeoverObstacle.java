@@ -1,5 +1,7 @@
-package io.regent.dcs;
+package io.regent.cluster;
 
+import io.regent.dcs.Member;
+import io.regent.dcs.Tags;
 import io.regent.postgres.wal.ByteCount;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
@@ -7,18 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A reason why a member cannot be promoted. The HA cycle, the check of a switchover request, {@code regentctl} and its
- * doctor all use this one definition.
+ * A reason why a member cannot be promoted. The HA decision finds it in the members' responses, and {@link Candidates} in their keys.
  */
 public sealed interface TakeoverObstacle {
 
-    /**
-     * A tag forbids promotion.
-     *
-     * @param tag that tag, with its value where that matters
-     * @param instead the tag setting that would allow promotion
-     */
-    record Tagged(String tag, String instead) implements TakeoverObstacle {}
+    /** A tag forbids promotion. */
+    record Tagged(Tags.Veto veto) implements TakeoverObstacle {}
 
     /** The watchdog is required and not usable. */
     record WatchdogFailed() implements TakeoverObstacle {}
@@ -57,10 +53,31 @@ public sealed interface TakeoverObstacle {
     /** The member has not received the leader's last WAL record. */
     record LacksEnd(Lsn holds, Lsn end) implements TakeoverObstacle {}
 
+    /** PostgreSQL is running, but its agent cannot use it: no session, a hung postmaster or a hung disk. */
+    record Unresponsive() implements TakeoverObstacle {}
+
+    /** Only an operator may promote a member outside the leader's site. */
+    record OtherSite() implements TakeoverObstacle {}
+
+    /** The member could not hold the leader's virtual IP. It counts against a switchover only. */
+    record CannotHoldVip(String problem) implements TakeoverObstacle {}
+
+    /** The sync key does not list the member, so it may lack acknowledged commits. */
+    record NotSynchronous() implements TakeoverObstacle {}
+
+    /** Too few of the members in the sync key are left to prove that one of them has every acknowledged commit. */
+    record TooFewVotes(int available, int needed) implements TakeoverObstacle {}
+
+    /** An operator has taken the member out of service. */
+    record Drained() implements TakeoverObstacle {}
+
+    /** The member reports a cause that only a later release knows. */
+    record Other(String cause) implements TakeoverObstacle {}
+
     /** The obstacle in a member's REST API response that applies regardless of its LSN. */
     static Optional<TakeoverObstacle> inAnswer(Tags tags, boolean watchdogFailed) {
         return tags.obstacle()
-                .<TakeoverObstacle>map(tagged -> tagged)
+                .<TakeoverObstacle>map(Tagged::new)
                 .or(() -> watchdogFailed ? Optional.of(new WatchdogFailed()) : Optional.empty());
     }
 
@@ -71,15 +88,23 @@ public sealed interface TakeoverObstacle {
      * @param limit {@code maximum_lag_on_failover}
      */
     static Stream<TakeoverObstacle> inRecord(Member member, Lsn end, long limit) {
-        Optional<Lsn> position = member.receiveLsn().or(member::walPosition);
+        return Stream.concat(inRecord(member), lag(member, end, limit).stream());
+    }
+
+    /** Those that do not depend on the member's LSN. */
+    static Stream<TakeoverObstacle> inRecord(Member member) {
         return Stream.of(
-                        member.tags().obstacle(),
+                        member.tags().obstacle().map(Tagged::new),
                         member.isRunning()
                                 ? Optional.<TakeoverObstacle>empty()
                                 : Optional.of(new NotRunning(member.state().orElse("in an unknown state"))),
-                        member.stuck().map(Stuck::new),
-                        position.flatMap(reached -> lag(reached, end, limit)))
+                        member.stuck().map(Stuck::new))
                 .flatMap(Optional::stream);
+    }
+
+    /** Present if the LSN in the member key is more than {@code limit} bytes behind the reference. */
+    static Optional<TakeoverObstacle> lag(Member member, Lsn reference, long limit) {
+        return member.receiveLsn().or(member::walPosition).flatMap(received -> lag(received, reference, limit));
     }
 
     /** Present if the LSN is more than {@code limit} bytes behind the reference. */
@@ -102,7 +127,16 @@ public sealed interface TakeoverObstacle {
     /** The obstacle in the words of an operator, to stand behind the member's name and a colon. */
     default String words() {
         return switch (this) {
-            case Tagged(String tag, String _) -> "it is tagged as " + tag;
+            case Tagged(Tags.Veto veto) -> "it is tagged as " + veto.tag();
+            case Unresponsive _ -> "its server does not respond to its agent";
+            case OtherSite _ -> "it is outside the leader's site, and regent.cross_site_failover is manual";
+            case CannotHoldVip(String problem) -> problem;
+            case NotSynchronous _ -> "it is not a synchronous standby";
+            case TooFewVotes(int available, int needed) ->
+                "quorum commit needs %d of the members in the sync key for a failover, and has %d"
+                        .formatted(needed, available);
+            case Drained _ -> "it is drained";
+            case Other(String cause) -> "its agent reports the obstacle " + cause;
             case WatchdogFailed _ -> "its required watchdog is not usable";
             case NotRunning(String state) -> "its server is " + state;
             case Stuck(String reason) -> "it is stuck: " + reason;

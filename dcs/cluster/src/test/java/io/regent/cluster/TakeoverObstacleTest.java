@@ -1,7 +1,10 @@
-package io.regent.dcs;
+package io.regent.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Tags;
 import io.regent.postgres.wal.Lsn;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +40,7 @@ class TakeoverObstacleTest {
         var tagged = new Tags(Map.of("nofailover", true));
 
         assertThat(TakeoverObstacle.inAnswer(tagged, true))
-                .contains(new TakeoverObstacle.Tagged("nofailover", "nofailover: false"));
+                .contains(new TakeoverObstacle.Tagged(new Tags.Veto("nofailover", "nofailover: false")));
         assertThat(TakeoverObstacle.inAnswer(Tags.NONE, true)).contains(new TakeoverObstacle.WatchdogFailed());
         assertThat(TakeoverObstacle.inAnswer(Tags.NONE, false)).isEmpty();
     }

@@ -1,7 +1,11 @@
-package io.regent.dcs;
+package io.regent.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Quorum;
+import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.ClusterReader;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +57,7 @@ class SurvivalTest {
         assertThat(gaps()).isEmpty();
         voters(Map.of(), Map.of("1", "a", "2", "b"));
         assertGap("voter 3 has no site");
-        voters(Map.of("3", "is unreachable"), Map.of("1", "a", "2", "b"));
+        voters(Map.of("3", new Quorum.Absence.Unreachable()), Map.of("1", "a", "2", "b"));
         assertThat(gaps()).hasSize(2).allMatch(gap -> gap.contains("Start the missing voters"));
     }
 
@@ -62,7 +66,7 @@ class SurvivalTest {
         put(ClusterKey.CONFIG, "{'survive':'host'}");
         sync("a2", 0);
         assertThat(gaps()).isEmpty();
-        voters(Map.of("3", "is unreachable"), Map.of());
+        voters(Map.of("3", new Quorum.Absence.Unreachable()), Map.of());
         assertGap("2 of 3 voters are up");
     }
 
@@ -86,7 +90,7 @@ class SurvivalTest {
                 .toList();
     }
 
-    private void voters(Map<String, String> missing, Map<String, String> sites) {
+    private void voters(Map<String, Quorum.Absence> missing, Map<String, String> sites) {
         quorum = Optional.of(new Quorum(List.of("1", "2", "3"), new TreeMap<>(missing), sites));
     }
 

@@ -1,15 +1,18 @@
-package io.regent.ctl.doctor.finding;
+package io.regent.cluster.finding;
 
-import static io.regent.ctl.doctor.finding.Severity.CRITICAL;
-import static io.regent.ctl.doctor.finding.Severity.NOTICE;
-import static io.regent.ctl.doctor.finding.Severity.WARNING;
+import static io.regent.cluster.finding.Severity.CRITICAL;
+import static io.regent.cluster.finding.Severity.NOTICE;
+import static io.regent.cluster.finding.Severity.WARNING;
 
 import java.util.Locale;
 
-/** All that is looked for, in the order in which findings of one severity are told. */
+/** The kinds of findings, in the order of the doctor's report. {@link Findings} finds those that need neither the host nor SQL. */
 public enum Check {
     DCS_SILENT(CRITICAL, "The DCS is unreachable"),
+    SPLIT_BRAIN(CRITICAL, "More than one member reports that it is the primary"),
     NO_LEADER(CRITICAL, "The cluster has no leader"),
+    WRITES_BLOCKED(CRITICAL, "The primary does not accept writes"),
+    STANDBY_LEADER_STALLED(CRITICAL, "The standby leader does not stream from the source cluster"),
     COMMITS_WAIT(CRITICAL, "Commits are waiting for synchronous standbys"),
     READ_ONLY(CRITICAL, "Transactions on the primary are read-only by default"),
     CONNECTIONS_EXHAUSTED(CRITICAL, "PostgreSQL has no connection slot left for applications"),
@@ -36,6 +39,12 @@ public enum Check {
     RESTORE_OPEN(WARNING, "A restore has been neither completed nor aborted"),
     ROLLOUT_OPEN(NOTICE, "A rolling restart is in progress or has stopped"),
     UPGRADE_OPEN(WARNING, "A major upgrade is in progress, has stopped, or is not finished"),
+    SWITCH_OPEN(WARNING, "A cluster switch is in progress or has stopped"),
+    MEMBER_MISSING(WARNING, "A member is missing from the DCS"),
+    SERVER_DOWN(WARNING, "PostgreSQL is not running on a standby"),
+    MEMBER_STUCK(WARNING, "Replication on a standby is stuck"),
+    MEMBER_PROBLEM(WARNING, "An agent reports a problem"),
+    MEMBER_DRAINED(WARNING, "A member is drained"),
     MEMBER_SILENT(WARNING, "The REST API of a member is unreachable"),
     SERVER_SILENT(WARNING, "PostgreSQL could not be queried"),
     FAILSAFE_OFF(WARNING, "The primary is demoted when the DCS is unreachable"),
@@ -48,6 +57,7 @@ public enum Check {
     SURVIVAL_NEEDS_OPERATOR(NOTICE, "After the loss that survive names, writes need an operator"),
     WATCHDOG_ABSENT(WARNING, "No watchdog resets a hung primary host"),
     DCS_VOTER_MISSING(WARNING, "A voter of the embedded DCS is unreachable"),
+    DCS_VOTER_UNKNOWN(WARNING, "A voter of the embedded DCS could not be checked"),
     DCS_EVEN(WARNING, "The DCS has an even number of members"),
     DCS_MEMBERS_DIFFER(WARNING, "The members of the embedded DCS disagree on its membership"),
     DCS_SINGLE(WARNING, "Only one DCS server is configured"),
@@ -96,7 +106,7 @@ public enum Check {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** How bad it is. */
+    /** How bad it usually is. */
     public Severity severity() {
         return severity;
     }
@@ -114,17 +124,20 @@ public enum Check {
             case DCS_SILENT -> "troubleshooting.md#dcs-is-unreachable";
             case NO_LEADER -> "troubleshooting.md#no-leader";
             case COMMITS_WAIT -> "troubleshooting.md#commits-hang";
-            case READ_ONLY, CONNECTIONS_EXHAUSTED -> "troubleshooting.md#clients-cannot-connect";
+            case WRITES_BLOCKED, READ_ONLY, CONNECTIONS_EXHAUSTED -> "troubleshooting.md#clients-cannot-connect";
             case DISK_FULL, DISK_SPACE_LOW, SLOT_HOLDS_LOG, LOG_NOT_ROTATED -> "troubleshooting.md#disk-full";
             case ARCHIVE_STUCK -> "troubleshooting.md#wal-archiving-fails";
-            case REPLICATION_REFUSED -> "troubleshooting.md#replica-does-not-stream";
-            case FOREIGN_STARTER -> "troubleshooting.md#split-brain";
-            case RESTORE_OPEN, ROLLOUT_OPEN -> "troubleshooting.md#operation-has-stopped";
+            case REPLICATION_REFUSED, MEMBER_STUCK, STANDBY_LEADER_STALLED ->
+                "troubleshooting.md#replica-does-not-stream";
+            case SPLIT_BRAIN, FOREIGN_STARTER -> "troubleshooting.md#split-brain";
+            case RESTORE_OPEN, ROLLOUT_OPEN, SWITCH_OPEN -> "troubleshooting.md#operation-has-stopped";
             case UPGRADE_OPEN -> "upgrade.md#what-can-go-wrong";
-            case MEMBER_SILENT, SERVER_SILENT -> "troubleshooting.md#member-is-unreachable";
+            case MEMBER_MISSING, MEMBER_SILENT, SERVER_SILENT -> "troubleshooting.md#member-is-unreachable";
             case BACKUP_OLD, BACKUP_FAILED, BACKUPS_UNKNOWN -> "troubleshooting.md#no-recent-base-backup";
-            case ACCESS_RULES_BROKEN -> "troubleshooting.md#postgresql-does-not-start";
-            case DCS_VOTER_MISSING -> "troubleshooting.md#dcs-lost-its-quorum";
+            case MEMBER_PROBLEM -> "explain.md";
+            case MEMBER_DRAINED -> "switchover.md#drain-a-member";
+            case SERVER_DOWN, ACCESS_RULES_BROKEN -> "troubleshooting.md#postgresql-does-not-start";
+            case DCS_VOTER_MISSING, DCS_VOTER_UNKNOWN -> "troubleshooting.md#dcs-lost-its-quorum";
             case AGENT_LOGIN_REFUSED -> "passwords.md#when-the-agent-cannot-log-in";
             case SECRETS_READABLE, SECRETS_SHARED, PASSWORD_PLACEHOLDER -> "passwords.md";
             case AGENT_TLS_FAILS, DCS_IN_CLEAR, REST_IN_CLEAR -> "tls.md";

@@ -1,0 +1,181 @@
+package io.regent.ctl.doctor;
+
+import io.regent.cluster.Candidate;
+import io.regent.cluster.Candidates;
+import io.regent.cluster.Purpose;
+import io.regent.cluster.finding.Advice;
+import io.regent.cluster.finding.DcsFindings;
+import io.regent.cluster.finding.Evidence;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.Findings;
+import io.regent.cluster.finding.Remedy;
+import io.regent.ctl.doctor.finding.DoctorFinding;
+import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.ctl.doctor.observation.Observations;
+import io.regent.ctl.doctor.observation.StoreSettings;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Drain;
+import io.regent.dcs.Fitness;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Quorum;
+import io.regent.dcs.raft.RaftStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Renders the {@link Findings} for the doctor. Where it knows the files, the DCS or the servers, it gives a more exact remedy. */
+record SharedFindings(Observations seen) {
+
+    Stream<DoctorFinding> all() {
+        return findings()
+                .map(finding -> new DoctorFinding(
+                        finding.check(),
+                        finding.severity(),
+                        Stream.concat(Stream.of(finding.cause()), finding.details().stream())
+                                .toList(),
+                        remedy(finding)));
+    }
+
+    private Stream<Finding> findings() {
+        Optional<Quorum> quorum = seen.embedded().flatMap(RaftStatus::quorum);
+        var advice = new Advice(program(), seen.site().path().scope(), Optional.empty());
+        return seen.cluster()
+                .seen()
+                .map(cluster ->
+                        Findings.of(Evidence.of(cluster, seen.silence(), quorum).withUnreachable(unreachable()), advice)
+                                .stream())
+                .orElseGet(() -> Stream.concat(
+                        seen.silence().map(cause -> DcsFindings.outage(new Evidence.Outage(cause, false))).stream(),
+                        quorum.flatMap(known -> DcsFindings.voters(known, program())).stream()));
+    }
+
+    /** During an outage of the DCS, the cluster already shows which members have not responded. */
+    private Map<MemberName, String> unreachable() {
+        var causes = new HashMap<MemberName, String>();
+        seen.members()
+                .forEach((member, status) -> status.silence()
+                        .filter(_ -> seen.silence().isEmpty())
+                        .ifPresent(cause -> causes.put(member, cause)));
+        return causes;
+    }
+
+    private List<RemedyStep> remedy(Finding finding) {
+        Optional<Member> subject = finding.subject().flatMap(name -> cluster().member(name));
+        return switch (finding.check()) {
+            case DCS_SILENT -> List.of(checkDcs());
+            case NO_CANDIDATE -> makeEligible();
+            case READ_ONLY -> allowWrites();
+            case DISK_FULL -> List.of(DiskRules.FREE_SPACE);
+            case STANDBY_UNFIT -> makeFit(subject.orElseThrow());
+            case AGENT_LOGIN_REFUSED, AGENT_TLS_FAILS -> repairLogin(subject.orElseThrow());
+            default -> List.of(step(finding.remedy()));
+        };
+    }
+
+    private static RemedyStep step(Remedy remedy) {
+        String words =
+                Character.toLowerCase(remedy.words().charAt(0)) + remedy.words().substring(1);
+        return remedy.command()
+                .map(command -> new RemedyStep(words.replaceFirst(":$", ""), command))
+                .orElseGet(() -> new RemedyStep("next", remedy.words()));
+    }
+
+    private RemedyStep checkDcs() {
+        StoreSettings store = seen.store().orElseThrow();
+        return switch (store.description().contact()) {
+            case AGENTS -> new RemedyStep("run", program() + " raft status");
+            case PLATFORM -> new RemedyStep("run", store.upkeep().look());
+            case SERVERS, PROXY, GUIDE ->
+                new RemedyStep(
+                        "on the DCS hosts, " + String.join(", ", store.hosts()),
+                        store.upkeep().look());
+        };
+    }
+
+    private List<RemedyStep> makeEligible() {
+        List<Candidate> standbys = Candidates.of(cluster(), Purpose.FAILOVER).all();
+        return standbys.isEmpty()
+                ? List.of(new RemedyStep(
+                        "add a replica on another host, with the same scope and a different name",
+                        "systemctl enable --now regent"))
+                : standbys.stream()
+                        .map(standby -> makeEligible(standby.member()))
+                        .toList();
+    }
+
+    private RemedyStep makeEligible(Member member) {
+        if (Drain.isOnlyObstacle(member.tags())) {
+            return new RemedyStep("end its drain", "%s member undrain %s".formatted(program(), member.name()));
+        }
+        return member.tags()
+                .obstacle()
+                .map(veto -> new RemedyStep(
+                        new Remedies(seen)
+                                .on(member.name(), "tags." + veto.instead().replaceFirst(":.*", "")),
+                        "tags:\n  " + veto.instead()))
+                .orElseGet(() -> new RemedyStep("see why", "%s explain %s".formatted(program(), member.name())));
+    }
+
+    private List<RemedyStep> allowWrites() {
+        var steps = new ArrayList<>(new ParameterRemedy(seen, "default_transaction_read_only", "off")
+                .on(cluster().leader().stream().toList()));
+        steps.add(new RemedyStep("if it is still on, it was set with SQL; on the primary", """
+                SET default_transaction_read_only = off;
+                ALTER ROLE ALL RESET default_transaction_read_only;
+                ALTER SYSTEM RESET default_transaction_read_only;
+                SELECT pg_reload_conf();"""));
+        return steps;
+    }
+
+    private List<RemedyStep> makeFit(Member member) {
+        return Stream.concat(
+                        Fitness.of(member).findings().keySet().stream().map(cause -> makeFit(member, cause)),
+                        Fitness.missingSlots(member).stream()
+                                .map(_ -> new RemedyStep(
+                                        "on the host of %s, see why".formatted(member.name()),
+                                        "journalctl -u regent | grep 'logical slots'")))
+                .toList();
+    }
+
+    private RemedyStep makeFit(Member member, Fitness.Cause cause) {
+        UnaryOperator<String> command = word ->
+                "%s %s %s %s".formatted(program(), word, seen.site().path().scope(), member.name());
+        return switch (cause) {
+            case COLLATION ->
+                new RemedyStep(
+                        "install the primary's locales and versions of glibc and ICU there, then",
+                        command.apply("restart"));
+            case LIBRARY -> new RemedyStep("install the extension's package there, then", command.apply("reload"));
+            case CHECKSUM -> new RemedyStep("check the storage there, then replace the data", command.apply("reinit"));
+            case DISK ->
+                new RemedyStep(
+                        "free or add disk space there; in the data directory", "df -h . pg_wal/ && df -i . pg_wal/");
+            case REPLICATION ->
+                new RemedyStep(
+                        "let the other members reach its PostgreSQL port and log in for replication; the leader retries within seconds",
+                        program() + " list");
+        };
+    }
+
+    /** Only the agent tries every role; {@code regent --validate-config} logs in as the superuser alone. */
+    private List<RemedyStep> repairLogin(Member member) {
+        return List.of(
+                new RemedyStep(
+                        "on the host of %s, fix what its message names, then reload the agent".formatted(member.name()),
+                        "systemctl reload regent"),
+                new RemedyStep("check that the message is gone, which can take 30 s", program() + " list"));
+    }
+
+    private Cluster cluster() {
+        return seen.cluster().seen().orElse(Cluster.EMPTY);
+    }
+
+    private String program() {
+        return seen.site().program();
+    }
+}

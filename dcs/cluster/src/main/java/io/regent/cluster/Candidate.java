@@ -1,0 +1,27 @@
+package io.regent.cluster;
+
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import java.util.List;
+import java.util.Optional;
+
+/** A member other than the leader, with all that prevents its promotion for one {@link Purpose}. */
+public record Candidate(Member member, List<TakeoverObstacle> obstacles) {
+
+    public Candidate {
+        obstacles = List.copyOf(obstacles);
+    }
+
+    public MemberName name() {
+        return member.name();
+    }
+
+    public boolean isEligible() {
+        return obstacles.isEmpty();
+    }
+
+    /** All obstacles, to stand behind the member's name and a colon; empty if it is eligible. */
+    public Optional<String> reason() {
+        return obstacles.stream().map(TakeoverObstacle::words).reduce((one, other) -> one + "; " + other);
+    }
+}

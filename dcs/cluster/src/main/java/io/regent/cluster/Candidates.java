@@ -1,0 +1,166 @@
+package io.regent.cluster;
+
+import io.regent.cluster.TakeoverObstacle.CannotHoldVip;
+import io.regent.cluster.TakeoverObstacle.Drained;
+import io.regent.cluster.TakeoverObstacle.NotSynchronous;
+import io.regent.cluster.TakeoverObstacle.Other;
+import io.regent.cluster.TakeoverObstacle.OtherSite;
+import io.regent.cluster.TakeoverObstacle.TooFewVotes;
+import io.regent.cluster.TakeoverObstacle.Unresponsive;
+import io.regent.cluster.TakeoverObstacle.WatchdogFailed;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Drain;
+import io.regent.dcs.Fitness;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.SyncState;
+import io.regent.dcs.SynchronousMode;
+import io.regent.dcs.Versioned;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Ranks the possible successors of the leader, by their member keys. Whoever plans or reports a change of the leader asks here. Only the HA
+ * decision knows better, because it queries the members at the moment of the change; the simulator checks that the two agree.
+ */
+public final class Candidates {
+
+    private final Cluster cluster;
+    private final Purpose purpose;
+    private final FailoverPolicy policy;
+    private final List<MemberName> drained;
+    private final List<Member> standbys;
+    private final List<Candidate> ranked;
+
+    private Candidates(Cluster cluster, Purpose purpose) {
+        this.cluster = cluster;
+        this.purpose = purpose;
+        this.policy = FailoverPolicy.of(cluster);
+        this.drained = Drain.members(cluster);
+        this.standbys = cluster.members().stream()
+                .filter(member -> !cluster.isLedBy(member.name()))
+                .toList();
+        this.ranked = standbys.stream()
+                .sorted(bestFirst())
+                .map(member -> new Candidate(member, obstacles(member).toList()))
+                .toList();
+    }
+
+    public static Candidates of(Cluster cluster, Purpose purpose) {
+        return new Candidates(cluster, purpose);
+    }
+
+    /** All members but the leader, the preferred one first, whether or not it is eligible. */
+    public List<Candidate> all() {
+        return ranked;
+    }
+
+    /** Those without an obstacle, the best first. */
+    public List<Member> eligible() {
+        return ranked.stream()
+                .filter(Candidate::isEligible)
+                .map(Candidate::member)
+                .toList();
+    }
+
+    /** Empty for the leader, and for a member without a key. */
+    public Optional<Candidate> named(MemberName name) {
+        return ranked.stream()
+                .filter(candidate -> candidate.name().equals(name))
+                .findFirst();
+    }
+
+    /** A line for each member that is not eligible, by name. */
+    public List<String> reasons() {
+        return ranked.stream()
+                .sorted(Comparator.comparing(Candidate::name))
+                .flatMap(candidate -> candidate.reason().map(reason -> candidate.name() + ": " + reason).stream())
+                .toList();
+    }
+
+    /** How many of the standbys in the sync key a failover can do without; empty if that key does not restrict it. */
+    Optional<Integer> spareVotes() {
+        return syncState().map(sync -> votes(sync) - sync.quorum() - 1);
+    }
+
+    private Comparator<Member> bestFirst() {
+        Comparator<Member> healthyAndNear = Comparator.comparing(
+                        (Member member) -> member.leaderVipProblem().isPresent())
+                .thenComparing(member -> Fitness.isUnfit(member))
+                .thenComparing(member -> !member.matchesSite(cluster.status().currentSite()));
+        return purpose == Purpose.FULL_DISK
+                ? healthyAndNear.thenComparingLong(
+                        member -> -member.spareBytes().orElse(0L))
+                : Comparator.comparing((Member member) -> drained.contains(member.name()))
+                        .thenComparing(healthyAndNear)
+                        .thenComparingLong(member -> -(long) member.tags().failoverPriority())
+                        .thenComparing(member -> member.tags().replicatefrom().isPresent());
+    }
+
+    private Stream<TakeoverObstacle> obstacles(Member member) {
+        Stream<Optional<TakeoverObstacle>> always = Stream.of(
+                when(OwnObstacle.SERVER.isReportedBy(member), new Unresponsive()),
+                when(OwnObstacle.WATCHDOG.isReportedBy(member), new WatchdogFailed()));
+        Stream<Optional<TakeoverObstacle>> forPurpose = switch (purpose) {
+            case FAILOVER ->
+                Stream.of(
+                        when(OwnObstacle.SITE.isReportedBy(member), new OtherSite()),
+                        OwnObstacle.unknown(member).findFirst().map(Other::new),
+                        lag(member),
+                        syncState().flatMap(sync -> missingProof(sync, member)));
+            case SWITCHOVER ->
+                Stream.of(
+                        member.leaderVipProblem().map(CannotHoldVip::new),
+                        when(policy.isSynchronous() && !isInSyncKey(member), new NotSynchronous()));
+            case LATER_FAILOVER ->
+                Stream.of(
+                        when(drained.contains(member.name()), new Drained()),
+                        when(policy.isSynchronous() && member.tags().nosync(), new NotSynchronous()));
+            case FULL_DISK, MANUAL_FAILOVER -> Stream.empty();
+        };
+        return Stream.concat(
+                TakeoverObstacle.inRecord(member),
+                Stream.concat(always, forPurpose).flatMap(Optional::stream));
+    }
+
+    /** The LSN in the key decides only for a member that does not check its lag itself. */
+    private Optional<TakeoverObstacle> lag(Member member) {
+        return TakeoverObstacle.lag(member, cluster.failoverReference(), policy.lagLimit())
+                .filter(_ -> member.failoverObstacles().isEmpty() || OwnObstacle.LAG.isReportedBy(member));
+    }
+
+    /** The leader that wrote the sync key has every acknowledged commit. In quorum mode any other member needs votes to prove that. */
+    private Optional<TakeoverObstacle> missingProof(SyncState sync, Member member) {
+        if (sync.names(member.name()) && !sync.isStandby(member.name())) {
+            return Optional.empty();
+        }
+        boolean byQuorum = policy.synchronous() == SynchronousMode.QUORUM || sync.quorum() > 0;
+        return byQuorum && !sync.standbys().isEmpty()
+                ? when(votes(sync) <= sync.quorum(), new TooFewVotes(votes(sync), sync.quorum() + 1))
+                : when(!sync.names(member.name()), new NotSynchronous());
+    }
+
+    /** A standby that lags or is stuck still votes. */
+    private int votes(SyncState sync) {
+        return (int) standbys.stream()
+                .filter(member -> sync.names(member.name()))
+                .filter(member -> member.isRunning() && member.tags().mayLead())
+                .filter(member ->
+                        !OwnObstacle.SERVER.isReportedBy(member) && !OwnObstacle.WATCHDOG.isReportedBy(member))
+                .count();
+    }
+
+    private boolean isInSyncKey(Member member) {
+        return syncState().filter(sync -> sync.isStandby(member.name())).isPresent();
+    }
+
+    private Optional<SyncState> syncState() {
+        return cluster.sync().map(Versioned::value).filter(_ -> policy.isSynchronous());
+    }
+
+    private static Optional<TakeoverObstacle> when(boolean applies, TakeoverObstacle obstacle) {
+        return applies ? Optional.of(obstacle) : Optional.empty();
+    }
+}

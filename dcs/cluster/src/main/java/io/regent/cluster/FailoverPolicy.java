@@ -1,0 +1,59 @@
+package io.regent.cluster;
+
+import io.regent.dcs.BooleanText;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.CrossSiteMode;
+import io.regent.dcs.Member;
+import io.regent.dcs.SurvivalGoal;
+import io.regent.dcs.SynchronousMode;
+import io.regent.postgres.GucNumber;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The settings that limit a failover, from the same reading as the members. An invalid value counts as its default.
+ *
+ * @param lagLimit {@code maximum_lag_on_failover}, in bytes
+ * @param strict whether commits wait while there is no synchronous standby
+ * @param crossSite {@code synchronous_cross_site}, as {@code survive} leaves it
+ */
+public record FailoverPolicy(long lagLimit, SynchronousMode synchronous, boolean strict, CrossSiteMode crossSite) {
+
+    public static final long DEFAULT_LAG_LIMIT = 1L << 20;
+
+    public static FailoverPolicy of(Cluster cluster) {
+        Map<String, Object> config =
+                cluster.config().map(stored -> stored.value().document()).orElse(Map.of());
+        SynchronousMode synchronous = ClusterModes.of(cluster).synchronous();
+        Optional<SurvivalGoal> goal = SurvivalGoal.of(cluster);
+        boolean strict = BooleanText.isOn(config.get("synchronous_mode_strict"))
+                || goal.filter(SurvivalGoal::strict).isPresent();
+        String written = String.valueOf(config.get("synchronous_cross_site")).strip();
+        CrossSiteMode crossSite = Stream.of(CrossSiteMode.values())
+                .filter(mode -> mode.name().equalsIgnoreCase(written))
+                .findFirst()
+                .orElse(CrossSiteMode.ANY);
+        long lagLimit = Optional.ofNullable(config.get("maximum_lag_on_failover"))
+                .flatMap(value -> GucNumber.whole(Optional.of("B"), value.toString()))
+                .orElse(DEFAULT_LAG_LIMIT);
+        return new FailoverPolicy(
+                Math.max(0, lagLimit),
+                synchronous,
+                strict && synchronous != SynchronousMode.OFF,
+                goal.map(known -> known.crossSite(crossSite)).orElse(crossSite));
+    }
+
+    public boolean isSynchronous() {
+        return synchronous != SynchronousMode.OFF;
+    }
+
+    /** Whether a member could be a synchronous standby of that primary. */
+    public boolean maySynchronize(Member primary, Member standby) {
+        return !standby.name().equals(primary.name())
+                && standby.isStreaming()
+                && !standby.tags().nosync()
+                && crossSite.allows(primary.site(), standby.site());
+    }
+}

@@ -1,0 +1,115 @@
+package io.regent.cluster;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Member;
+import io.regent.dcs.Quorum;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** How many hosts a cluster can lose at once, whichever they are, and still accept writes without an operator. */
+public final class FaultTolerance {
+
+    private final Cluster cluster;
+    private final Optional<Quorum> quorum;
+    private final FailoverPolicy policy;
+    private final Candidates candidates;
+
+    /** A standby that does not stream is eligible only until it lags. */
+    private final List<Member> successors;
+
+    private FaultTolerance(Cluster cluster, Optional<Quorum> quorum) {
+        this.cluster = cluster;
+        this.quorum = quorum;
+        this.policy = FailoverPolicy.of(cluster);
+        this.candidates = Candidates.of(cluster, Purpose.FAILOVER);
+        this.successors =
+                candidates.eligible().stream().filter(Member::isStreaming).toList();
+    }
+
+    /**
+     * Assesses a reading.
+     *
+     * @param quorum of the embedded DCS; empty for an external one, whose hosts Regent does not know
+     */
+    public static FaultTolerance of(Cluster cluster, Optional<Quorum> quorum) {
+        return new FaultTolerance(cluster, quorum);
+    }
+
+    /** The least number, if a voter could not be checked. */
+    public int losses() {
+        return isPaused()
+                ? 0
+                : Math.max(0, Math.min(Math.min(successors.size(), byDcs()), Math.min(byVotes(), byStrictMode())));
+    }
+
+    /** The number, with what limits it. */
+    public String sentence() {
+        String verdict = switch (losses()) {
+            case 0 -> "The cluster survives the loss of 0 hosts";
+            case 1 -> "The cluster survives the loss of any 1 host";
+            default -> "The cluster survives the loss of any %d hosts".formatted(losses());
+        };
+        if (isPaused()) {
+            return verdict + ": automatic failover is paused.";
+        }
+        return "%s: %d %s can be promoted%s, and %s."
+                .formatted(
+                        quorum.filter(known -> !known.isKnown()).isPresent()
+                                ? "The cluster's fault tolerance is unknown"
+                                : verdict,
+                        successors.size(),
+                        successors.size() == 1 ? "standby" : "standbys",
+                        limitOfReplication(),
+                        quorum.map(FaultTolerance::voters).orElse("the hosts of the external DCS are not counted"));
+    }
+
+    private boolean isPaused() {
+        return ClusterModes.of(cluster).paused();
+    }
+
+    private int byDcs() {
+        return quorum.map(Quorum::toleratedFailures).orElse(Integer.MAX_VALUE);
+    }
+
+    /** The leader, and the standbys without whose votes a failover is still possible. */
+    private int byVotes() {
+        return candidates.spareVotes().map(spare -> spare + 1).orElse(Integer.MAX_VALUE);
+    }
+
+    /** Whoever is the primary afterwards needs a synchronous standby. A successor is promoted only if the leader is among the losses. */
+    private int byStrictMode() {
+        if (!policy.strict()) {
+            return Integer.MAX_VALUE;
+        }
+        return Stream.concat(
+                        cluster.leaderMember().map(leader -> partners(leader) - 1).stream(),
+                        successors.stream().map(this::partners))
+                .min(Comparator.naturalOrder())
+                .orElse(0);
+    }
+
+    private int partners(Member primary) {
+        return (int) candidates.all().stream()
+                .filter(standby -> policy.maySynchronize(primary, standby.member()))
+                .count();
+    }
+
+    private String limitOfReplication() {
+        if (byVotes() > 0 && byVotes() < Math.min(successors.size(), Math.min(byDcs(), byStrictMode()))) {
+            return " (a higher synchronous_node_count would survive more)";
+        }
+        return policy.strict() ? " (strict synchronous mode needs one to remain)" : "";
+    }
+
+    private static String voters(Quorum quorum) {
+        int voters = quorum.voters().size();
+        if (voters == 1) {
+            return "the DCS has 1 voter (automatic failover needs three hosts; one may be a witness)";
+        }
+        return "%d of %d DCS voters %s"
+                .formatted(quorum.up(), voters, quorum.isKnown() ? "are up" : "are known to be up");
+    }
+}

@@ -1,0 +1,33 @@
+package io.regent.cluster;
+
+import io.regent.dcs.Member;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * An obstacle that only the member's own agent can find, and publishes in its member key. That includes the lag: member keys are up to
+ * {@code loop_wait} old, so by its key every standby of a busy cluster seems to lag.
+ */
+public enum OwnObstacle {
+    SERVER,
+    WATCHDOG,
+    SITE,
+    LAG;
+
+    /** Its name in the member key. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    boolean isReportedBy(Member member) {
+        return member.failoverObstacles().orElse(List.of()).contains(word());
+    }
+
+    /** The causes in the member key that this release does not know. */
+    static Stream<String> unknown(Member member) {
+        return member.failoverObstacles().orElse(List.of()).stream()
+                .filter(word ->
+                        Stream.of(values()).noneMatch(known -> known.word().equals(word)));
+    }
+}

@@ -1,0 +1,61 @@
+package io.regent.cluster.finding;
+
+import io.regent.dcs.MemberName;
+import java.util.Optional;
+
+/**
+ * Writes commands for one cluster so that they can be pasted.
+ *
+ * @param program {@code regentctl}, with the options that lead to the cluster
+ * @param group of a Citus cluster
+ */
+public record Advice(String program, String scope, Optional<Integer> group) {
+
+    /** The program without options. */
+    public static final String PROGRAM = "regentctl";
+
+    public Advice(String scope, Optional<Integer> group) {
+        this(PROGRAM, scope, group);
+    }
+
+    String command(String name) {
+        return "%s %s %s%s"
+                .formatted(
+                        program,
+                        name,
+                        quoted(scope),
+                        group.map(number -> " --group " + number).orElse(""));
+    }
+
+    String command(String name, MemberName member) {
+        return command(name) + " " + quoted(member.value());
+    }
+
+    /** It takes the group from the configuration. */
+    String doctor() {
+        return program + " doctor " + quoted(scope);
+    }
+
+    Remedy askDoctor() {
+        return new Remedy("Find the cause and the fix:", doctor());
+    }
+
+    Remedy explain() {
+        return new Remedy("See what the members decided, and why:", program + " explain --cluster " + quoted(scope));
+    }
+
+    Remedy explain(MemberName member) {
+        return new Remedy(
+                "Fix the cause on that host. To see what its agent is doing:",
+                "%s explain %s --last --cluster %s".formatted(program, quoted(member.value()), quoted(scope)));
+    }
+
+    Remedy resume() {
+        return new Remedy("When the maintenance is over:", command("resume"));
+    }
+
+    /** A name stays one word in a shell, and means nothing to it. */
+    private static String quoted(String name) {
+        return name.matches("[\\w.@:/+-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,86 @@
+package io.regent.cluster.finding;
+
+import io.regent.dcs.Quorum;
+import io.regent.dcs.Quorum.Absence;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What is wrong with the DCS. It concerns every cluster there. */
+public final class DcsFindings {
+
+    private DcsFindings() {}
+
+    public static Finding outage(Evidence.Outage outage) {
+        String consequence = outage.failsafe()
+                ? "Failsafe mode keeps the primary writable while it reaches all members."
+                : "If the primary has lost the DCS too, it is read-only until the DCS is back.";
+        return new Finding(
+                        Check.DCS_SILENT,
+                        outage.cause() + ". " + consequence,
+                        new Remedy("Check the DCS servers and the network to them."))
+                .when(outage.failsafe(), Severity.WARNING);
+    }
+
+    /**
+     * Empty if every voter of the embedded DCS votes.
+     *
+     * @param program as in {@link Advice}
+     */
+    public static Optional<Finding> voters(Quorum quorum, String program) {
+        if (quorum.missing().isEmpty()) {
+            return Optional.empty();
+        }
+        String who = quorum.missing().entrySet().stream()
+                .map(voter ->
+                        "Voter %s of the embedded DCS %s. ".formatted(voter.getKey(), predicate(voter.getValue())))
+                .collect(Collectors.joining());
+        String count =
+                "%d of %d voters are".formatted(quorum.up(), quorum.voters().size());
+        if (!quorum.isKnown()) {
+            return Optional.of(new Finding(
+                    Check.DCS_VOTER_UNKNOWN,
+                    who + count + " known to be up.",
+                    new Remedy("Check again with a longer timeout:", program + " raft status")));
+        }
+        return Optional.of(new Finding(
+                        Check.DCS_VOTER_MISSING,
+                        "%s%s up: %s.".formatted(who, count, consequence(quorum)),
+                        remedy(quorum, program))
+                .when(quorum.isLost(), Severity.CRITICAL));
+    }
+
+    private static String predicate(Absence absence) {
+        return switch (absence) {
+            case Absence.Unreachable _ -> "is unreachable";
+            case Absence.NotVoting(String cause) -> "does not vote (%s)".formatted(cause);
+            case Absence.Unknown(String cause) -> "could not be checked (%s)".formatted(cause);
+        };
+    }
+
+    private static String consequence(Quorum quorum) {
+        if (quorum.isLost()) {
+            return "the quorum is lost, and no failover is possible";
+        }
+        return switch (quorum.toleratedFailures()) {
+            case 0 -> "the DCS survives no further loss, so no failover is possible if one more voter fails";
+            case 1 -> "the DCS survives 1 further loss";
+            default -> "the DCS survives %d further losses".formatted(quorum.toleratedFailures());
+        };
+    }
+
+    /** A voter that runs needs neither a start nor a removal, and may bring the quorum back. */
+    private static Remedy remedy(Quorum quorum, String program) {
+        if (quorum.missing().values().stream().anyMatch(Absence.NotVoting.class::isInstance)) {
+            return new Remedy(
+                    "Fix the cause on the host of each voter that does not vote, then check:",
+                    program + " raft status");
+        }
+        return quorum.isLost()
+                ? new Remedy(
+                        "Start the missing voters. Only if they are permanently lost and powered off, run:",
+                        program + " raft recover")
+                : new Remedy(
+                        "Start the missing voter. If it is gone for good, remove it (and keep at least three voters):",
+                        program + " raft remove " + quorum.missing().firstKey());
+    }
+}

@@ -1,0 +1,58 @@
+package io.regent.cluster.finding;
+
+import io.regent.cluster.Candidates;
+import io.regent.cluster.Purpose;
+import io.regent.cluster.Survival;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberState;
+import io.regent.dcs.Quorum;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Why a cluster that has a leader would not get over its loss. */
+record FailoverFindings(Evidence evidence, Advice advice) {
+
+    Stream<Finding> all() {
+        return evidence.cluster().leader().stream()
+                .flatMap(leader -> Stream.concat(noCandidate(leader).stream(), unmetGoal().stream()));
+    }
+
+    /** Without the DCS, a member that has not answered may be eligible. */
+    private Optional<Finding> noCandidate(MemberName leader) {
+        var candidates = Candidates.of(evidence.cluster(), Purpose.FAILOVER);
+        boolean isIncomplete = !evidence.isCurrent()
+                && candidates.all().stream().anyMatch(candidate -> !hasKnownState(candidate.member()));
+        if (isIncomplete || !candidates.eligible().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                candidates.all().isEmpty()
+                        ? new Finding(
+                                Check.NO_CANDIDATE,
+                                "There is no standby: failover is impossible if %s fails.".formatted(leader),
+                                new Remedy("Start another member."))
+                        : new Finding(
+                                        Check.NO_CANDIDATE,
+                                        "No standby is eligible for promotion if %s fails.".formatted(leader),
+                                        advice.askDoctor())
+                                .with(candidates.reasons()));
+    }
+
+    private static boolean hasKnownState(Member member) {
+        return member.isIn(MemberState.values());
+    }
+
+    private Optional<Finding> unmetGoal() {
+        boolean isKnown =
+                evidence.isCurrent() && evidence.quorum().map(Quorum::isKnown).orElse(true);
+        return Survival.of(evidence.cluster(), evidence.quorum())
+                .filter(survival -> isKnown && !survival.gaps().isEmpty())
+                .map(survival -> new Finding(
+                                Check.SURVIVAL_UNMET,
+                                "The cluster may not survive the loss of a %s."
+                                        .formatted(survival.goal().domain().word()),
+                                new Remedy("Fix each of these causes, or lower the setting survive."))
+                        .with(survival.gaps().stream().map(Survival.Gap::text).toList()));
+    }
+}

@@ -1,0 +1,79 @@
+package io.regent.cluster.finding;
+
+import io.regent.dcs.MemberName;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Something that is wrong with a cluster.
+ *
+ * @param check its id
+ * @param subject the member concerned; empty for the whole cluster
+ * @param cause one sentence or more, which name the subject
+ * @param details such as a reason for each member
+ * @param since when it began, where that is known
+ */
+public record Finding(
+        Check check,
+        Severity severity,
+        Optional<MemberName> subject,
+        String cause,
+        List<String> details,
+        Remedy remedy,
+        Optional<Instant> since) {
+
+    public Finding {
+        details = List.copyOf(details);
+    }
+
+    /** With the usual severity of its kind. */
+    public Finding(Check check, String cause, Remedy remedy) {
+        this(check, check.severity(), Optional.empty(), cause, List.of(), remedy, Optional.empty());
+    }
+
+    Finding about(MemberName member) {
+        return new Finding(check, severity, Optional.of(member), cause, details, remedy, since);
+    }
+
+    Finding with(List<String> lines) {
+        return new Finding(check, severity, subject, cause, lines, remedy, since);
+    }
+
+    Finding since(Instant time) {
+        return new Finding(check, severity, subject, cause, details, remedy, Optional.of(time));
+    }
+
+    /** With another severity than usual. */
+    public Finding rated(Severity other) {
+        return new Finding(check, other, subject, cause, details, remedy, since);
+    }
+
+    /** The same, if the condition holds. */
+    Finding when(boolean condition, Severity other) {
+        return condition ? rated(other) : this;
+    }
+
+    /** Whether it is worse than a notice. */
+    public boolean isProblem() {
+        return severity != Severity.NOTICE;
+    }
+
+    /** As the console and {@code regentctl clusters} have it in JSON. */
+    public Map<String, Object> fields() {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("severity", severity.word());
+        fields.put("text", cause);
+        if (!details.isEmpty()) {
+            fields.put("details", details);
+        }
+        since.ifPresent(time -> fields.put("since", time.toString()));
+        fields.put("next", remedy.words());
+        remedy.command().ifPresent(command -> fields.put("command", command));
+        fields.put("id", check.id());
+        subject.ifPresent(member -> fields.put("subject", member.value()));
+        return fields;
+    }
+}

@@ -1,0 +1,34 @@
+package io.regent.cluster.finding;
+
+import io.regent.dcs.Cluster;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The one assessment of a cluster. */
+public final class Findings {
+
+    private Findings() {}
+
+    /** All that is wrong, the worst first. */
+    public static List<Finding> of(Evidence evidence, Advice advice) {
+        Cluster cluster = evidence.cluster();
+        Stream<Finding> ofServers = OperationFindings.stopsServers(cluster)
+                ? Stream.empty()
+                : Stream.of(
+                                new LeaderFindings(evidence, advice).all(),
+                                new MemberFindings(evidence, advice).all(),
+                                new FailoverFindings(evidence, advice).all())
+                        .flatMap(Function.identity());
+        return Stream.of(
+                        LeaderFindings.splitBrain(evidence).stream(),
+                        evidence.outage().map(DcsFindings::outage).stream(),
+                        evidence.quorum().flatMap(quorum -> DcsFindings.voters(quorum, advice.program())).stream(),
+                        ofServers,
+                        new OperationFindings(cluster, advice).all())
+                .flatMap(Function.identity())
+                .sorted(Comparator.comparing(Finding::severity))
+                .toList();
+    }
+}

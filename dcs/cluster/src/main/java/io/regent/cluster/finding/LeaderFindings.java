@@ -1,0 +1,177 @@
+package io.regent.cluster.finding;
+
+import io.regent.cluster.Candidates;
+import io.regent.cluster.Purpose;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Initialization;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.SurvivalGoal;
+import io.regent.dcs.WritesBlocked;
+import io.regent.dcs.operation.RestoreRecord;
+import io.regent.dcs.operation.SwitchRecord;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Why the cluster has no working leader: clients cannot commit, or a standby cluster gets no WAL. */
+record LeaderFindings(Evidence evidence, Advice advice) {
+
+    static Optional<Finding> splitBrain(Evidence evidence) {
+        return evidence.rivalPrimaries().stream()
+                .map(MemberName::value)
+                .reduce((one, other) -> one + ", " + other)
+                .map(primaries -> new Finding(
+                        Check.SPLIT_BRAIN,
+                        "More than one member reports that it is the primary: %s.".formatted(primaries),
+                        new Remedy("Check pg_is_in_recovery() on each, and keep clients away from all but one.")));
+    }
+
+    Stream<Finding> all() {
+        return evidence
+                .blocked()
+                .filter(blocked -> !isReportedAsRestore(blocked))
+                .map(this::blockedWrites)
+                .or(() -> evidence.isCurrent() ? withoutBlockedWrites() : Optional.empty())
+                .stream();
+    }
+
+    private boolean isReportedAsRestore(WritesBlocked blocked) {
+        return blocked.cause() == WritesBlocked.Cause.WRITE_HOLD
+                && RestoreRecord.in(cluster()).underWay().isPresent();
+    }
+
+    private Finding blockedWrites(WritesBlocked blocked) {
+        String cause = blocked.sentence() + ".";
+        Finding finding = switch (blocked.cause()) {
+            case NO_LEADER -> noLeader(cause);
+            case DCS_UNREACHABLE ->
+                new Finding(Check.WRITES_BLOCKED, cause, new Remedy("Check the DCS servers and the network to them."));
+            case PRIMARY_UNREACHABLE ->
+                new Finding(
+                        cluster().leaderMember().isEmpty() ? Check.NO_LEADER : Check.WRITES_BLOCKED,
+                        cause,
+                        new Remedy(
+                                "Check its host. A standby is promoted when the leader lease expires, if the DCS is available."));
+            case DISK_FULL ->
+                new Finding(
+                        Check.DISK_FULL,
+                        cause,
+                        new Remedy(
+                                "Free or add space, and never delete files in pg_wal. Check for slots and archiving that retain WAL:",
+                                advice.doctor()));
+            case WRITE_HOLD ->
+                new Finding(
+                        Check.WRITES_BLOCKED,
+                        cause,
+                        new Remedy(
+                                "No restore is open. To release the write hold, remove standby_cluster and the last entry of ignore_slots:",
+                                advice.command("edit-config")));
+            case READ_ONLY ->
+                new Finding(
+                        Check.READ_ONLY,
+                        cause,
+                        new Remedy(
+                                "Unless that is intended, turn default_transaction_read_only off. To see where it is set:",
+                                advice.doctor()));
+            case SYNC_STANDBY -> new Finding(Check.COMMITS_WAIT, cause, releaseCommits());
+            case PRIMARY_STOPPED, NOT_PROMOTED, DISK_HUNG, POSTMASTER_HUNG ->
+                new Finding(Check.WRITES_BLOCKED, cause, advice.explain());
+        };
+        return cluster().leader().map(finding::about).orElse(finding);
+    }
+
+    private Remedy releaseCommits() {
+        return SurvivalGoal.of(cluster()).filter(SurvivalGoal::strict).isPresent()
+                ? new Remedy(
+                        "Bring back a standby that meets the setting survive, or accept commits without one (a further loss may then lose them):",
+                        advice.command("edit-config") + " -s regent.survive_strict=false")
+                : new Remedy(
+                        "Bring a standby back, or turn off synchronous mode (a failover may then lose commits):",
+                        advice.command("edit-config") + " -s synchronous_mode=false");
+    }
+
+    /** A standby cluster never accepts writes, and in a pause a primary accepts them without the lease. */
+    private Optional<Finding> withoutBlockedWrites() {
+        if (!ClusterModes.of(cluster()).standbyCluster()) {
+            return cluster().leader().isPresent() ? Optional.empty() : Optional.of(unmanagedOrNoLeader());
+        }
+        return cluster()
+                .leader()
+                .map(this::standbyLeader)
+                .orElseGet(() -> Optional.of(
+                        noLeader("There is no standby leader: replication from the source cluster has stopped.")));
+    }
+
+    /** Resuming would be the wrong advice: nothing fences that primary. */
+    private Finding unmanagedOrNoLeader() {
+        return ClusterModes.of(cluster()).paused() && cluster().streamsFromOutside()
+                ? new Finding(
+                        Check.NO_LEADER,
+                        "No member holds the leader lease, but all standbys stream: the primary seems to run without its agent.",
+                        new Remedy("Start the agent on the primary's host before you resume."))
+                : noLeader("No member holds the leader lease.");
+    }
+
+    private Optional<Finding> standbyLeader(MemberName name) {
+        Optional<Member> running = cluster().leaderMember().filter(Member::isRunning);
+        if (running.isEmpty()) {
+            return Optional.of(
+                    stalled(name, "is down: replication from the source cluster has stopped", advice.explain()));
+        }
+        Member leader = running.get();
+        // Patroni publishes no replication state before 3.0.3. A cluster switch demotes before the other cluster is
+        // promoted.
+        boolean hasNoReport = !leader.isRegent() && leader.replicationState().isEmpty();
+        if (leader.isStreaming() || hasNoReport || SwitchRecord.in(cluster()).isOpen()) {
+            return Optional.empty();
+        }
+        var remedy = new Remedy(
+                "Check standby_cluster, the source cluster and its pg_hba.conf. The server log of %s has the error."
+                        .formatted(name));
+        if (leader.replicationState().isEmpty()) {
+            return Optional.of(stalled(name, "receives no WAL from the source cluster", remedy));
+        }
+        return cluster()
+                .config()
+                .filter(config -> !config.value().standbyClusterHosts().isEmpty())
+                .map(_ -> stalled(
+                                name, "does not stream from the source cluster, and only restores archived WAL", remedy)
+                        .rated(Severity.WARNING));
+    }
+
+    private static Finding stalled(MemberName leader, String predicate, Remedy remedy) {
+        return new Finding(
+                        Check.STANDBY_LEADER_STALLED, "The standby leader %s %s.".formatted(leader, predicate), remedy)
+                .about(leader);
+    }
+
+    private Finding noLeader(String cause) {
+        if (cluster().initialization() instanceof Initialization.InProgress) {
+            return new Finding(
+                    Check.NO_LEADER,
+                    "The cluster is bootstrapping and has no primary yet.",
+                    new Remedy("Wait for the bootstrap to finish."));
+        }
+        if (cluster().members().isEmpty()) {
+            return new Finding(
+                    Check.NO_LEADER,
+                    "No member of this cluster is registered in the DCS.",
+                    new Remedy("Check the cluster name (scope), and start the agents."));
+        }
+        return ClusterModes.of(cluster()).paused()
+                ? new Finding(
+                        Check.NO_LEADER,
+                        cause + " Automatic failover is disabled while the cluster is paused.",
+                        advice.resume())
+                : new Finding(
+                                Check.NO_LEADER,
+                                cause + " A standby is promoted as soon as one is eligible.",
+                                advice.explain())
+                        .with(Candidates.of(cluster(), Purpose.FAILOVER).reasons());
+    }
+
+    private Cluster cluster() {
+        return evidence.cluster();
+    }
+}

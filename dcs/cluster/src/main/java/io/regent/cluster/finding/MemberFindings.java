@@ -1,0 +1,201 @@
+package io.regent.cluster.finding;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Drain;
+import io.regent.dcs.Fitness;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberState;
+import io.regent.dcs.operation.UpgradeRecord;
+import io.regent.postgres.LoginFailure;
+import io.regent.postgres.SlotName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What is wrong with single members. On the leader it is critical. */
+public record MemberFindings(Evidence evidence, Advice advice) {
+
+    /** Begins the problem of a member that {@code regentctl} could not ask during an outage of the DCS. */
+    public static final String UNREACHABLE_API = "REST API is unreachable: ";
+
+    private static final MemberState[] DOWN = {
+        MemberState.INITDB_FAILED,
+        MemberState.CUSTOM_BOOTSTRAP_FAILED,
+        MemberState.START_FAILED,
+        MemberState.RESTART_FAILED,
+        MemberState.STOPPED,
+        MemberState.STOP_FAILED,
+        MemberState.CRASHED
+    };
+
+    private static final Remedy START_IT = new Remedy("Start its host or its agent. The member rejoins automatically.");
+    private static final Remedy CHECK_AGENT =
+            new Remedy("Check its host and the network, and its agent there:", "systemctl status regent patroni");
+
+    Stream<Finding> all() {
+        return Stream.of(
+                        cluster().members().stream().flatMap(this::of),
+                        evidence.missing().entrySet().stream().map(MemberFindings::missing),
+                        ownersOfRetainedSlots(),
+                        Drain.members(cluster()).stream().map(this::drained))
+                .flatMap(Function.identity());
+    }
+
+    /** The faults that a member has published itself, for output without advice. */
+    public static List<String> causesReportedBy(Member member) {
+        var alone = Evidence.of(Cluster.EMPTY.with(member), Optional.empty(), Optional.empty());
+        return new MemberFindings(alone, new Advice("", Optional.empty()))
+                .reportedBy(member).stream().map(Finding::cause).toList();
+    }
+
+    private List<Finding> reportedBy(Member member) {
+        MemberName name = member.name();
+        return Stream.of(
+                        member.stuck().filter(_ -> member.isRunning()).map(why -> stuck(name, why)),
+                        member.problem().map(problem -> problem(member, problem.strip())),
+                        member.connectionsProblem()
+                                .map(
+                                        problem -> reported(
+                                                Check.CONNECTIONS_EXHAUSTED,
+                                                name,
+                                                problem,
+                                                new Remedy(
+                                                        "End idle sessions, shrink the applications' pools, or raise max_connections. To see who holds the slots, as a superuser:",
+                                                        "SELECT usename, application_name, state, count(*) FROM pg_stat_activity GROUP BY 1, 2, 3;"))),
+                        member.pgbouncerProblem()
+                                .map(problem -> reported(
+                                        Check.PGBOUNCER_PROBLEM,
+                                        name,
+                                        problem,
+                                        new Remedy(
+                                                "The agent tries again in every HA cycle. On the host of that PgBouncer, check that it runs, and read its log:",
+                                                "systemctl status pgbouncer"))),
+                        member.vipProblem()
+                                .map(problem -> reported(
+                                        Check.VIP_PROBLEM,
+                                        name,
+                                        problem,
+                                        new Remedy(
+                                                "On that host, check vip.interface, and that the service has CAP_NET_ADMIN:",
+                                                "ip address && systemctl show regent -p AmbientCapabilities"))),
+                        Fitness.sentence(member)
+                                .map(cause -> new Finding(Check.STANDBY_UNFIT, cause, advice.askDoctor())))
+                .flatMap(Optional::stream)
+                .map(finding -> about(name, finding))
+                .toList();
+    }
+
+    private Stream<Finding> of(Member member) {
+        return Stream.concat(
+                reportedBy(member).stream(),
+                Stream.concat(down(member).stream(), unreachableApi(member.name()).stream())
+                        .map(finding -> about(member.name(), finding)));
+    }
+
+    private Finding about(MemberName member, Finding finding) {
+        return finding.about(member)
+                .when(cluster().isLedBy(member) && finding.check() != Check.STANDBY_UNFIT, Severity.CRITICAL);
+    }
+
+    private Finding stuck(MemberName member, String why) {
+        return new Finding(
+                Check.MEMBER_STUCK,
+                "%s is stuck: %s".formatted(member, why),
+                cluster().isLedBy(member)
+                        ? advice.explain(member)
+                        : new Remedy(
+                                "If the cause cannot be fixed, reinitialize the replica:",
+                                advice.command("reinit", member)));
+    }
+
+    private Finding problem(Member member, String problem) {
+        Check check;
+        if (problem.contains(LoginFailure.REFUSED.words())) {
+            check = Check.AGENT_LOGIN_REFUSED;
+        } else if (problem.contains(LoginFailure.TLS.words())) {
+            check = Check.AGENT_TLS_FAILS;
+        } else if (problem.startsWith(UNREACHABLE_API)) {
+            return reported(Check.MEMBER_SILENT, member.name(), problem, CHECK_AGENT);
+        } else {
+            check = member.commitsWait() ? Check.COMMITS_WAIT : Check.MEMBER_PROBLEM;
+        }
+        return reported(check, member.name(), problem, advice.explain(member.name()));
+    }
+
+    private static Finding reported(Check check, MemberName member, String problem, Remedy remedy) {
+        return new Finding(check, member + ": " + problem, remedy);
+    }
+
+    /** A problem says more than the state does, and a stopped leader blocks writes. */
+    private Optional<Finding> down(Member member) {
+        boolean isDown = member.isIn(DOWN)
+                && member.problem().isEmpty()
+                && !cluster().isLedBy(member.name())
+                && !UpgradeRecord.in(cluster()).keeps(member.name());
+        return member.state()
+                .filter(_ -> isDown)
+                .map(state -> new Finding(
+                        Check.SERVER_DOWN,
+                        "PostgreSQL is not running on %s (%s).".formatted(member.name(), state),
+                        advice.explain(member.name())));
+    }
+
+    private Optional<Finding> unreachableApi(MemberName member) {
+        String from = evidence.observer().map(observer -> " from " + observer).orElse("");
+        return Optional.ofNullable(evidence.unreachable().get(member))
+                .map(cause -> new Finding(
+                        Check.MEMBER_SILENT,
+                        "The REST API of %s is unreachable%s: %s".formatted(member, from, cause),
+                        CHECK_AGENT));
+    }
+
+    private static Finding missing(Map.Entry<String, Instant> member) {
+        return new Finding(
+                        Check.MEMBER_MISSING,
+                        "%s is missing from the DCS: its agent or host is down or unreachable."
+                                .formatted(member.getKey()),
+                        START_IT)
+                .about(new MemberName(member.getKey()))
+                .since(member.getValue());
+    }
+
+    /** The key of a member ends with its agent. The name of its replication slot stays for a while. */
+    private Stream<Finding> ownersOfRetainedSlots() {
+        Set<String> known = Stream.concat(
+                        cluster().members().stream().map(member -> member.name().value()),
+                        evidence.missing().keySet().stream())
+                .map(SlotName::of)
+                .collect(Collectors.toSet());
+        return cluster().status().retainSlots().stream()
+                .filter(slot -> !known.contains(slot) && !cluster().members().isEmpty())
+                .map(slot -> new Finding(
+                        Check.MEMBER_MISSING,
+                        "The member with the replication slot %s is missing from the DCS: its agent or host is down or unreachable."
+                                .formatted(slot),
+                        START_IT));
+    }
+
+    private Finding drained(MemberName member) {
+        Finding finding = cluster().isLedBy(member)
+                ? new Finding(
+                        Check.MEMBER_DRAINED,
+                        "%s is marked as drained, but is still the leader.".formatted(member),
+                        new Remedy("Finish the drain:", advice.command("member drain", member)))
+                : new Finding(
+                        Check.MEMBER_DRAINED,
+                        "%s is drained: it is not used for failover, synchronous replication, readers or backups."
+                                .formatted(member),
+                        new Remedy("When the maintenance is over:", advice.command("member undrain", member)));
+        return finding.about(member);
+    }
+
+    private Cluster cluster() {
+        return evidence.cluster();
+    }
+}

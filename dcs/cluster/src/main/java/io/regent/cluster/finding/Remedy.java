@@ -1,0 +1,20 @@
+package io.regent.cluster.finding;
+
+import java.util.Optional;
+
+/**
+ * What to do about a finding.
+ *
+ * @param words a sentence, which ends with a colon where a command follows
+ * @param command to be typed as it stands
+ */
+public record Remedy(String words, Optional<String> command) {
+
+    public Remedy(String words) {
+        this(words, Optional.empty());
+    }
+
+    public Remedy(String words, String command) {
+        this(words, Optional.of(command));
+    }
+}

@@ -1,0 +1,105 @@
+package io.regent.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Member;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CandidatesTest {
+
+    private static final FailoverRequest TO_ANY =
+            new FailoverRequest(Optional.empty(), Optional.empty(), Optional.empty());
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        'tags':{'nofailover':true}                            | FAILOVER SWITCHOVER FULL_DISK MANUAL_FAILOVER LATER_FAILOVER
+        'stuck':'WAL is missing'                              | FAILOVER SWITCHOVER FULL_DISK MANUAL_FAILOVER LATER_FAILOVER
+        'failover_obstacles':['watchdog']                     | FAILOVER SWITCHOVER FULL_DISK MANUAL_FAILOVER LATER_FAILOVER
+        'failover_obstacles':['server']                       | FAILOVER SWITCHOVER FULL_DISK MANUAL_FAILOVER LATER_FAILOVER
+        'failover_obstacles':['site']                         | FAILOVER
+        'failover_obstacles':['of a later release']           | FAILOVER
+        'xlog_location':1                                     | FAILOVER
+        'xlog_location':1,'failover_obstacles':['lag']        | FAILOVER
+        'xlog_location':1,'failover_obstacles':[]             | ""
+        'vip_problem':'no eth1','cannot_hold_vip':true        | SWITCHOVER
+        'vip_problem':'the VIP of the readers cannot be held' | ""
+        """)
+    void an_obstacle_counts_for_these_purposes(String fields, String purposes) {
+        Keys keys = Keys.withStandbys(1).member("b", fields);
+
+        assertThat(Stream.of(Purpose.values())
+                        .filter(purpose -> eligible(keys, purpose).isEmpty())
+                        .map(Purpose::name)
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(purposes);
+    }
+
+    @Test
+    void in_synchronous_mode_only_the_synchronous_standby_is_eligible_now() {
+        Keys keys = Keys.withStandbys(3).synchronous("on", "c", 0).member("d", "'tags':{'nosync':true}");
+
+        assertThat(eligible(keys, Purpose.FAILOVER)).containsExactly("c");
+        assertThat(eligible(keys, Purpose.SWITCHOVER)).containsExactly("c");
+        assertThat(eligible(keys, Purpose.LATER_FAILOVER)).containsExactly("b", "c");
+    }
+
+    @Test
+    void in_quorum_mode_nobody_is_eligible_without_enough_votes() {
+        Keys keys = Keys.withStandbys(3).synchronous("quorum", "b,c", 1).member("c", "'stuck':'WAL is missing'");
+        assertThat(eligible(keys, Purpose.FAILOVER)).containsExactly("b", "d");
+
+        keys.without("members/c");
+
+        assertThat(Candidates.of(keys.read(), Purpose.FAILOVER).reasons())
+                .containsExactly(
+                        "b: quorum commit needs 2 of the members in the sync key for a failover, and has 1",
+                        "d: quorum commit needs 2 of the members in the sync key for a failover, and has 1");
+    }
+
+    @Test
+    void the_former_leader_needs_no_votes() {
+        Keys keys = Keys.withStandbys(1).synchronous("quorum", "c,d", 1).without("leader");
+
+        assertThat(eligible(keys, Purpose.FAILOVER)).containsExactly("a");
+    }
+
+    @Test
+    void fitness_outranks_the_site_and_that_the_priority() {
+        Keys keys = Keys.withStandbys(5)
+                .put("status", "{'optime':1,'current_site':'here'}")
+                .config("'regent':{'drained':['b']}")
+                .member("b", "'site':'here','tags':{'failover_priority':9}")
+                .member("c", "'site':'here','unfit':{'disk':'full'},'spare_bytes':9")
+                .member("d", "'site':'there','tags':{'failover_priority':9},'spare_bytes':8")
+                .member("e", "'site':'here','spare_bytes':7")
+                .member("f", "'site':'here','tags':{'failover_priority':2},'spare_bytes':6");
+
+        assertThat(eligible(keys, Purpose.SWITCHOVER)).containsExactly("f", "e", "d", "c", "b");
+        assertThat(eligible(keys, Purpose.FULL_DISK)).containsExactly("e", "f", "b", "d", "c");
+        assertThat(eligible(keys, Purpose.LATER_FAILOVER)).doesNotContain("b");
+    }
+
+    @Test
+    void a_standby_that_does_not_stream_yet_is_a_successor_only_if_no_other_streams() {
+        Keys keys = Keys.withStandbys(2).member("b", "'state':'starting','replication_state':null");
+
+        assertThat(names(Successors.of(keys.read(), TO_ANY))).containsExactly("c");
+        assertThat(names(Successors.of(keys.without("members/c").read(), TO_ANY)))
+                .containsExactly("b");
+    }
+
+    private static List<String> eligible(Keys keys, Purpose purpose) {
+        return names(Candidates.of(keys.read(), purpose).eligible());
+    }
+
+    private static List<String> names(List<Member> members) {
+        return members.stream().map(member -> member.name().value()).toList();
+    }
+}

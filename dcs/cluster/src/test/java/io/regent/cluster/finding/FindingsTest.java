@@ -1,0 +1,96 @@
+package io.regent.cluster.finding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.cluster.Keys;
+import io.regent.dcs.Quorum;
+import io.regent.dcs.Quorum.Absence;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The findings that need more than the keys, and the advice that must not be given. SurfacesTest in {@code ctl} has the others. */
+class FindingsTest {
+
+    private static final Absence DOWN = new Absence.Unreachable();
+
+    @Test
+    void only_a_voter_that_is_known_to_be_down_may_be_removed() {
+        assertThat(voters(Map.of("c", DOWN))).isEqualTo("warning dcs-voter-missing: regentctl raft remove c");
+        assertThat(voters(Map.of("c", new Absence.Unknown("timed out"))))
+                .isEqualTo("warning dcs-voter-unknown: regentctl raft status");
+        assertThat(voters(Map.of("c", new Absence.NotVoting("No space left on device"))))
+                .isEqualTo("warning dcs-voter-missing: regentctl raft status");
+    }
+
+    @Test
+    void a_recovery_is_advised_only_if_the_missing_voters_are_down() {
+        assertThat(voters(Map.of("b", DOWN, "c", DOWN)))
+                .isEqualTo("critical dcs-voter-missing: regentctl raft recover");
+        assertThat(voters(Map.of("b", DOWN, "c", new Absence.NotVoting("No space left on device"))))
+                .isEqualTo("critical dcs-voter-missing: regentctl raft status");
+    }
+
+    @Test
+    void the_survival_goal_is_not_judged_by_a_voter_that_could_not_be_checked() {
+        Keys keys = Keys.withStandbys(2).synchronous("quorum", "b,c", 1).config("'survive':'host'");
+        List.of("a", "b", "c").forEach(name -> keys.member(name, "'knows_survive':true"));
+
+        assertThat(findings(keys, Optional.empty(), Map.of("c", DOWN)))
+                .extracting(Finding::check)
+                .containsExactly(Check.DCS_VOTER_MISSING, Check.SURVIVAL_UNMET);
+        assertThat(findings(keys, Optional.empty(), Map.of("c", new Absence.Unknown("timed out"))))
+                .extracting(Finding::check)
+                .containsExactly(Check.DCS_VOTER_UNKNOWN);
+    }
+
+    @Test
+    void two_primaries_are_a_split_brain_only_if_they_say_so_themselves() {
+        Keys keys = Keys.withStandbys(2).member("b", "'role':'primary'");
+
+        assertThat(findings(keys, Optional.empty(), Map.of())).isEmpty();
+        assertThat(findings(keys, Optional.of("timed out"), Map.of()))
+                .extracting(Finding::check)
+                .containsExactly(Check.SPLIT_BRAIN, Check.DCS_SILENT);
+    }
+
+    @Test
+    void a_primary_that_runs_without_its_agent_needs_that_agent_first() {
+        Keys keys =
+                Keys.withStandbys(2).config("'pause':true").without("leader").without("members/a");
+
+        assertThat(findings(keys, Optional.empty(), Map.of()).getFirst().remedy())
+                .isEqualTo(new Remedy("Start the agent on the primary's host before you resume."));
+    }
+
+    @Test
+    void a_standby_leader_need_not_stream_from_an_archive_or_during_a_cluster_switch() {
+        Keys archive = Keys.withStandbys(1)
+                .config("'standby_cluster':{'restore_command':'cp'}")
+                .member("a", "'regent':'1','role':'standby_leader','replication_state':'in archive recovery'");
+        assertThat(findings(archive, Optional.empty(), Map.of())).isEmpty();
+
+        archive.config("'standby_cluster':{'host':'far'}").put("switch", "{'phase':'catch-up'}");
+
+        assertThat(findings(archive, Optional.empty(), Map.of()))
+                .extracting(Finding::check)
+                .containsExactly(Check.SWITCH_OPEN);
+    }
+
+    private static String voters(Map<String, Absence> missing) {
+        Finding finding =
+                findings(Keys.withStandbys(2), Optional.empty(), missing).getFirst();
+        return "%s %s: %s"
+                .formatted(
+                        finding.severity().word(),
+                        finding.check().id(),
+                        finding.remedy().command().orElseThrow());
+    }
+
+    private static List<Finding> findings(Keys keys, Optional<String> outage, Map<String, Absence> missing) {
+        var quorum = new Quorum(List.of("a", "b", "c"), new TreeMap<>(missing), Map.of());
+        return Findings.of(Evidence.of(keys.read(), outage, Optional.of(quorum)), new Advice("demo", Optional.empty()));
+    }
+}

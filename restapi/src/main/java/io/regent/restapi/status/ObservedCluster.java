@@ -1,0 +1,105 @@
+package io.regent.restapi.status;
+
+import io.regent.cluster.finding.Advice;
+import io.regent.cluster.finding.Evidence;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.Findings;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberState;
+import io.regent.dcs.Quorum;
+import io.regent.dcs.WritesBlocked;
+import io.regent.restapi.StatusSnapshot;
+import io.regent.restapi.history.ClusterHistory;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an agent knows of its cluster at one moment, for the console and the metrics.
+ *
+ * @param lastRead the last DCS read, with this member's newer facts
+ * @param reports what the members have responded, this one included
+ */
+public record ObservedCluster(Cluster lastRead, MemberReports reports, Evidence evidence, List<Finding> findings) {
+
+    /** At the given reading of the monotonic clock. */
+    public static ObservedCluster of(
+            StatusSnapshot status, MemberReports others, ClusterHistory history, long nowNanos) {
+        MemberName me = status.node().name();
+        // While the HA loop hangs, this member's own snapshot is outdated too.
+        MemberReports reports =
+                status.heartbeat().isFreshAt(nowNanos) ? others.with(me, ownStatus(status, nowNanos)) : others;
+        boolean hasView = status.dcs().viewAt(nowNanos).isPresent();
+        boolean isCurrent =
+                hasView && status.dcs().quorum().filter(Quorum::isLost).isEmpty();
+        Cluster lastRead = withOwnFacts(status.dcs().lastRead().orElse(Cluster.EMPTY), status);
+        Cluster cluster = isCurrent ? lastRead : reports.replaceKeysOf(lastRead);
+        // Without the DCS, the primary's own report counts: it may have been promoted since this member's last read.
+        Optional<WritesBlocked> blocked = !isCurrent && cluster.leader().isPresent()
+                ? cluster.leaderMember().flatMap(Member::writesBlocked)
+                : status.writesBlocked().or(() -> hasView ? WritesBlocked.in(lastRead) : Optional.empty());
+        var unreachable = new HashMap<>(reports.failures());
+        unreachablePrimary(lastRead, me, blocked).ifPresent(unreachable::remove);
+        var outage = new Evidence.Outage(
+                "The DCS is unreachable from " + me, status.safeguards().failsafeActiveAt(nowNanos));
+        var evidence = new Evidence(
+                cluster,
+                hasView ? Optional.empty() : Optional.of(outage),
+                status.dcs().quorum(),
+                blocked,
+                history.missing(cluster),
+                unreachable,
+                Optional.of(me));
+        return new ObservedCluster(
+                lastRead,
+                reports,
+                evidence,
+                Findings.of(evidence, new Advice(status.node().scope(), Optional.empty())));
+    }
+
+    /** Whether the member has not responded, or is the primary that no standby reaches. */
+    boolean isUnreachable(MemberName member) {
+        return reports.failures().containsKey(member)
+                || unreachablePrimary(lastRead, evidence.observer().orElseThrow(), evidence.blocked())
+                        .equals(Optional.of(member));
+    }
+
+    private static Optional<MemberName> unreachablePrimary(
+            Cluster lastRead, MemberName me, Optional<WritesBlocked> blocked) {
+        return blocked.filter(known -> known.cause() == WritesBlocked.Cause.PRIMARY_UNREACHABLE)
+                .flatMap(_ -> lastRead.leader())
+                .filter(leader -> !leader.equals(me));
+    }
+
+    private static Map<String, @Nullable Object> ownStatus(StatusSnapshot status, long nowNanos) {
+        Map<String, @Nullable Object> own = NodeDocument.of(status, nowNanos);
+        own.put("volumes", NodeDocument.volumes(status));
+        return own;
+    }
+
+    /** This member's snapshot is newer than its key in the DCS. */
+    private static Cluster withOwnFacts(Cluster cluster, StatusSnapshot status) {
+        MemberName me = status.node().name();
+        var fields = new LinkedHashMap<String, Object>(
+                cluster.member(me).map(Member::data).orElse(Map.of()));
+        fields.put("state", status.server().state().map(MemberState::words).orElse("unknown"));
+        fields.put("role", status.server().role().word());
+        Stream.of("problem", "stuck", "progress", WritesBlocked.FIELD).forEach(fields::remove);
+        status.server()
+                .facts()
+                .ifPresent(facts -> facts.replicationState()
+                        .ifPresentOrElse(
+                                state -> fields.put("replication_state", state),
+                                () -> fields.remove("replication_state")));
+        status.problem().ifPresent(problem -> fields.put("problem", problem));
+        status.stuck().ifPresent(stuck -> fields.put("stuck", stuck.reason()));
+        status.progress().ifPresent(progress -> fields.put("progress", progress.fields()));
+        return cluster.with(new Member(me, fields));
+    }
+}

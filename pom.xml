@@ -153,6 +153,11 @@
       </dependency>
       <dependency>
         <groupId>io.regent</groupId>
+        <artifactId>regent-agent-setup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
         <artifactId>regent-agent-decision</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -14,6 +14,7 @@
     <module>decision</module>
     <module>operation</module>
     <module>pki</module>
+    <module>setup</module>
     <module>daemon</module>
     <module>simulation</module>
     <module>distribution</module>

@@ -63,6 +63,10 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>regent-agent-setup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>regent-dcs-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -180,6 +180,16 @@ class ArchitectureTest {
                         "io.regent.postgres",
                         "io.regent.postgres.[catalogue|wal]",
                         "io.regent.postgres.restore.plan"),
+                arrow(
+                        "io.regent.agent.[setup|adoption|generation]",
+                        40,
+                        "io.regent.cluster",
+                        "io.regent.dcs..",
+                        "io.regent.pki",
+                        "io.regent.postgres..",
+                        "io.regent.restapi..",
+                        "io.regent.settings..",
+                        "io.regent.transport.."),
                 arrow("io.regent.pki..", 20, "io.regent.dcs", "io.regent.transport..", "io.regent.postgres.directory"),
                 arrow(
                         "io.regent.ctl..",

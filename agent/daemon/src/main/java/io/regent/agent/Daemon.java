@@ -206,7 +206,8 @@ final class Daemon {
                     return reloader.reloadServer();
                 },
                 clocks.wall());
-        api.serve(certificates.enrollments(file.storePath(), new JoinOffer(settings)));
+        api.serve(certificates.enrollments(
+                file.storePath(), new JoinOffer(settings::file, () -> ServerConfiguration.of(settings))));
         return certificates;
     }
 

@@ -4,6 +4,7 @@ import io.regent.agent.generation.GenerateConfig;
 import io.regent.agent.logging.Logging;
 import io.regent.agent.recovery.HostRecovery;
 import io.regent.agent.service.Hangup;
+import io.regent.agent.service.Signals;
 import io.regent.agent.setup.SetupCommand;
 import io.regent.agent.startup.CannotStart;
 import io.regent.agent.startup.HeadStart;
@@ -107,7 +108,13 @@ public final class Main {
             return answered(
                     () -> {
                         Logging.off();
-                        return SetupCommand.run(arguments, environment, System.in, out, err);
+                        return SetupCommand.run(
+                                arguments,
+                                environment,
+                                System.in,
+                                out,
+                                err,
+                                cancel -> List.of("INT", "TERM").forEach(signal -> Signals.on(signal, cancel)));
                     },
                     err);
         }
@@ -183,7 +190,7 @@ public final class Main {
         Logging.atStart();
         try {
             return program.getAsInt();
-        } catch (CannotStart | Privileges.CannotSwitch e) {
+        } catch (CannotStart | GenerateConfig.Failure | Privileges.CannotSwitch e) {
             err.println("regent: " + e.getMessage());
             return FAILED;
         } catch (RuntimeException e) {

@@ -80,7 +80,7 @@ class SetupCommandTest {
                         words.addAll(words.contains(option) ? List.of() : List.of(option, value.toString())));
         var output = new ByteArrayOutputStream();
         var out = new PrintStream(output, true, StandardCharsets.UTF_8);
-        assertThat(SetupCommand.run(words, Map.of(), InputStream.nullInputStream(), out, out))
+        assertThat(SetupCommand.run(words, Map.of(), InputStream.nullInputStream(), out, out, _ -> {}))
                 .as("%s", output)
                 .isEqualTo(code);
         return output.toString(StandardCharsets.UTF_8);

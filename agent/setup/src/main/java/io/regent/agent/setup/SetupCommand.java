@@ -1,6 +1,5 @@
 package io.regent.agent.setup;
 
-import io.regent.agent.service.Signals;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.pki.PkiFailure;
 import io.regent.postgres.error.ErrorText;
@@ -13,6 +12,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -28,10 +28,16 @@ public final class SetupCommand {
     /**
      * Runs the command that the first word names.
      *
+     * @param onInterrupt is given what has to happen at Ctrl-C or SIGTERM
      * @return the exit code
      */
     public static int run(
-            List<String> words, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
+            List<String> words,
+            Map<String, String> environment,
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            Consumer<Runnable> onInterrupt) {
         HostOptions options = words.getFirst().equals("init") ? new InitOptions() : new JoinOptions();
         CommandLine parser = new CommandLine(options).setExpandAtFiles(false).setUsageHelpWidth(HELP_WIDTH);
         try {
@@ -39,8 +45,7 @@ public final class SetupCommand {
                 parser.usage(out, CommandLine.Help.Ansi.OFF);
                 return 0;
             }
-            var plan = new Plan(
-                    options, in, out, cancel -> List.of("INT", "TERM").forEach(signal -> Signals.on(signal, cancel)));
+            var plan = new Plan(options, in, out, onInterrupt);
             leaveRoot(options);
             switch (options) {
                 case InitOptions init -> new Init(init, environment, plan, out).run();

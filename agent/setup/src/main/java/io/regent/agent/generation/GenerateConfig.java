@@ -1,6 +1,5 @@
 package io.regent.agent.generation;
 
-import io.regent.agent.startup.CannotStart;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.files.Conninfo;
 import io.regent.postgres.os.OsUser;
@@ -23,13 +22,23 @@ import java.util.Optional;
 /** {@code regent --generate-config} and {@code --generate-sample-config}: write a configuration to begin with. */
 public final class GenerateConfig {
 
+    /** Why no configuration was generated. The message is for the operator. */
+    public static final class Failure extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        Failure(String message) {
+            super(message);
+        }
+    }
+
     private GenerateConfig() {}
 
     /**
      * Writes to the file that is named, which only its owner may read, or to standard output.
      *
      * @param dsn how to connect to the server whose configuration is wanted; empty for a sample
-     * @throws CannotStart when the server or the file cannot be used
+     * @throws Failure when the server or the file cannot be used
      */
     public static void run(
             Optional<String> dsn, Optional<Path> file, Map<String, String> environment, PrintStream out) {
@@ -45,7 +54,7 @@ public final class GenerateConfig {
                 out.print(Yaml.write(draft));
             }
         } catch (IOException e) {
-            throw new CannotStart("cannot generate the configuration: " + ErrorText.of(e));
+            throw new Failure("cannot generate the configuration: " + ErrorText.of(e));
         }
     }
 
@@ -57,7 +66,7 @@ public final class GenerateConfig {
 
     private static Conninfo connection(String dsn, Map<String, String> environment) {
         return ConnectionString.read(dsn, environment)
-                .orElseThrow(() -> new CannotStart(
+                .orElseThrow(() -> new Failure(
                         "--dsn: the value is not allowed, it must be like 'host=/tmp port=5432 user=postgres'"
                                 + " or postgresql://postgres@localhost:5432/postgres"));
     }
@@ -74,7 +83,7 @@ public final class GenerateConfig {
         } catch (ServerDescription.Refused e) {
             Optional<Conninfo> complete = e.wantsPassword() ? withPassword(connection) : Optional.empty();
             if (complete.isEmpty()) {
-                throw new CannotStart("cannot query PostgreSQL: " + e.getMessage());
+                throw new Failure("cannot query PostgreSQL: " + e.getMessage());
             }
             return ofServer(complete.get(), environment, host);
         }
@@ -96,7 +105,7 @@ public final class GenerateConfig {
             return;
         }
         if (Privileges.asRoot(() -> Files.size(file)) > 0) {
-            throw new CannotStart("%s already exists and is not empty. Specify a new file".formatted(file));
+            throw new Failure("%s already exists and is not empty. Specify a new file".formatted(file));
         }
         // A link that another user can have made is not followed.
         OpenOption[] options = Privileges.isCallerRoot()

@@ -1,7 +1,5 @@
 package io.regent.agent.setup;
 
-import io.regent.agent.configuration.LiveSettings;
-import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.StoreSetting;
 import io.regent.dcs.raft.RaftSettings;
@@ -10,6 +8,7 @@ import io.regent.pki.JoinDocuments;
 import io.regent.pki.PkiFailure;
 import io.regent.postgres.Authentication;
 import io.regent.postgres.LoginRole;
+import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.DcsSection;
@@ -22,11 +21,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running member's side of {@code regent join}. It answers from the settings in force, so a late joiner gets rotated passwords. */
-public record JoinOffer(LiveSettings settings) implements JoinDocuments {
+/**
+ * A running member's side of {@code regent join}. It answers from the settings in force, so a late joiner gets rotated passwords.
+ *
+ * @param server how the agent reaches its PostgreSQL
+ */
+public record JoinOffer(Supplier<AgentSettings> settings, Supplier<PostgresSettings> server) implements JoinDocuments {
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinOffer.class);
 
@@ -42,7 +46,7 @@ public record JoinOffer(LiveSettings settings) implements JoinDocuments {
 
     @Override
     public Map<String, Object> of(Applicant host, Map<String, Object> details, boolean preview) {
-        AgentSettings file = settings.file();
+        AgentSettings file = settings.get();
         ClusterProfile cluster = profile(file, !preview && !host.witness());
         if (host.witness()) {
             if (!cluster.isEmbedded()) {
@@ -62,15 +66,15 @@ public record JoinOffer(LiveSettings settings) implements JoinDocuments {
 
     private Optional<StandbyRequirements> requirements() {
         try {
-            if (StandbyRequirements.awaitsRestart(ServerConfiguration.of(settings))) {
+            if (StandbyRequirements.awaitsRestart(server.get())) {
                 throw new PkiFailure(
                         "PostgreSQL on %1$s accepts no standby until its pending restart, which disconnects its clients. Run there: regentctl restart %2$s %1$s"
                                 .formatted(
-                                        settings.file().name(),
-                                        settings.file().path().scope()));
+                                        settings.get().name(),
+                                        settings.get().path().scope()));
             }
 
-            return Optional.of(StandbyRequirements.of(ServerConfiguration.of(settings)));
+            return Optional.of(StandbyRequirements.of(server.get()));
         } catch (IOException e) {
             LOG.warn("A host is waiting to join, but PostgreSQL cannot be queried: {}", e.getMessage());
             return Optional.empty();

@@ -1,0 +1,45 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.regent</groupId>
+    <artifactId>regent-parent</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>regent-agent-setup</artifactId>
+
+  <properties>
+    <lane.skip>${skip.agent}</lane.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>regent-agent-settings</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>regent-dcs</artifactId>
+      <type>pom</type>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>regent-agent-pki</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>regent-postgres</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

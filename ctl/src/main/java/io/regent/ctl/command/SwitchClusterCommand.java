@@ -5,7 +5,7 @@ import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.operation.model.Order;
 
-/** {@code switch-cluster}: a cluster and its standby cluster change sides. */
+/** {@code switch-cluster}: a cluster and its standby cluster exchange their roles. */
 final class SwitchClusterCommand implements Command {
 
     private static final String TO = "--to";

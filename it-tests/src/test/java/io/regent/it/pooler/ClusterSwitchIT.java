@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two real clusters change sides with {@code regentctl switch-cluster}. */
+/** Two real clusters exchange their roles with {@code regentctl switch-cluster}. */
 class ClusterSwitchIT {
 
     @RegisterExtension

@@ -33,7 +33,7 @@ public sealed interface Order {
     }
 
     /**
-     * Has this cluster change sides with its standby cluster.
+     * Starts a cluster switch: this cluster and its standby cluster exchange their roles.
      *
      * @param url the REST API of one of that cluster's members
      */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The key {@code switch}: how far this cluster and its standby cluster are with changing sides. Each of the two has its own record. */
+/** The key {@code switch}: the progress of a cluster switch between this cluster and its standby cluster. Each of the two has its own record. */
 public record SwitchRecord(StoredFields fields) implements OperationRecord<SwitchRecord> {
 
     /** The next step. */

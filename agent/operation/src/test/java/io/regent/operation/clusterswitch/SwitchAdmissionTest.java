@@ -1,4 +1,4 @@
-package io.regent.operation.sides;
+package io.regent.operation.clusterswitch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

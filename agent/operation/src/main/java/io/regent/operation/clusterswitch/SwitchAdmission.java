@@ -1,4 +1,4 @@
-package io.regent.operation.sides;
+package io.regent.operation.clusterswitch;
 
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Initialization;

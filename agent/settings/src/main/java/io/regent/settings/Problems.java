@@ -1,5 +1,6 @@
 package io.regent.settings;
 
+import io.regent.dcs.Secrets;
 import io.regent.settings.values.ScalarText;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -108,7 +109,7 @@ public final class Problems {
             return;
         }
         boolean isWord = Character.isLetter(written.get().charAt(0));
-        String sentence = Secrets.isSecret(setting)
+        String sentence = Secrets.isSetting(setting)
                 ? "is not used as written: without quotes, YAML reads it as a %s. Write the value that is in use, in quotes."
                         .formatted(isWord ? "boolean, on or off" : "number (010 becomes 8)")
                 : "is read as '%1$s', because %2$s without quotes is a YAML %3$s. Write '%1$s' to keep that value, or '%2$s' if you meant that."
@@ -169,7 +170,7 @@ public final class Problems {
     }
 
     private static String shown(String setting, Object value) {
-        if (Secrets.isSecret(setting)) {
+        if (Secrets.isSetting(setting)) {
             return "the value (not shown)";
         }
         return switch (value) {

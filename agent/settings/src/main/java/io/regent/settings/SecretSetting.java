@@ -1,6 +1,7 @@
 package io.regent.settings;
 
 import io.regent.dcs.DcsBackend;
+import io.regent.dcs.Secrets;
 import io.regent.dcs.StoreDescription;
 import io.regent.dcs.StoreSetting;
 import io.regent.dcs.StoreSetting.Kind;

@@ -1,5 +1,6 @@
 package io.regent.settings;
 
+import io.regent.dcs.Secrets;
 import io.regent.settings.yaml.MalformedYaml;
 import io.regent.settings.yaml.Yaml;
 import io.regent.settings.yaml.YamlDocument;
@@ -59,7 +60,7 @@ public record TypedText(@Nullable Object value, Map<String, SettingOrigin> origi
         for (Doubt doubt : read.doubts()) {
             String path = below(setting, doubt.path());
             // a comment behind a value is usual, and in a password it is most likely the rest of it
-            if (doubt.reason() != Reason.COMMENT || Secrets.isSecret(path)) {
+            if (doubt.reason() != Reason.COMMENT || Secrets.isSetting(path)) {
                 SettingOrigin settingOrigin = new SettingOrigin(source, setting.isEmpty() ? doubt.line() : 0);
                 warnings.add(new Fault(path, doubt.reason().sentence(), Optional.of(settingOrigin)));
             }

@@ -3,6 +3,7 @@ package io.regent.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.dcs.Secrets;
 import io.regent.dcs.StoreSetting.Kind;
 import io.regent.dcs.StoreSetting.Trait;
 import io.regent.dcs.Stores;
@@ -76,7 +77,7 @@ class KnownStoreSettingsTest {
                 .flatExtracting(store -> store.description().settings())
                 .filteredOn(setting -> setting.is(Trait.SECRET) && setting.kind() != Kind.FILE)
                 .hasSizeGreaterThan(5)
-                .allMatch(setting -> Secrets.isSecret(setting.name()));
+                .allMatch(setting -> Secrets.isSetting(setting.name()));
     }
 
     /** Otherwise every listing takes the time to search all libraries for a store that is called so. */

@@ -3,6 +3,7 @@ package io.regent.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.dcs.Secrets;
 import io.regent.postgres.Credentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.regent.agent.generation;
 
+import io.regent.dcs.Secrets;
 import io.regent.postgres.HostParameters;
 import io.regent.postgres.OwnParameters;
 import io.regent.postgres.sql.ServerDescription;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /** The settings with which an agent keeps what a running server has. */
 public record KeptSettings(ServerDescription server) {
@@ -24,15 +24,11 @@ public record KeptSettings(ServerDescription server) {
             "ident_file",
             "hot_standby");
 
-    private static final Pattern SECRET =
-            Pattern.compile("(?i)secret|pass(w|phrase|\\b)|pwd|token|credential|authorization:|salt\\b|key\\b|[._-]key_"
-                    + "|[?&]sig=|\\s(-u|--user)[\\s=]*[^\\s:]+:|://[^/\\s]*:[^/\\s]*@");
-
     /** Whether a custom parameter or a command seems to hold a secret. {@code GET /config} would publish it from the dynamic configuration. */
     public static boolean looksSecret(Map.Entry<String, Object> parameter) {
         String name = parameter.getKey();
         return (name.contains(".") || name.endsWith("_command"))
-                && SECRET.matcher(name + " " + parameter.getValue()).find();
+                && Secrets.mayBeIn(name, String.valueOf(parameter.getValue()));
     }
 
     /** The parameters that all members must have. */

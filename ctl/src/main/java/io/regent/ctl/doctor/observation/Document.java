@@ -1,6 +1,7 @@
 package io.regent.ctl.doctor.observation;
 
 import io.regent.dcs.BooleanText;
+import io.regent.dcs.Secrets;
 import io.regent.settings.Maps;
 import io.regent.settings.values.Quantity;
 import io.regent.settings.values.ScalarText;
@@ -10,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -22,9 +22,6 @@ public record Document(Map<String, Object> values) {
 
     /** What stands for a password in the samples. */
     public static final String PLACEHOLDER = "change-me";
-
-    private static final Set<String> SECRETS =
-            Set.of("password", "keyfile_password", "key_password", "sslpassword", "token", "auth_data");
 
     public static final Document EMPTY = new Document(Map.of());
 
@@ -89,7 +86,7 @@ public record Document(Map<String, Object> values) {
     public SortedMap<String, String> secrets() {
         var secrets = new TreeMap<String, String>();
         for (String key : values.keySet()) {
-            if (SECRETS.contains(key)) {
+            if (Secrets.isLine(key) || key.equals("auth_data")) {
                 text(key).ifPresent(secret -> secrets.put(key, secret));
             }
             below(key).secrets().forEach((path, secret) -> secrets.put(key + "." + path, secret));

@@ -2,6 +2,7 @@ package io.regent.dcs.audit;
 
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.SecretMask;
+import io.regent.dcs.Secrets;
 import io.regent.dcs.Versioned;
 import io.regent.transport.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,7 @@ public record ConfigVersion(long revision, Instant at, Actor actor, String chang
         if (Objects.equals(before, after)) {
             return Stream.empty();
         }
-        if (!SecretMask.covers(path)
+        if (!Secrets.isName(path)
                 && Objects.requireNonNullElse(before, Map.of()) instanceof Map<?, ?> old
                 && Objects.requireNonNullElse(after, Map.of()) instanceof Map<?, ?> fresh) {
             return Stream.concat(old.keySet().stream(), fresh.keySet().stream())

@@ -1,0 +1,53 @@
+package io.regent.dcs;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** What counts as a secret: in messages, masked documents, the doctor's findings and an adoption. */
+public final class Secrets {
+
+    private static final String WORD = "password|passwd|passphrase|secret|token";
+
+    private static final Pattern LINE = Pattern.compile("(?is).*(" + WORD + ")");
+    private static final Pattern NAME =
+            Pattern.compile("(?is).*((" + WORD + ")(_command)?|auth_data|apikey|[._-](pass|key|pwd|salt))");
+
+    private static final String WORD_IN_TEXT = "(?:" + WORD + "|secrets|[_-]pass|[_-]key)";
+    private static final String VALUE = "(?:'(?:[^'\\\\]|\\\\.)*+'|\"(?:[^\"\\\\]|\\\\.)*+\"|\\\\.|\\S)++";
+
+    /** The forms of a secret in a URL, a command or a pg_hba line. Group 1 is what precedes it. */
+    static final List<Pattern> IN_TEXT = List.of(
+            Pattern.compile("(://[^/@\\s:]*+:)[^/@\\s]++(?=@)"),
+            Pattern.compile("(?i)(" + WORD_IN_TEXT + "\\s*+=\\s*+|--(?!no-)[\\w-]{0,40}" + WORD_IN_TEXT + "\\s++(?!-))"
+                    + VALUE),
+            Pattern.compile("(\\s(?:-u|--user)[\\s=]*+[^\\s:]++:)\\S++"),
+            Pattern.compile("(?i)(authorization:\\s*+(?:basic\\s++|bearer\\s++)?+|[?&]sig=)[^\\s\"'&]++"));
+
+    private static final Pattern HINT = Pattern.compile("(?i)" + WORD
+            + "|pass(w|\\b)|pwd|credential|authorization:|salt\\b|key\\b|[._-]key_|://[^/\\s]*:[^/\\s]*@");
+
+    private Secrets() {}
+
+    /** Whether the whole value of a setting with this name or path is secret. */
+    public static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
+    /** The same for a setting of the configuration file, where a plain {@code key} is the path of a file. */
+    public static boolean isSetting(String path) {
+        return isName(path.substring(path.lastIndexOf('.') + 1));
+    }
+
+    /** Whether that value is the secret itself on one line, and hence may stand in a file of its own. */
+    public static boolean isLine(String name) {
+        return LINE.matcher(name).matches();
+    }
+
+    /** Whether a setting is or contains a secret, or only hints at one. For callers to whom a false alarm costs little. */
+    public static boolean mayBeIn(String name, String value) {
+        String both = name + " " + value;
+        return isName(name)
+                || HINT.matcher(both).find()
+                || IN_TEXT.stream().anyMatch(form -> form.matcher(both).find());
+    }
+}

@@ -24,6 +24,7 @@ import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.security.cert.CertificateFactory;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -339,6 +340,18 @@ class ArchitectureTest {
                         .callMethod(Clock.class, "systemUTC")
                         .orShould()
                         .callConstructor(Random.class),
+                50,
+                "io.regent..");
+    }
+
+    @Test
+    void certificates_are_decoded_in_one_place() {
+        check(
+                noClasses()
+                        .that()
+                        .resideOutsideOfPackage("io.regent.transport.pem")
+                        .should()
+                        .dependOnClassesThat(type(CertificateFactory.class)),
                 50,
                 "io.regent..");
     }

@@ -1,5 +1,6 @@
 package io.regent.pki;
 
+import io.regent.transport.pem.PemBlock;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
 import io.regent.transport.tls.RevokedKeys;
@@ -25,7 +26,6 @@ import java.util.stream.Collectors;
 /** Creates keys and random values, and converts keys and certificates to and from text. */
 final class Keys {
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final int PEM_LINE = 64;
 
     private Keys() {}
 
@@ -94,14 +94,8 @@ final class Keys {
 
     static String pem(List<X509Certificate> chain) {
         return chain.stream()
-                .map(certificate -> pem("CERTIFICATE", encoded(certificate)))
+                .map(certificate -> PemBlock.text("CERTIFICATE", encoded(certificate)))
                 .collect(Collectors.joining());
-    }
-
-    static String pem(String kind, byte[] der) {
-        return "-----BEGIN %s-----\n%s\n-----END %1$s-----\n"
-                .formatted(
-                        kind, Base64.getMimeEncoder(PEM_LINE, new byte[] {'\n'}).encodeToString(der));
     }
 
     static String fingerprint(X509Certificate certificate) {

@@ -2,6 +2,7 @@ package io.regent.pki;
 
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.transport.json.ChecksummedJson;
+import io.regent.transport.pem.PemBlock;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
 import io.regent.transport.tls.RevokedKeys;
@@ -85,7 +86,7 @@ public record PkiDirectory(Path path) {
         }
         KeyPair keys = Keys.generate();
         write(publicKeyFile(), Keys.base64(keys.getPublic().getEncoded()));
-        write(key(), Keys.pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+        write(key(), PemBlock.text("PRIVATE KEY", keys.getPrivate().getEncoded()));
     }
 
     String publicKey() {

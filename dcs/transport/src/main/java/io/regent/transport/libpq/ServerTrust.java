@@ -1,9 +1,9 @@
 package io.regent.transport.libpq;
 
 import io.regent.postgres.error.ErrorText;
+import io.regent.transport.pem.Der;
 import io.regent.transport.pem.PemBlock;
 import io.regent.transport.tls.TrustingEverybody;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +11,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CRL;
 import java.security.cert.CertStore;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.TrustAnchor;
@@ -108,11 +107,10 @@ final class ServerTrust {
     }
 
     private static List<CRL> revocations(List<TlsFile> files) throws IOException, GeneralSecurityException {
-        var factory = CertificateFactory.getInstance("X.509");
         var lists = new ArrayList<CRL>();
         for (TlsFile file : files) {
             for (PemBlock block : file.all("CRL")) {
-                lists.add(factory.generateCRL(new ByteArrayInputStream(block.content())));
+                lists.add(Der.revocationList(block.content()));
             }
         }
         return lists;

@@ -3,7 +3,6 @@ package io.regent.transport.libpq;
 import io.regent.postgres.error.ErrorText;
 import io.regent.transport.pem.PemBlock;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
@@ -43,7 +42,7 @@ record TlsFile(String word, Path path) {
     List<PemBlock> all(String kind) throws IOException {
         List<PemBlock> found;
         try {
-            found = PemBlock.in(Files.readString(path, StandardCharsets.ISO_8859_1)).stream()
+            found = PemBlock.in(path).stream()
                     .filter(block -> block.kind().endsWith(kind))
                     .toList();
         } catch (IOException e) {

@@ -1,8 +1,14 @@
 package io.regent.transport.pem;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.security.cert.CRL;
+import java.security.cert.CRLException;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -24,6 +30,16 @@ public final class Der {
     private Der(int tag, byte[] content) {
         this.tag = tag;
         this.content = content;
+    }
+
+    /** Decodes an X.509 certificate. */
+    public static Certificate certificate(byte[] encoded) throws CertificateException {
+        return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
+    }
+
+    /** Decodes a certificate revocation list. */
+    public static CRL revocationList(byte[] encoded) throws CertificateException, CRLException {
+        return CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(encoded));
     }
 
     /**

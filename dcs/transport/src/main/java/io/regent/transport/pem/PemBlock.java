@@ -1,9 +1,11 @@
 package io.regent.transport.pem;
 
-import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -19,6 +21,8 @@ import java.util.regex.Pattern;
  */
 public record PemBlock(String kind, String headers, String base64) {
 
+    private static final int LINE_LENGTH = 64;
+
     private static final Pattern BLOCK = Pattern.compile(
             "-----BEGIN ([A-Z0-9 ]+)-----\\s*" + "((?:[A-Za-z-]+:[^\\n]*\\n)*)([A-Za-z0-9+/=\\s]+)-----END \\1-----");
 
@@ -32,14 +36,26 @@ public record PemBlock(String kind, String headers, String base64) {
         return blocks;
     }
 
+    /** Everything that is in a file, in order. */
+    public static List<PemBlock> in(Path file) throws IOException {
+        return in(Files.readString(file, StandardCharsets.ISO_8859_1));
+    }
+
     /** The certificates that these blocks are. */
     public static List<Certificate> certificates(List<PemBlock> blocks) throws CertificateException {
-        var factory = CertificateFactory.getInstance("X.509");
         var certificates = new ArrayList<Certificate>();
         for (PemBlock block : blocks) {
-            certificates.add(factory.generateCertificate(new ByteArrayInputStream(block.content())));
+            certificates.add(Der.certificate(block.content()));
         }
         return certificates;
+    }
+
+    /** The PEM text of something in DER. */
+    public static String text(String kind, byte[] der) {
+        return "-----BEGIN %s-----\n%s\n-----END %1$s-----\n"
+                .formatted(
+                        kind,
+                        Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der));
     }
 
     /** What is between the first line and the last. */

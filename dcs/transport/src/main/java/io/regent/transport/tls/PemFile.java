@@ -4,7 +4,6 @@ import io.regent.postgres.error.ErrorText;
 import io.regent.transport.pem.PemBlock;
 import io.regent.transport.pem.PrivateKeys;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -74,7 +73,7 @@ public record PemFile(String setting, Path path, Optional<String> part) {
         }
         var blocks = new ArrayList<PemBlock>();
         for (Path file : files()) {
-            blocks.addAll(PemBlock.in(Files.readString(file, StandardCharsets.ISO_8859_1)));
+            blocks.addAll(PemBlock.in(file));
         }
         return blocks;
     }

@@ -2,14 +2,12 @@ package io.regent.dcs.raft.link;
 
 import io.regent.transport.pem.Der;
 import io.regent.transport.tls.Identity;
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -38,11 +36,7 @@ final class PasswordIdentity {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
         generator.initialize(KEY_BITS - 1, new Given(seed));
         KeyPair pair = generator.generateKeyPair();
-        byte[] certificate = certificate(pair);
-        return new Identity(
-                List.of(CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(certificate))),
-                pair.getPrivate());
+        return new Identity(List.of(Der.certificate(certificate(pair))), pair.getPrivate());
     }
 
     /** The least that RFC 5280 calls a certificate: signed by itself, valid from 2020 to 9999. */

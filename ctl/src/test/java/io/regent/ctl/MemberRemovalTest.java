@@ -49,7 +49,7 @@ class MemberRemovalTest {
         cli.put("upgrade", """
 {"id":"1","from":17,"to":18,"mode":"link","primary":"pg-1","kept":"pg-3","step":"waiting"}""");
 
-        assertRefused("pg-3", "the operation upgrade is open");
+        assertRefused("pg-3", "a major upgrade is open");
     }
 
     @Test
@@ -75,6 +75,15 @@ class MemberRemovalTest {
         cli.patch("members/pg-3", "\"stuck\":\"WAL is missing\"");
 
         assertThat(unchangedBy("remove", "pg-2").errors()).contains("No standby will be eligible");
+    }
+
+    @Test
+    void an_operation_that_begins_while_the_question_is_open_stops_the_removal() {
+        cli.answering("y").onPrompt("Are you sure", () -> cli.put("switch", "{\"phase\":\"check\"}"));
+
+        assertThat(cli.run("member", "remove", "demo", "pg-3").errors())
+                .contains("Cannot remove pg-3: a cluster switch is open");
+        assertThat(cli.get("removed") + cli.get("config")).doesNotContain("pg-3");
     }
 
     private void assertRefused(String member, String reason) {

@@ -7,6 +7,7 @@ import io.regent.ctl.session.EmbeddedStore;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.session.Terminal;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
@@ -14,6 +15,7 @@ import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.raft.RaftAdmin;
 import io.regent.dcs.raft.RaftStatus;
+import io.regent.operation.model.Exclusion;
 import io.regent.pki.Revocation;
 import io.regent.pki.Tokens;
 import java.time.Duration;
@@ -46,7 +48,7 @@ final class MemberRemoval {
 
     void remove(boolean forced) {
         RemovalEffects effects = effects();
-        refuse(effects.refusal().or(effects::drainRefusal));
+        refuse(effects.refusal(recorded.arguments()).or(effects::drainRefusal));
         effects.warnings(candidate).forEach(terminal::warn);
         confirm("remove", forced);
         carryOut(effects);
@@ -55,7 +57,7 @@ final class MemberRemoval {
     /** A host that is up stays until its replacement has joined, so that the cluster never survives less. A lost one first frees its name and address. */
     void replace(boolean forced) {
         RemovalEffects before = effects();
-        refuse(before.refusal());
+        refuse(before.refusal(recorded.arguments()));
         confirm("replace", forced);
         if (!before.isUp()) {
             carryOut(before);
@@ -94,8 +96,9 @@ final class MemberRemoval {
     private void carryOut(RemovalEffects effects) {
         var drain = new MemberDrain(recorded, context, member);
         if (effects.needsDrain()) {
-            drain.giveUpRoles(recorded.read(), candidate);
+            drain.giveUpRoles(readWithoutOperation(), candidate);
         }
+        readWithoutOperation();
         effects.raftAddress().ifPresent(address -> {
             EmbeddedStore.ask(context.config(), admin -> {
                 admin.remove(address);
@@ -120,6 +123,13 @@ final class MemberRemoval {
                 "Success: %s is removed, and no file of it was deleted. On its host, run: systemctl disable --now %s"
                         .formatted(member, effects.hasPostgres() ? "regent" : "regent-witness"));
         terminal.say(tolerance);
+    }
+
+    /** An operation may have begun while the question was open, or during the drain. */
+    private Cluster readWithoutOperation() {
+        Cluster cluster = recorded.read();
+        refuse(Exclusion.obstacleToRemoval(recorded.arguments(), cluster));
+        return cluster;
     }
 
     private void recordRemoval() {

@@ -9,9 +9,9 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.StoreHost;
-import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.raft.RaftStatus;
 import io.regent.dcs.raft.voters.Participant;
+import io.regent.operation.model.Exclusion;
 import io.regent.pki.PkiState;
 import io.regent.pki.Revocation;
 import io.regent.postgres.SlotName;
@@ -30,8 +30,12 @@ import java.util.stream.Stream;
 record RemovalEffects(
         Cluster cluster, Optional<RaftStatus> embedded, List<Participant> participants, MemberName member) {
 
-    /** Why it can be neither removed nor replaced now, even with {@code --force}. */
-    Optional<String> refusal() {
+    /**
+     * Why it can be neither removed nor replaced now, even with {@code --force}.
+     *
+     * @param arguments what names the cluster in a command line
+     */
+    Optional<String> refusal(String arguments) {
         if (!hasPostgres() && raftAddress().isEmpty() && !Revocation.isEnrolled(cluster, member.value())) {
             return Optional.of("no member or witness has this name; there are " + String.join(", ", names()));
         }
@@ -47,10 +51,7 @@ record RemovalEffects(
             return Optional.of(
                     "it runs Patroni. Stop it, wait until it has left regentctl list, and run this command again");
         }
-        return Stream.of(OperationKind.values())
-                .filter(kind -> kind.in(cluster).isExclusive())
-                .findFirst()
-                .map(kind -> "the operation %s is open. See regentctl operation status".formatted(kind.word()));
+        return Exclusion.obstacleToRemoval(arguments, cluster);
     }
 
     /** Why the others cannot do without it. */

@@ -1,12 +1,15 @@
 package io.regent.operation.model;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.operation.OperationKind;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One operation at a time may change the cluster; checks and plans are not subject to this.
+ * One operation at a time may change the cluster; checks and plans are not subject to this. The removal of a member counts as one until its agent
+ * has stopped.
  *
  * <p>No DCS write covers two keys, so two orders at the same moment can both be admitted. Each runner therefore asks again before every move: the rolling
  * restart stops, and the restore waits until it has.
@@ -17,8 +20,25 @@ public final class Exclusion {
 
     /** Which other operation is in the way, and how to end it. */
     public static Optional<String> obstacle(OperationKind wanted, String name, Cluster cluster) {
+        return open(kind -> kind != wanted, name, cluster).or(() -> removal(cluster));
+    }
+
+    /** The same for the removal of a member. */
+    public static Optional<String> obstacleToRemoval(String name, Cluster cluster) {
+        return open(_ -> true, name, cluster);
+    }
+
+    private static Optional<String> removal(Cluster cluster) {
+        return RemovedMembers.in(cluster).names().stream()
+                .filter(member -> RemovedMembers.excludes(cluster, member)
+                        && cluster.member(member).isPresent())
+                .findFirst()
+                .map("%s is being removed; wait until it has left regentctl list, or stop its agent"::formatted);
+    }
+
+    private static Optional<String> open(Predicate<OperationKind> counts, String name, Cluster cluster) {
         return Stream.of(OperationKind.values())
-                .filter(other -> other != wanted && other.in(cluster).isExclusive())
+                .filter(other -> counts.test(other) && other.in(cluster).isExclusive())
                 .findFirst()
                 .map(other -> switch (other) {
                     case SWITCH -> "a cluster switch is open; end it first: regentctl operation status " + name;

@@ -7,7 +7,9 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.wire.ClusterReader;
+import io.regent.operation.model.Exclusion;
 import io.regent.transport.json.Json;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -181,6 +183,18 @@ class RolloutPlanTest {
         member("pg-3").put("failover_obstacles", List.of("watchdog"));
 
         assertThat(RolloutPlan.successor(cluster(), Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void no_operation_begins_until_a_removed_member_has_stopped() {
+        key("removed", "{\"members\":[\"pg-3\"]}");
+        assertThat(OperationKind.values())
+                .allSatisfy(kind -> assertThat(Exclusion.obstacle(kind, "demo", cluster()))
+                        .hasValueSatisfying(why -> assertThat(why).startsWith("pg-3 is being removed")));
+
+        members.remove("pg-3");
+
+        assertThat(RolloutPlan.hindrances("demo", cluster())).isEmpty();
     }
 
     private static List<String> names(List<RolloutStep> steps) {

@@ -200,7 +200,8 @@ class ConsoleBrowserTest {
         browser.awaitText("Writes are blocked (not_promoted): pg-3 holds the leader lease, but is not promoted yet.");
         browser.awaitText("pg-3: promotion to leader");
         assertThat(browser.text())
-                .contains("pg-2 lost the leader lease at ", "; pg-3 is being promoted.", "Start its host or its agent");
+                .contains("pg-2 lost the leader lease at ", "; pg-3 is being promoted.", "1 more problem")
+                .containsSubsequence("Critical No standby is eligible", "Warning Voter b:2222");
         pictures("failover");
     }
 

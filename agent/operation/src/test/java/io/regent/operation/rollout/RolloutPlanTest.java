@@ -193,6 +193,7 @@ class RolloutPlanTest {
                         .hasValueSatisfying(why -> assertThat(why).startsWith("pg-3 is being removed")));
 
         members.remove("pg-3");
+        keys.remove(ClusterKey.member(new MemberName("pg-3")));
 
         assertThat(RolloutPlan.hindrances("demo", cluster())).isEmpty();
     }

@@ -87,7 +87,7 @@ public final class ConsoleDocument {
         document.put("members", cluster.members().stream().map(this::row).toList());
         document.put(
                 "missing",
-                history.missing(cluster).keySet().stream()
+                observed.evidence().missing().keySet().stream()
                         .map(name -> Map.of("name", name, "state", "missing"))
                         .toList());
         return document;

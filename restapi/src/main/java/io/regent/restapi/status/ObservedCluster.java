@@ -9,6 +9,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.Quorum;
+import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.WritesBlocked;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.history.ClusterHistory;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,14 +48,17 @@ public record ObservedCluster(Cluster lastRead, MemberReports reports, Evidence 
                 : status.writesBlocked().or(() -> hasView ? WritesBlocked.in(lastRead) : Optional.empty());
         var unreachable = new HashMap<>(reports.failures());
         unreachablePrimary(lastRead, me, blocked).ifPresent(unreachable::remove);
+        var missing = new TreeMap<>(history.missing(cluster));
+        RemovedMembers.in(cluster).names().forEach(removed -> missing.remove(removed.value()));
         var outage = new Evidence.Outage(
                 "The DCS is unreachable from " + me, status.safeguards().failsafeActiveAt(nowNanos));
         var evidence = new Evidence(
                 cluster,
+                isCurrent,
                 hasView ? Optional.empty() : Optional.of(outage),
                 status.dcs().quorum(),
                 blocked,
-                history.missing(cluster),
+                missing,
                 unreachable,
                 Optional.of(me));
         return new ObservedCluster(

@@ -8,10 +8,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.Versioned;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.WorkProgress.Work;
@@ -188,6 +190,28 @@ class ConsoleDocumentTest {
                 .contains(
                         "text=pg-2 is missing from the DCS: its agent or host is down or unreachable., since=2026-03-01T12:00:00Z");
         assertThat(members(document).getLast()).containsEntry("seconds_behind", 90L);
+    }
+
+    @Test
+    void a_removed_member_is_not_missing() {
+        history.add(cluster(ME, member("pg-1", PRIMARY), member("pg-2", LEVEL), member("pg-3", LEVEL)), Instant.EPOCH);
+        Cluster left = cluster(ME, member("pg-1", PRIMARY), member("pg-2", LEVEL));
+        var withRemoval = new Cluster(
+                left.initialization(),
+                left.config(),
+                left.leader(),
+                left.members(),
+                left.status(),
+                left.failover(),
+                left.sync(),
+                left.history(),
+                left.failsafe(),
+                Map.of(ClusterKey.REMOVED, new Versioned<>("{\"members\":[\"pg-3\"]}", 1)),
+                left.revision());
+
+        assertThat(of(TestNode.leader().withCluster(withRemoval)))
+                .containsEntry("troubles", List.of())
+                .containsEntry("missing", List.of());
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.Optional;
  * What an observer knows of a cluster.
  *
  * @param cluster as the DCS has it or, during an outage, as the members report it
+ * @param isCurrent whether the DCS vouches for it. If not, it means nothing that no leader is named
  * @param outage present if the observer cannot read the DCS
  * @param quorum of the embedded DCS; empty for an external one
  * @param blocked why clients cannot commit; an agent knows more of that than the DCS shows
@@ -24,6 +25,7 @@ import java.util.Optional;
  */
 public record Evidence(
         Cluster cluster,
+        boolean isCurrent,
         Optional<Outage> outage,
         Optional<Quorum> quorum,
         Optional<WritesBlocked> blocked,
@@ -47,6 +49,7 @@ public record Evidence(
     public static Evidence of(Cluster cluster, Optional<String> outage, Optional<Quorum> quorum) {
         return new Evidence(
                 cluster,
+                outage.isEmpty(),
                 outage.map(cause -> new Outage(cause, false)),
                 quorum,
                 outage.isEmpty() ? WritesBlocked.in(cluster) : reportedBlock(cluster),
@@ -57,12 +60,7 @@ public record Evidence(
 
     /** The same after the members' REST APIs were asked. */
     public Evidence withUnreachable(Map<MemberName, String> causes) {
-        return new Evidence(cluster, outage, quorum, blocked, missing, causes, observer);
-    }
-
-    /** Whether the DCS vouches for the cluster. If not, it means nothing that no leader is named. */
-    public boolean isCurrent() {
-        return outage.isEmpty() && quorum.filter(Quorum::isLost).isEmpty();
+        return new Evidence(cluster, isCurrent, outage, quorum, blocked, missing, causes, observer);
     }
 
     /** The members that report the primary role, if there are several. Member keys prove no split brain, because that of a failed primary outlives it. */

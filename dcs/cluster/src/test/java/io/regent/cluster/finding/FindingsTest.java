@@ -51,6 +51,9 @@ class FindingsTest {
         Keys keys = Keys.withStandbys(2).member("b", "'role':'primary'");
 
         assertThat(findings(keys, Optional.empty(), Map.of())).isEmpty();
+        assertThat(findings(keys, Optional.empty(), Map.of("b", DOWN, "c", DOWN)))
+                .extracting(Finding::check)
+                .containsExactly(Check.DCS_VOTER_MISSING);
         assertThat(findings(keys, Optional.of("timed out"), Map.of()))
                 .extracting(Finding::check)
                 .containsExactly(Check.SPLIT_BRAIN, Check.DCS_SILENT);

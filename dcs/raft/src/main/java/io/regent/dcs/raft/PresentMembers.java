@@ -155,12 +155,13 @@ record PresentMembers(PartnerViews partners) {
         return Optional.ofNullable(partners.answers().get(member.text()));
     }
 
-    /** What the member says that heard of the latest leader; one that was cut off knows of none. */
+    /** The most recent view. A member that was cut off knows no leader, and one that is catching up lists former voters. */
     private Optional<RaftMemberState.Progress> newest() {
         return partners.answers().values().stream()
                 .flatMap(state -> state.progress().stream())
                 .max(Comparator.comparing((RaftMemberState.Progress progress) ->
                                 progress.leader().isPresent())
-                        .thenComparingLong(RaftMemberState.Progress::term));
+                        .thenComparingLong(RaftMemberState.Progress::term)
+                        .thenComparingLong(RaftMemberState.Progress::last));
     }
 }

@@ -166,7 +166,7 @@ public final class HttpClient implements AutoCloseable {
             try {
                 requireTime(timeouts.connect());
                 connection = new HttpConnection(
-                        address, Dialer.connect(address.host(), address.port(), left(timeouts.connect())));
+                        address, Dialer.connectChannel(address.host(), address.port(), left(timeouts.connect())));
             } catch (IOException e) {
                 throw HttpFailure.notSent(e);
             }

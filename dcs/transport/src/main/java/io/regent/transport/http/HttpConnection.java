@@ -11,7 +11,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -59,20 +60,20 @@ final class HttpConnection {
     private static final Duration LONGEST_IDLE = Duration.ofSeconds(30);
 
     private final HttpAddress server;
-    private final Socket plain;
+    private final SocketChannel channel;
     private final SessionInputBufferImpl input = new SessionInputBufferImpl(BUFFER, LINE_LIMIT);
     private volatile Socket socket;
     private volatile boolean responding;
     private volatile long idleSince;
 
-    HttpConnection(HttpAddress server, Socket plain) {
+    HttpConnection(HttpAddress server, SocketChannel channel) {
         this.server = server;
-        this.plain = plain;
-        this.socket = plain;
+        this.channel = channel;
+        this.socket = channel.socket();
     }
 
     void secure(SSLContext context, String name) throws IOException {
-        SSLSocket secured = TlsContexts.over(plain, context, name);
+        SSLSocket secured = TlsContexts.over(channel.socket(), context, name);
         secured.startHandshake();
         socket = secured;
     }
@@ -129,17 +130,16 @@ final class HttpConnection {
         return System.nanoTime() - idleSince > LONGEST_IDLE.toNanos();
     }
 
-    /** Whether the server has closed the idle connection, or has sent what nobody asked for. Takes a millisecond. */
+    /**
+     * Whether the server has closed the idle connection, or has sent what nobody asked for. A read with a short timeout cannot tell: on a
+     * busy host it can time out before it has looked.
+     */
     boolean isStale() {
         try {
-            plain.setSoTimeout(1);
-            try {
-                int _ = plain.getInputStream().read();
-                return true;
-            } catch (SocketTimeoutException e) {
-                plain.setSoTimeout(0);
-                return false;
-            }
+            channel.configureBlocking(false);
+            boolean silent = channel.read(ByteBuffer.allocate(1)) == 0;
+            channel.configureBlocking(true);
+            return !silent;
         } catch (IOException e) {
             return true;
         }
@@ -147,7 +147,7 @@ final class HttpConnection {
 
     /** Closes the socket beneath TLS, which never waits for the server. */
     void abort() {
-        close(plain);
+        close(channel.socket());
     }
 
     private static void close(Socket socket) {

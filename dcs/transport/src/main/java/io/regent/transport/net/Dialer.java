@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,12 +23,28 @@ public final class Dialer {
      * @throws IOException when none of its addresses takes the connection in time
      */
     public static Socket connect(String host, int port, Duration timeout) throws IOException {
+        return connect(Socket::new, host, port, timeout);
+    }
+
+    /** Like {@link #connect}, for a caller that also reads without blocking. An interrupt closes the channel. */
+    public static SocketChannel connectChannel(String host, int port, Duration timeout) throws IOException {
+        return connect(() -> SocketChannel.open().socket(), host, port, timeout).getChannel();
+    }
+
+    private interface SocketSource {
+        Socket unconnected() throws IOException;
+    }
+
+    private static Socket connect(SocketSource source, String host, int port, Duration timeout) throws IOException {
         long start = System.nanoTime();
         InetAddress[] addresses = lookUp(host, timeout);
         for (int i = 0; ; i++) {
             try {
                 long share = timeout.minusNanos(System.nanoTime() - start).toMillis() / (addresses.length - i);
-                return open(new InetSocketAddress(addresses[i], port), Math.clamp(share, 1, Integer.MAX_VALUE));
+                return open(
+                        source.unconnected(),
+                        new InetSocketAddress(addresses[i], port),
+                        Math.clamp(share, 1, Integer.MAX_VALUE));
             } catch (IOException e) {
                 if (i == addresses.length - 1) {
                     throw e;
@@ -49,15 +66,14 @@ public final class Dialer {
     }
 
     private static boolean isAccepted(InetSocketAddress address, Duration promptly) {
-        try (var _ = open(address, (int) promptly.toMillis())) {
+        try (var _ = open(new Socket(), address, (int) promptly.toMillis())) {
             return true;
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static Socket open(InetSocketAddress address, int millis) throws IOException {
-        var socket = new Socket();
+    private static Socket open(Socket socket, InetSocketAddress address, int millis) throws IOException {
         try {
             socket.setTcpNoDelay(true);
             socket.connect(address, millis);

@@ -40,7 +40,9 @@ class HttpClientTest {
     private final HttpClient client = HttpClient.withKeepAlive(Optional.empty(), Optional.empty());
     private final ExecutorService callers = Executors.newCachedThreadPool();
 
-    HttpClientTest() throws IOException {}
+    HttpClientTest() throws IOException {
+        server.setSoTimeout(60_000);
+    }
 
     @AfterEach
     void stop() throws IOException {

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** An etcd that cancels the first watch, and tells of a change on the second one. */
 class Etcd3WatchTest {
 
-    private final AtomicInteger streams = new AtomicInteger();
+    private final AtomicBoolean established = new AtomicBoolean();
     private final BlockingQueue<ClusterKey> told = new LinkedBlockingQueue<>();
     private Server server;
 
@@ -55,12 +55,16 @@ class Etcd3WatchTest {
                 var _ = Watch.begin(
                         "watch",
                         new Etcd3Watch(client, new Prefix(new ClusterPath("service", "demo")))::follow,
-                        told::add)) {
+                        this::tell)) {
             assertThat(next()).isEqualTo(ClusterKey.LEADER);
             assertThat(next()).isEqualTo(ClusterKey.LEADER);
             assertThat(next()).isEqualTo(ClusterKey.CONFIG);
-            assertThat(streams).hasValue(2);
         }
+    }
+
+    private void tell(ClusterKey key) {
+        established.set(true);
+        told.add(key);
     }
 
     private ClusterKey next() throws InterruptedException {
@@ -73,7 +77,8 @@ class Etcd3WatchTest {
 
         @Override
         public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
-            boolean first = streams.incrementAndGet() == 1;
+            // On a busy host the client can give up on a stream before it is established.
+            boolean first = !established.get();
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WatchRequest request) {

@@ -1,11 +1,13 @@
 package io.regent.dcs;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+
 /**
  * The name of a member, unique within its cluster.
  *
  * @param value not blank
  */
-public record MemberName(String value) implements Comparable<MemberName> {
+public record MemberName(@JsonValue String value) implements Comparable<MemberName> {
 
     public MemberName {
         if (value.isBlank()) {

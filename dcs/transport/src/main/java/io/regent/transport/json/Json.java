@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the YAML reader does. Text is written as the other product writes it: no blanks, everything beyond ASCII escaped with
  * small hexadecimal digits.
  *
- * <p>Tokens become values here and not in Jackson's mapper, whose start alone takes a fifth of the time in which {@code
- * regentctl list} has to be done (decision 30).
+ * <p>Plain values are for the wire and the user's configuration. {@link JsonBinding} makes records of them.
  */
 public final class Json {
 

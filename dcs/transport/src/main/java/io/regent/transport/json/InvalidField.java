@@ -1,0 +1,35 @@
+package io.regent.transport.json;
+
+import com.fasterxml.jackson.databind.JsonMappingException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A field of a JSON object is missing, or has a value that its record does not allow. */
+public final class InvalidField extends Exception {
+
+    private static final long serialVersionUID = 1;
+
+    private final JsonMappingException failure;
+
+    InvalidField(JsonMappingException failure) {
+        super(failure);
+        this.failure = failure;
+    }
+
+    /** Such as {@code steps.2.member}; empty if the object is invalid as a whole. */
+    public String field() {
+        return path().stream().map(String::valueOf).collect(Collectors.joining("."));
+    }
+
+    /** Names of fields and indexes of lists, from the outermost. */
+    List<Object> path() {
+        return failure.getPath().stream()
+                .<Object>map(step -> step.getFieldName() == null ? step.getIndex() : step.getFieldName())
+                .toList();
+    }
+
+    @Override
+    public String getMessage() {
+        return "the field %s is missing or invalid".formatted(field());
+    }
+}

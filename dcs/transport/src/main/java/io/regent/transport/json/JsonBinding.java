@@ -1,0 +1,189 @@
+package io.regent.transport.json;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.EnumNamingStrategies;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.Function;
+
+/**
+ * Binds records to the JSON that {@link Json} parses and writes.
+ *
+ * <p>A component is a field in snake case, and an enum constant a word in kebab case. An LSN and a timeline are numbers, and times
+ * are ISO 8601. An empty {@link Optional} is left out. A missing field reads as empty, false or zero, unless it is a text or a record:
+ * those are required. No value is converted to another type. Unknown fields are ignored, or kept by a component that has {@code
+ * JsonAnySetter} and {@code JsonAnyGetter}.
+ */
+public final class JsonBinding {
+
+    /** Each invalid value costs another pass, so beyond this many a top-level field is dropped as a whole. */
+    private static final int PRECISE_DROPS = 100;
+
+    private static final JsonMapper MAPPER = mapper();
+
+    private JsonBinding() {}
+
+    /**
+     * Reads what another version or product may have written: an invalid value costs that field only.
+     *
+     * @return empty if a required field is missing or invalid
+     */
+    public static <T> Optional<T> lenient(Map<String, ?> json, Class<T> type) {
+        try {
+            return Optional.of(strict(json, type));
+        } catch (InvalidField first) {
+            JsonNode tree = MAPPER.valueToTree(json);
+            List<Object> path = first.path();
+            for (int drops = 0;
+                    drop(
+                            tree,
+                            drops < PRECISE_DROPS
+                                    ? path
+                                    : path.stream().limit(1).toList());
+                    drops++) {
+                try {
+                    return Optional.of(converted(tree, type));
+                } catch (InvalidField next) {
+                    path = next.path();
+                }
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Reads what must be understood as a whole, such as a request. */
+    public static <T> T strict(Map<String, ?> json, Class<T> type) throws InvalidField {
+        return converted(json, type);
+    }
+
+    /** The record as {@link Json} would parse it, in the order of its components. */
+    public static Map<String, Object> plain(Record value) {
+        try {
+            return Json.parseObject(MAPPER.writeValueAsString(value)).orElseThrow();
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(value.getClass() + " cannot be converted to JSON", e);
+        }
+    }
+
+    private static <T> T converted(Object json, Class<T> type) throws InvalidField {
+        try {
+            return MAPPER.convertValue(json, type);
+        } catch (IllegalArgumentException e) {
+            if (e.getCause() instanceof JsonMappingException cause) {
+                throw new InvalidField(cause);
+            }
+            throw e;
+        }
+    }
+
+    /** Removes the value at the path, or else the closest one around it, which lacks a required field. */
+    private static boolean drop(JsonNode node, List<Object> path) {
+        if (path.isEmpty()) {
+            return false;
+        }
+        List<Object> below = path.subList(1, path.size());
+        if (node instanceof ArrayNode array && path.getFirst() instanceof Integer index && array.has(index)) {
+            return drop(array.get(index), below) || array.remove(index) != null;
+        }
+        if (node instanceof ObjectNode object && path.getFirst() instanceof String name && object.has(name)) {
+            return drop(object.get(name), below) || object.remove(name) != null;
+        }
+        return false;
+    }
+
+    private static JsonMapper mapper() {
+        JsonMapper.Builder builder = JsonMapper.builder()
+                .addModules(new Jdk8Module(), times())
+                .addMixIn(Lsn.class, LsnNumber.class)
+                .addMixIn(Timeline.class, TimelineNumber.class)
+                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                .enumNamingStrategy(EnumNamingStrategies.KEBAB_CASE)
+                .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+                .defaultPropertyInclusion(
+                        JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
+                .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+                .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .withCoercionConfig(
+                        LogicalType.Textual,
+                        text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                                .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                                .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail));
+        for (Class<?> several : List.of(List.class, Set.class, SortedSet.class)) {
+            builder.withConfigOverride(
+                    several, type -> type.setSetterInfo(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.SKIP)));
+        }
+        for (Class<?> map : List.of(Map.class, SortedMap.class)) {
+            builder.withConfigOverride(map, type -> type.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)));
+        }
+        return builder.build();
+    }
+
+    /** Jackson's module for {@code java.time} loads several times as many classes. */
+    private static SimpleModule times() {
+        var module = new SimpleModule();
+        asText(module, Instant.class, Instant::parse);
+        asText(module, OffsetDateTime.class, OffsetDateTime::parse);
+        asText(module, Duration.class, Duration::parse);
+        return module;
+    }
+
+    private static <T> void asText(SimpleModule module, Class<T> type, Function<String, T> parser) {
+        module.addSerializer(type, ToStringSerializer.instance);
+        module.addDeserializer(type, new FromStringDeserializer<T>(type) {
+            @Override
+            protected T _deserialize(String text, DeserializationContext context) {
+                try {
+                    return parser.apply(text);
+                } catch (DateTimeException e) {
+                    throw new IllegalArgumentException(e);
+                }
+            }
+        });
+    }
+
+    /** The module {@code postgres} does not depend on Jackson. */
+    private interface LsnNumber {
+        @JsonValue
+        long position();
+    }
+
+    private interface TimelineNumber {
+        @JsonValue
+        int number();
+    }
+}

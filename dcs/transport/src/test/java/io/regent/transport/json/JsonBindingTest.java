@@ -1,0 +1,132 @@
+package io.regent.transport.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JsonBindingTest {
+
+    private static final String WHOLE = """
+            {"api_url":"http://a","lsn":0,"timeline":3,"pause":true,"since":"2026-03-01T12:00:00Z","phase":"not-begun",\
+            "steps":[{"name":"a","tries":2}],"tags":{"x":null},"later":{"y":[1,null]}}""";
+
+    enum Phase {
+        NOT_BEGUN
+    }
+
+    record Step(String name, Optional<Integer> tries) {}
+
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    record Sample(
+            Optional<String> apiUrl,
+            Optional<Lsn> lsn,
+            Optional<Timeline> timeline,
+            boolean pause,
+            Optional<Instant> since,
+            Optional<Phase> phase,
+            List<Step> steps,
+            Map<String, Object> tags,
+            @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
+
+        public boolean isDerived() {
+            return true;
+        }
+    }
+
+    @Test
+    void a_record_is_written_as_it_was_read_with_its_unknown_fields() throws InvalidField {
+        Sample sample = JsonBinding.strict(json(WHOLE), Sample.class);
+
+        assertThat(sample.timeline()).contains(new Timeline(3));
+        assertThat(sample.steps()).containsExactly(new Step("a", Optional.of(2)));
+        assertThat(Json.compact(JsonBinding.plain(sample))).isEqualTo(WHOLE);
+    }
+
+    @Test
+    void missing_fields_are_empty() throws InvalidField {
+        Sample sample = JsonBinding.strict(Map.of(), Sample.class);
+
+        assertThat(sample.apiUrl()).isEmpty();
+        assertThat(sample.steps()).isEmpty();
+        assertThat(sample.tags()).isEmpty();
+        assertThat(sample.unknown()).isEmpty();
+        assertThat(JsonBinding.plain(sample)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            api_url  | 5
+            api_url  | true
+            api_url  | {"a":1}
+            api_url  | null
+            lsn      | "5"
+            lsn      | 99999999999999999999999
+            timeline | 0
+            timeline | 4294967297
+            pause    | "true"
+            pause    | 1
+            pause    | null
+            since    | "yesterday"
+            since    | 5
+            phase    | "later"
+            phase    | 0
+            steps    | "a"
+            steps    | [5,null,{"tries":1},{"name":null},{"name":7}]
+            tags     | []
+            """)
+    void an_invalid_value_costs_that_field_only(String field, String value) {
+        var damaged = new LinkedHashMap<>(json(WHOLE));
+        damaged.putAll(json("{\"%s\":%s}".formatted(field, value)));
+        var rest = new LinkedHashMap<>(json(WHOLE));
+        rest.remove(field);
+
+        assertThat(JsonBinding.lenient(damaged, Sample.class).map(JsonBinding::plain))
+                .contains(rest);
+    }
+
+    @Test
+    void an_invalid_value_in_a_nested_record_leaves_its_other_fields() {
+        assertThat(JsonBinding.lenient(json("{\"steps\":[{\"name\":\"a\",\"tries\":\"x\"}]}"), Sample.class)
+                        .orElseThrow()
+                        .steps())
+                .containsExactly(new Step("a", Optional.empty()));
+    }
+
+    @Test
+    void a_long_list_of_invalid_values_is_dropped_as_a_whole() {
+        Map<String, Object> json = Map.of("pause", true, "steps", Collections.nCopies(100_000, 5));
+
+        assertThat(JsonBinding.lenient(json, Sample.class).map(JsonBinding::plain))
+                .contains(Map.of("pause", true));
+    }
+
+    @Test
+    void there_is_no_record_without_its_required_field() {
+        assertThat(JsonBinding.lenient(Map.of("tries", 1), Step.class)).isEmpty();
+        assertThat(JsonBinding.lenient(Map.of("name", 1), Step.class)).isEmpty();
+    }
+
+    @Test
+    void a_strict_reading_names_the_field() {
+        assertThatThrownBy(() -> JsonBinding.strict(json("{\"steps\":[{\"name\":\"a\"},{}]}"), Sample.class))
+                .hasMessage("the field steps.1.name is missing or invalid");
+    }
+
+    private static Map<String, Object> json(String text) {
+        return Json.parseObject(text).orElseThrow();
+    }
+}

@@ -134,7 +134,8 @@ final class AutoVoters implements AutoCloseable {
                 || !participants.addresses().contains(self)) {
             files.deleteCopy();
             copiedRevision = -1;
-        } else if (participants.listing().revision() != copiedRevision) {
+        } else if (participants.listing().revision() != copiedRevision || !files.hasCopy()) {
+            // a former voter deletes its copy when it yields to a recovered DCS, which can be after this one was made
             Optional<StoreIdentity> store =
                     PartnerViews.ask(voters.getFirst(), connections).store();
             if (store.isPresent()) {

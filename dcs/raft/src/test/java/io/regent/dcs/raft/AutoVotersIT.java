@@ -107,8 +107,11 @@ class AutoVotersIT {
                     .contains(primary);
             assertThat(store.release(primary)).isInstanceOf(WriteAnswer.Done.class);
             members.start(1, FIRST);
-            RaftMemberIT.await(() -> Files.exists(members.directory(1).resolve("raft-copy.json")));
+            Path copy = members.directory(1).resolve("raft-copy.json");
+            RaftMemberIT.await(() -> Files.exists(copy));
             awaitVoters(members, admin, 0);
+            RaftMemberIT.await(() -> Files.deleteIfExists(copy));
+            RaftMemberIT.await(() -> Files.exists(copy));
         }
     }
 

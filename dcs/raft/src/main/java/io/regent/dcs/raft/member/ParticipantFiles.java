@@ -78,7 +78,7 @@ public record ParticipantFiles(Path directory) {
         return CHECKSUM + "%08x\n".formatted(Acknowledged.checksum(lines)) + lines;
     }
 
-    boolean hasCopy() {
+    public boolean hasCopy() {
         return Files.exists(directory.resolve(COPY));
     }
 

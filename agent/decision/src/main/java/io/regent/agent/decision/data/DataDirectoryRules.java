@@ -99,12 +99,13 @@ public final class DataDirectoryRules {
 
     /**
      * Bootstraps a new cluster on the one member that wins the initialize key. A member that has ever seen a leader
-     * does not bootstrap, even if the DCS was wiped.
+     * does not bootstrap, even if the DCS was wiped. Nor does one during a write hold, which shows that the cluster has data.
      */
     private static Optional<Decision> initialise(View view) {
         boolean may = view.cluster().initialization() instanceof Initialization.Absent
                 && view.lease() instanceof Lease.Vacant
                 && view.memory().leadership().lastLed().isEmpty()
+                && !view.holdsWrites()
                 && view.settings().mayBootstrap()
                 && view.settings().tags().mayLead();
         return switch (view.claim()) {

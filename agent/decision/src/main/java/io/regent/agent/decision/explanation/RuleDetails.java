@@ -64,7 +64,9 @@ final class RuleDetails {
                         .map(MemberName::value)
                         .orElse("");
             case WAIT_FOR_LEADER ->
-                view.cluster().leader().isEmpty() && view.cluster().initialization() instanceof Initialization.Done
+                view.cluster().leader().isEmpty()
+                                && (view.cluster().initialization() instanceof Initialization.Done
+                                        || view.holdsWrites())
                         ? "the cluster exists in the DCS, but this member has no data and there is no leader to clone. Start a member that has data, mount the data volume, or see docs/troubleshooting.md#no-leader"
                         : "";
             case HAND_OVER -> successor(view);

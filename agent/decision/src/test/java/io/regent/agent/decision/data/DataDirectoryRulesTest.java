@@ -134,6 +134,11 @@ class DataDirectoryRulesTest {
                 Rule.WAIT_FOR_LEADER);
     }
 
+    @Test
+    void no_cluster_is_initialized_during_a_write_hold() {
+        isWait(empty().withInitialization(new Initialization.Absent()).inWriteHold(), Rule.WAIT_FOR_LEADER);
+    }
+
     @Spec({"D-062", "HA-164"})
     @Test
     void in_pause_nothing_is_initialised() {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.io.SegmentedStringWriter;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.BufferRecycler;
 import java.io.IOException;
+import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -62,6 +63,10 @@ public final class Json {
         return FACTORY.createParser(text);
     }
 
+    static JsonGenerator generator(Writer text) throws IOException {
+        return FACTORY.createGenerator(text);
+    }
+
     /** The array that the text holds, unmodifiable at every level; empty when it is no JSON or no array. */
     public static Optional<List<?>> parseArray(String text) {
         return parse(text) instanceof List<?> list ? Optional.of(list) : Optional.empty();
@@ -74,7 +79,7 @@ public final class Json {
      */
     public static String compact(Object value) {
         var text = new SegmentedStringWriter(new BufferRecycler());
-        try (JsonGenerator generator = FACTORY.createGenerator(text)) {
+        try (JsonGenerator generator = generator(text)) {
             write(generator, value);
             generator.flush();
             return text.getAndClear();

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.EnumNamingStrategies;
@@ -26,6 +28,8 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,6 +87,11 @@ public final class JsonBinding {
         }
     }
 
+    /** The same from a text, which is parsed only once if it is valid. Empty also if the text is no JSON object. */
+    public static <T> Optional<T> lenient(String text, Class<T> type) {
+        return direct(text, type).or(() -> Json.parseObject(text).flatMap(json -> lenient(json, type)));
+    }
+
     /** Reads what must be understood as a whole, such as a request. */
     public static <T> T strict(Map<String, ?> json, Class<T> type) throws InvalidField {
         return converted(json, type);
@@ -90,10 +99,29 @@ public final class JsonBinding {
 
     /** The record as {@link Json} would parse it, in the order of its components. */
     public static Map<String, Object> plain(Record value) {
-        try {
-            return Json.parseObject(MAPPER.writeValueAsString(value)).orElseThrow();
-        } catch (JsonProcessingException e) {
+        return Json.parseObject(compact(value)).orElseThrow();
+    }
+
+    /** The record as {@link Json#compact} would write it. */
+    public static String compact(Record value) {
+        var text = new StringWriter();
+        try (JsonGenerator generator = Json.generator(text)) {
+            MAPPER.writeValue(generator, value);
+        } catch (IOException e) {
             throw new IllegalArgumentException(value.getClass() + " cannot be converted to JSON", e);
+        }
+        return text.toString();
+    }
+
+    private static <T> Optional<T> direct(String text, Class<T> type) {
+        try (JsonParser parser = Json.parser(text)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                return Optional.empty();
+            }
+            T value = MAPPER.readValue(parser, type);
+            return parser.nextToken() == null ? Optional.of(value) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonBindingTest {
 
@@ -54,6 +55,23 @@ class JsonBindingTest {
         assertThat(sample.timeline()).contains(new Timeline(3));
         assertThat(sample.steps()).containsExactly(new Step("a", Optional.of(2)));
         assertThat(Json.compact(JsonBinding.plain(sample))).isEqualTo(WHOLE);
+    }
+
+    @Test
+    void a_text_is_read_and_written_like_its_plain_values() {
+        String text = WHOLE.replace("http://a", "f\\u00fcr");
+
+        assertThat(JsonBinding.lenient(text, Sample.class).map(JsonBinding::compact))
+                .contains(text);
+        assertThat(JsonBinding.lenient("{\"lsn\":\"far\",\"pause\":true}", Sample.class)
+                        .map(JsonBinding::compact))
+                .contains("{\"pause\":true}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "x", "null", "[]", "{\"pause\":true", "{} {}"})
+    void a_text_that_is_no_object_is_no_record(String text) {
+        assertThat(JsonBinding.lenient(text, Sample.class)).isEmpty();
     }
 
     @Test

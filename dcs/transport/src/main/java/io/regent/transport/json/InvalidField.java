@@ -2,6 +2,7 @@ package io.regent.transport.json;
 
 import com.fasterxml.jackson.databind.JsonMappingException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** A field of a JSON object is missing, or has a value that its record does not allow. */
@@ -19,6 +20,11 @@ public final class InvalidField extends Exception {
     /** Such as {@code steps.2.member}; empty if the object is invalid as a whole. */
     public String field() {
         return path().stream().map(String::valueOf).collect(Collectors.joining("."));
+    }
+
+    /** What the constructor of a record has thrown, if it is of this type. */
+    public <T extends RuntimeException> Optional<T> thrown(Class<T> type) {
+        return Optional.ofNullable(failure.getCause()).filter(type::isInstance).map(type::cast);
     }
 
     /** Names of fields and indexes of lists, from the outermost. */

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Binds records to the JSON that {@link Json} parses and writes.
@@ -55,7 +56,7 @@ public final class JsonBinding {
     /** Each invalid value costs another pass, so beyond this many a top-level field is dropped as a whole. */
     private static final int PRECISE_DROPS = 100;
 
-    private static final JsonMapper MAPPER = mapper();
+    private static final JsonMapper MAPPER = withEmptyCollections(common()).build();
 
     private JsonBinding() {}
 
@@ -97,6 +98,11 @@ public final class JsonBinding {
         return converted(json, type);
     }
 
+    /** Reads strictly where an absent value must not count as empty, false or zero: every field is required, and null is invalid. */
+    public static <T> T complete(Map<String, ?> json, Class<T> type) throws InvalidField {
+        return converted(Complete.MAPPER, json, type);
+    }
+
     /** The record as {@link Json} would parse it, in the order of its components. */
     public static Map<String, Object> plain(Record value) {
         return Json.parseObject(compact(value)).orElseThrow();
@@ -125,9 +131,29 @@ public final class JsonBinding {
         }
     }
 
+    /** A copy of the record with another value in one field. An empty {@link Optional} removes the field. */
+    public static <T extends Record> T with(T original, String field, Object value) {
+        JsonNode node = MAPPER.valueToTree(value);
+        return changed(original, json -> node.isNull() ? json.without(field) : json.set(field, node));
+    }
+
+    /** A copy of the record without these fields. */
+    public static <T extends Record> T without(T original, String... fields) {
+        return changed(original, json -> json.remove(List.of(fields)));
+    }
+
+    private static <T extends Record> T changed(T original, UnaryOperator<ObjectNode> change) {
+        return MAPPER.convertValue(
+                change.apply(MAPPER.valueToTree(original)), MAPPER.constructType(original.getClass()));
+    }
+
     private static <T> T converted(Object json, Class<T> type) throws InvalidField {
+        return converted(MAPPER, json, type);
+    }
+
+    private static <T> T converted(JsonMapper mapper, Object json, Class<T> type) throws InvalidField {
         try {
-            return MAPPER.convertValue(json, type);
+            return mapper.convertValue(json, type);
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof JsonMappingException cause) {
                 throw new InvalidField(cause);
@@ -151,8 +177,8 @@ public final class JsonBinding {
         return false;
     }
 
-    private static JsonMapper mapper() {
-        JsonMapper.Builder builder = JsonMapper.builder()
+    private static JsonMapper.Builder common() {
+        return JsonMapper.builder()
                 .addModules(new Jdk8Module(), times())
                 .addMixIn(Lsn.class, LsnNumber.class)
                 .addMixIn(Timeline.class, TimelineNumber.class)
@@ -171,6 +197,9 @@ public final class JsonBinding {
                         text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
                                 .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
                                 .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail));
+    }
+
+    private static JsonMapper.Builder withEmptyCollections(JsonMapper.Builder builder) {
         for (Class<?> several : List.of(List.class, Set.class, SortedSet.class)) {
             builder.withConfigOverride(
                     several, type -> type.setSetterInfo(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.SKIP)));
@@ -178,7 +207,7 @@ public final class JsonBinding {
         for (Class<?> map : List.of(Map.class, SortedMap.class)) {
             builder.withConfigOverride(map, type -> type.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)));
         }
-        return builder.build();
+        return builder;
     }
 
     /** Jackson's module for {@code java.time} loads several times as many classes. */
@@ -202,6 +231,16 @@ public final class JsonBinding {
                 }
             }
         });
+    }
+
+    /** Few programs need this mapper, so it is built on first use. */
+    private static final class Complete {
+        static final JsonMapper MAPPER = common().enable(
+                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .withConfigOverride(
+                        List.class, list -> list.setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL)))
+                .build();
     }
 
     /** The module {@code postgres} does not depend on Jackson. */

@@ -144,6 +144,61 @@ class JsonBindingTest {
                 .hasMessage("the field steps.1.name is missing or invalid");
     }
 
+    @Test
+    void a_copy_differs_in_the_changed_fields_only() throws InvalidField {
+        Sample sample = JsonBinding.strict(json(WHOLE), Sample.class);
+        var expected = new LinkedHashMap<>(json(WHOLE));
+        expected.put("timeline", 4);
+        List.of("api_url", "steps", "pause").forEach(expected::remove);
+
+        sample = JsonBinding.with(sample, "timeline", Optional.of(new Timeline(4)));
+        sample = JsonBinding.with(sample, "api_url", Optional.empty());
+
+        assertThat(JsonBinding.plain(JsonBinding.without(sample, "steps", "pause")))
+                .isEqualTo(expected);
+    }
+
+    record Note(@OrEmpty String text) {}
+
+    @Test
+    void a_text_can_be_optional() {
+        assertThat(JsonBinding.lenient(Map.of(), Note.class)).contains(new Note(""));
+        assertThat(JsonBinding.lenient(Map.of("text", 5), Note.class)).contains(new Note(""));
+    }
+
+    record Ban(boolean active, long count, List<String> names) {
+        Ban {
+            if (count < 0) {
+                throw new ArithmeticException("negative");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"count":1,"names":[]}                   | active
+            {"active":null,"count":1,"names":[]}     | active
+            {"active":"","count":1,"names":[]}       | active
+            {"active":true,"names":[]}               | count
+            {"active":true,"count":1}                | names
+            {"active":true,"count":1,"names":null}   | names
+            {"active":true,"count":1,"names":""}     | names
+            {"active":true,"count":1,"names":[null]} | names.0
+            """)
+    void a_complete_reading_takes_nothing_for_empty(String text, String field) {
+        assertThatThrownBy(() -> JsonBinding.complete(json(text), Ban.class))
+                .hasMessage("the field %s is missing or invalid", field);
+    }
+
+    @Test
+    void the_failure_of_a_constructor_is_available() {
+        assertThatThrownBy(() -> JsonBinding.strict(Map.of("count", -1), Ban.class))
+                .isInstanceOfSatisfying(
+                        InvalidField.class,
+                        invalid -> assertThat(invalid.thrown(ArithmeticException.class))
+                                .isPresent());
+    }
+
     private static Map<String, Object> json(String text) {
         return Json.parseObject(text).orElseThrow();
     }

@@ -1,5 +1,8 @@
 package io.regent.agent.pooler;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterStore;
@@ -8,11 +11,13 @@ import io.regent.dcs.Precondition;
 import io.regent.dcs.Versioned;
 import io.regent.settings.values.ListenAddress;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -27,6 +32,26 @@ record PauseNote(Map<HostPort, Integer> poolers, Duration atMost, Map<HostPort, 
 
     static final PauseNote NONE = new PauseNote(Map.of(), Duration.ZERO, Map.of());
 
+    /** The JSON of the key. */
+    private record Stored(
+            List<String> paused,
+            Optional<Long> seconds,
+            @JsonInclude(NON_EMPTY) List<String> unconfirmed,
+            @JsonInclude(NON_EMPTY) Map<String, Integer> processes) {
+
+        Optional<PauseNote> note() {
+            return seconds.map(
+                    limit -> new PauseNote(consoles(paused), Duration.ofSeconds(limit), consoles(unconfirmed)));
+        }
+
+        private Map<HostPort, Integer> consoles(List<String> listed) {
+            var consoles = new LinkedHashMap<HostPort, Integer>();
+            listed.forEach(pooler -> ListenAddress.parseOne(pooler, OptionalInt.empty())
+                    .ifPresent(console -> consoles.put(console, Objects.requireNonNullElse(processes.get(pooler), 1))));
+            return consoles;
+        }
+    }
+
     PauseNote {
         poolers = Collections.unmodifiableMap(new LinkedHashMap<>(poolers));
         unconfirmed = Collections.unmodifiableMap(new LinkedHashMap<>(unconfirmed));
@@ -39,25 +64,10 @@ record PauseNote(Map<HostPort, Integer> poolers, Duration atMost, Map<HostPort, 
 
     /** Reads the text of the key; {@link #NONE} when it is no note. */
     static PauseNote read(String text) {
-        Map<String, ?> object = Json.parseObject(text).orElse(Map.of());
-        return object.get("seconds") instanceof Number seconds
-                ? new PauseNote(
-                        consoles(object, "paused"),
-                        Duration.ofSeconds(seconds.longValue()),
-                        consoles(object, "unconfirmed"))
-                : NONE;
-    }
-
-    private static Map<HostPort, Integer> consoles(Map<String, ?> object, String field) {
-        Map<?, ?> processes = object.get("processes") instanceof Map<?, ?> counts ? counts : Map.of();
-        List<?> listed = object.get(field) instanceof List<?> list ? list : List.of();
-        var consoles = new LinkedHashMap<HostPort, Integer>();
-        for (Object pooler : listed) {
-            int count = processes.get(String.valueOf(pooler)) instanceof Number number ? number.intValue() : 1;
-            ListenAddress.parseOne(String.valueOf(pooler), OptionalInt.empty())
-                    .ifPresent(console -> consoles.put(console, count));
-        }
-        return consoles;
+        return Json.parseObject(text)
+                .flatMap(json -> JsonBinding.lenient(json, Stored.class))
+                .flatMap(Stored::note)
+                .orElse(NONE);
     }
 
     /** Leaves only these poolers in the key, or deletes it. A note that was written since the one seen is somebody else's, and stays. */
@@ -84,19 +94,14 @@ record PauseNote(Map<HostPort, Integer> poolers, Duration atMost, Map<HostPort, 
 
     /** The text of the key. */
     String text() {
-        var object = new LinkedHashMap<String, Object>();
-        object.put("paused", poolers.keySet().stream().map(HostPort::toString).toList());
-        object.put("seconds", atMost.toSeconds());
-        if (!unconfirmed.isEmpty()) {
-            object.put(
-                    "unconfirmed",
-                    unconfirmed.keySet().stream().map(HostPort::toString).toList());
-        }
-        var processes = new LinkedHashMap<String, Object>();
-        all().forEach((pooler, count) -> processes.put(pooler.toString(), count));
+        var processes = new LinkedHashMap<String, Integer>();
         if (all().values().stream().anyMatch(count -> count > 1)) {
-            object.put("processes", processes);
+            all().forEach((pooler, count) -> processes.put(pooler.text(), count));
         }
-        return Json.compact(object);
+        return Json.compact(JsonBinding.plain(new Stored(
+                poolers.keySet().stream().map(HostPort::text).toList(),
+                Optional.of(atMost.toSeconds()),
+                unconfirmed.keySet().stream().map(HostPort::text).toList(),
+                processes)));
     }
 }

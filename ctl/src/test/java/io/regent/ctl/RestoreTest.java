@@ -20,7 +20,8 @@ class RestoreTest {
 
     /** Each member gives the same answer to every order, so it has what all of them need. */
     private static final String FIT = """
-            {"result": {"tool": "pgBackRest", "room": 9000, "size": 1000, "kept": [], "plan": {
+            {"result": {"tool": "pgBackRest", "room": 9000, "size": 1000, "kept": [],
+              "socket": "/tmp/copy", "port": 5432, "user": "postgres", "os_user": "postgres", "plan": {
               "target": "before:704", "timeline": "1", "tool": "pgBackRest", "backup": "B", "log_bytes": "2048",
               "unarchived_segments": "0", "stop": "BEFORE", "stop_lsn": "0/3000400", "removals_in": "", "removals_out": "",
               "last_commit": "0/3000300 702 2027-01-03T13:05:00Z 0", "next_commits": "0/3000400 704 2027-01-03T13:06:12Z 2"}}}

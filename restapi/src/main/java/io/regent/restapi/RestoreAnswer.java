@@ -1,7 +1,6 @@
 package io.regent.restapi;
 
 import io.regent.postgres.WorkProgress;
-import java.util.Map;
 import java.util.Optional;
 
 /** How far an order of a restore or of a major upgrade has come. */
@@ -11,7 +10,7 @@ public sealed interface RestoreAnswer {
     record Running(Optional<WorkProgress> progress) implements RestoreAnswer {}
 
     /** It is carried out, with this result. */
-    record Done(Map<String, Object> result) implements RestoreAnswer {}
+    record Done(Record result) implements RestoreAnswer {}
 
     /** It was begun, and has failed. */
     record Failed(String reason) implements RestoreAnswer {}

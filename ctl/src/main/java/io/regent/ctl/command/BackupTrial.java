@@ -10,7 +10,9 @@ import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Submission;
 import io.regent.operation.restore.MemberSurvey;
 import io.regent.operation.restore.OrderReply;
+import io.regent.operation.restore.RestoreResult;
 import io.regent.postgres.restore.plan.RestorePlan;
+import io.regent.transport.json.JsonBinding;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,16 +56,15 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
 
     private static BackupTrial passed(Member member, OrderReply.Done reply, Duration time) {
         RestorePlan.Base backup = reply.plan().backup();
-        List<?> databases = reply.result().get("databases") instanceof List<?> list ? list : List.of();
+        List<RestoreResult.Database> databases =
+                reply.as(RestoreResult.Tested.class).databases();
         var document = new LinkedHashMap<String, Object>();
         document.put("member", member.name().value());
         document.put("backup", backup.name());
         document.put("seconds", time.toSeconds());
-        document.put("databases", databases);
+        document.put("databases", databases.stream().map(JsonBinding::plain).toList());
         String counts = databases.stream()
-                .map(Map.class::cast)
-                .map(found -> "  %s: %s tables, %s rows\n"
-                        .formatted(found.get("name"), found.get("tables"), found.get("rows")))
+                .map(found -> "  %s: %s tables, %s rows\n".formatted(found.name(), found.tables(), found.rows()))
                 .collect(Collectors.joining());
         return new BackupTrial(
                 document,

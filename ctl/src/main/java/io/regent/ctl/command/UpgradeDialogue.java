@@ -69,7 +69,7 @@ final class UpgradeDialogue extends OperationDialogue {
         terminal.say(String.format(
                 Locale.ROOT,
                 "Success: the rehearsal has passed, and its copy is removed. Expect a write outage of about %.1f s",
-                reply.outage().toMillis() / 1_000.0));
+                reply.outageMs().orElseThrow() / 1_000.0));
     }
 
     /** The operation checks the hosts itself, so they are checked here only for an operator who is asked. */
@@ -129,7 +129,7 @@ final class UpgradeDialogue extends OperationDialogue {
     private UpgradeReply await(MemberName member, Map<String, String> request) {
         var shown = new HashSet<String>();
         try {
-            return new UpgradeReply(new MemberCalls(host)
+            return new MemberCalls(host)
                     .await(cluster, member, UpgradeReply.ENDPOINT, request, UNREACHABLE, answer -> {
                         OrderReply reply = UpgradeReply.read(answer);
                         if (reply instanceof OrderReply.Running(var progress)) {
@@ -137,7 +137,7 @@ final class UpgradeDialogue extends OperationDialogue {
                         }
                         return reply;
                     })
-                    .result());
+                    .as(UpgradeReply.class);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Refusal("Interrupted; nothing was changed");

@@ -7,6 +7,7 @@ import io.regent.restapi.Operations;
 import io.regent.restapi.RestoreAnswer;
 import io.regent.restapi.operations.ApiReply.Document;
 import io.regent.restapi.operations.ApiReply.Sentence;
+import io.regent.transport.json.JsonBinding;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -68,7 +69,7 @@ public final class Restore {
                         202,
                         progress.map(known -> Map.of("progress", known.fields()))
                                 .orElse(Map.of()));
-            case RestoreAnswer.Done(var result) -> new Document(200, Map.of("result", result));
+            case RestoreAnswer.Done(var result) -> new Document(200, Map.of("result", JsonBinding.plain(result)));
             case RestoreAnswer.Failed(String reason) -> new Document(200, Map.of("failure", reason));
             case RestoreAnswer.Refused(String reason) -> new Sentence(409, reason);
         };

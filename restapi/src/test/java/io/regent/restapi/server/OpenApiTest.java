@@ -52,6 +52,8 @@ import org.junit.jupiter.api.Test;
 /** Asks the server for everything that the description has, in many situations, and holds each answer to it. */
 class OpenApiTest {
 
+    private record Survey(long room) {}
+
     private static final OpenApi DESCRIPTION = OpenApi.read(Path.of("../docs/openapi.yaml"));
     private static final OffsetDateTime LATER = OffsetDateTime.parse("2999-01-01T00:00Z");
 
@@ -209,7 +211,7 @@ class OpenApiTest {
                     agent.others = _ -> new RestAnswer.Replied(200, "restarted successfully");
                     agent.plan = new OperationAnswer.Plan(List.of("settings"), "a new one");
                     agent.config = new ConfigAnswer.Missing();
-                    agent.restore = new RestoreAnswer.Done(Map.of("room", 1));
+                    agent.restore = new RestoreAnswer.Done(new Survey(1));
                     agent.restart = new RestartAnswer.Busy("reinitialize");
                     agent.reinitialize = new ReinitializeAnswer.IsLeader();
                     agent.consent = new FailsafeReply.Accepted(new Lsn(1), Duration.ofSeconds(30));

@@ -5,7 +5,6 @@ import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.restore.RestoreFailure;
 import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +17,7 @@ final class RestoreJob {
     /** Ends early when its thread is interrupted. */
     @FunctionalInterface
     interface Work {
-        Map<String, Object> run() throws IOException, InterruptedException, RestoreFailure, BackupFailure;
+        Record run() throws IOException, InterruptedException, RestoreFailure, BackupFailure;
     }
 
     private final String what;

@@ -7,6 +7,7 @@ import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.RestoreRecord;
+import io.regent.operation.restore.RestoreResult;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.WorkProgress;
@@ -21,26 +22,23 @@ import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Carries out the orders of a restore with this member's settings, and words their results. */
 record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchange exchange, ProgressMeter meter) {
 
-    Map<String, Object> survey() throws IOException {
+    RestoreResult.Survey survey() throws IOException {
         RestoreFiles.Survey found = files.survey();
-        var survey = new LinkedHashMap<String, Object>();
-        found.obstacle().ifPresent(obstacle -> survey.put("obstacle", obstacle));
-        found.tool().ifPresent(tool -> survey.put("tool", tool));
-        survey.put("room", found.room());
-        survey.put("size", found.size());
-        survey.put("kept", found.kept().stream().map(Path::toString).toList());
-        return survey;
+        return new RestoreResult.Survey(
+                found.obstacle(),
+                found.tool(),
+                found.room(),
+                found.size(),
+                found.kept().stream().map(Path::toString).toList());
     }
 
-    Map<String, Object> carryOut(RestoreOrder order, RestoreRecord record, Cluster cluster)
+    Record carryOut(RestoreOrder order, RestoreRecord record, Cluster cluster)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         switch (order) {
             case SURVEY -> {
@@ -56,13 +54,13 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
                 files.discard();
             }
             case PUT_BACK -> {
-                return Map.of("too_late", !exchange.putBack(id(record.id())));
+                return new RestoreResult.PutBack(!exchange.putBack(id(record.id())));
             }
             case DISCARD -> exchange.discard(record.id());
             case REMOVE -> files.remove(id(record.removal()));
         }
         components.turnTimer().wake();
-        return Map.of();
+        return new RestoreResult.None();
     }
 
     /** It becomes part of a path. */
@@ -73,7 +71,7 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
         return text;
     }
 
-    private Map<String, Object> onTheCopy(RestoreOrder order, RestoreRecord record, Cluster cluster)
+    private Record onTheCopy(RestoreOrder order, RestoreRecord record, Cluster cluster)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         RestoreTarget target = RestoreTarget.parse(record.target())
                 .orElseThrow(
@@ -84,48 +82,43 @@ record RestoreWork(AgentComponents components, RestoreFiles files, GuardedExchan
             String id = id(record.id());
             return switch (order) {
                 case CHECK ->
-                    Map.of(
-                            "plan",
-                            files.check(id, wish, record.proceedsAfterCheck(), run)
-                                    .fields());
+                    new RestoreResult.Checked(files.check(id, wish, record.proceedsAfterCheck(), run)
+                            .fields());
                 case RESTORE -> told(files.restore(id, wish, run));
-                default -> Map.of("timeline", files.seal(id, wish, run).number());
+                default -> new RestoreResult.Sealed(Optional.of(files.seal(id, wish, run)));
             };
         }
     }
 
-    private Map<String, Object> told(Restoration.Ready ready) {
+    private Record told(Restoration.Ready ready) {
         PostgresSettings live = live();
-        return Map.of(
-                "plan", ready.plan().fields(),
-                "socket", ready.socket().toString(),
-                "port", live.listen().port(),
-                "user", live.authentication().superuser().username().orElse(System.getProperty("user.name")),
-                "os_user", System.getProperty("user.name"),
-                "goes_on", ready.goesOn());
+        return new RestoreResult.Restored(
+                ready.plan().fields(),
+                ready.socket().toString(),
+                live.listen().port(),
+                live.authentication().superuser().username().orElse(System.getProperty("user.name")),
+                System.getProperty("user.name"),
+                ready.goesOn());
     }
 
-    Map<String, Object> checkSeparately(RestoreTarget target, Optional<Timeline> timeline, Cluster cluster)
+    Record checkSeparately(RestoreTarget target, Optional<Timeline> timeline, Cluster cluster)
             throws IOException, InterruptedException, RestoreFailure, BackupFailure {
-        return Map.of(
-                "plan", files.checkSeparately(wish(target, timeline, cluster)).fields());
+        return new RestoreResult.Checked(
+                files.checkSeparately(wish(target, timeline, cluster)).fields());
     }
 
-    Map<String, Object> rehearse(Cluster cluster)
-            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+    Record rehearse(Cluster cluster) throws IOException, InterruptedException, RestoreFailure, BackupFailure {
         try (var run = meter.begin(WorkProgress.Work.RESTORE, Optional.empty())) {
             RestoreWish wish = wish(new RestoreTarget.Latest(), Optional.empty(), cluster);
             return told(files.rehearse(wish, run));
         }
     }
 
-    private static Map<String, Object> told(Restoration.Trial trial) {
-        return Map.of(
-                "plan",
+    private static Record told(Restoration.Trial trial) {
+        return new RestoreResult.Tested(
                 trial.plan().fields(),
-                "databases",
                 trial.databases().stream()
-                        .map(found -> Map.of("name", found.database(), "tables", found.tables(), "rows", found.rows()))
+                        .map(found -> new RestoreResult.Database(found.database(), found.tables(), found.rows()))
                         .toList());
     }
 

@@ -10,6 +10,7 @@ import io.regent.agent.view.View;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.dcs.operation.UpgradeWork;
+import io.regent.operation.upgrade.UpgradeReply;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.upgrade.HostUpgrade;
 import io.regent.postgres.wal.SystemIdentifier;
@@ -175,13 +176,13 @@ public final class MemberUpgrade implements AutoCloseable {
         dataFailure = failure.filter(_ -> duty.work() != UpgradeWork.UPGRADE_PRIMARY);
         if (duty.work() == UpgradeWork.UPGRADE_STANDBY) {
             inPlaceFailures = failure.isPresent() ? inPlaceFailures + 1 : 0;
-            Optional<?> reason = answer instanceof RestoreAnswer.Done(var result)
-                    ? Optional.ofNullable(result.get(UpgradeSteps.NEEDS_CLONE))
+            Optional<String> reason = answer instanceof RestoreAnswer.Done(UpgradeReply result)
+                    ? result.needsClone()
                     : failure.filter(_ -> inPlaceFailures >= IN_PLACE_ATTEMPTS);
             if (reason.isPresent()) {
                 LOG.warn("This standby cannot be upgraded in place, and is cloned: {}", reason.get());
-                needsClone = Optional.of(new UpgradeDuty.NeedsClone(
-                        duty.upgrade().id(), reason.get().toString()));
+                needsClone =
+                        Optional.of(new UpgradeDuty.NeedsClone(duty.upgrade().id(), reason.get()));
             }
         } else if (failure.isEmpty() && duty.upgrade().hasSwitched()) {
             binariesFor = Optional.of(duty.upgrade().validSystem());

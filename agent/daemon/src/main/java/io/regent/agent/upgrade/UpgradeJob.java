@@ -1,11 +1,11 @@
 package io.regent.agent.upgrade;
 
 import io.regent.agent.clock.MachineClock;
+import io.regent.operation.upgrade.UpgradeReply;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.upgrade.UpgradeFailure;
 import io.regent.restapi.RestoreAnswer;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -19,7 +19,7 @@ final class UpgradeJob {
     /** Ends early when its thread is interrupted. */
     @FunctionalInterface
     interface Work {
-        Map<String, Object> run(UpgradeJob job) throws UpgradeFailure, InterruptedException;
+        UpgradeReply run(UpgradeJob job) throws UpgradeFailure, InterruptedException;
     }
 
     private final String ticket;

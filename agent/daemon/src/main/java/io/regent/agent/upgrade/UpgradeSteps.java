@@ -10,6 +10,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.operation.upgrade.UpgradePlan;
+import io.regent.operation.upgrade.UpgradeReply;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.backup.BackupFailure;
@@ -17,20 +18,16 @@ import io.regent.postgres.upgrade.HostUpgrade;
 import io.regent.postgres.upgrade.HostUpgrade.Checkpoint;
 import io.regent.postgres.upgrade.UpgradeFailure;
 import io.regent.postgres.upgrade.UpgradeOrder;
+import io.regent.postgres.wal.WalPosition;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /** Carries out the work of an upgrade on this host, and words the results. Every method blocks. */
 record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
 
-    /** The field of a result that says why a standby is not upgraded in place. */
-    static final String NEEDS_CLONE = "needs_clone";
-
-    Map<String, Object> carryOut(UpgradeDuty duty, View view, UpgradeDuty.Local local, UpgradeJob job)
+    UpgradeReply carryOut(UpgradeDuty duty, View view, UpgradeDuty.Local local, UpgradeJob job)
             throws UpgradeFailure, InterruptedException {
         UpgradeRecord upgrade = duty.upgrade();
         UpgradeOrder order = order(upgrade.id(), upgrade.goal());
@@ -48,20 +45,20 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
                 return upgradeStandby(upgrade, order, view.cluster());
             }
             case SWITCH_ARCHIVE -> {
-                return Map.of("notes", host.switchArchive(order));
+                return UpgradeReply.noted(host.switchArchive(order));
             }
             case UPDATE_EXTENSIONS -> {
-                return Map.of("notes", host.updateExtensions(order));
+                return UpgradeReply.noted(host.updateExtensions(order));
             }
             case ANALYZE -> {
-                return Map.of("notes", host.analyzeAndReindex(order, job::phase));
+                return UpgradeReply.noted(host.analyzeAndReindex(order, job::phase));
             }
             case REPORT_JOINED -> {
                 verifyHeldStandby(view);
-                return Map.of("notes", List.of(view.me() + " " + originOfData(upgrade, local)));
+                return UpgradeReply.noted(List.of(view.me() + " " + originOfData(upgrade, local)));
             }
             case BACK_UP -> {
-                return Map.of("notes", backUp(upgrade, job));
+                return UpgradeReply.noted(backUp(upgrade, job));
             }
             case PREPARE -> host.prepare(order);
             case DRAIN -> host.drain(order, upgrade.execution().timeout(), job::phase);
@@ -80,7 +77,7 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
                 }
             }
         }
-        return Map.of();
+        return UpgradeReply.noted(List.of());
     }
 
     /** The ID becomes part of paths. */
@@ -97,23 +94,23 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
                 goal.binDir());
     }
 
-    Map<String, Object> check(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
+    UpgradeReply check(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         if (settings.file().citus().isPresent()) {
-            return Map.of(
-                    "obstacles",
-                    List.of("All groups of a Citus cluster have to be upgraded together; " + UpgradePlan.BY_HAND));
+            return UpgradeReply.checked(
+                    List.of("All groups of a Citus cluster have to be upgraded together; " + UpgradePlan.BY_HAND),
+                    List.of());
         }
         HostUpgrade.Findings findings = host.check(order);
-        return Map.of("obstacles", findings.obstacles(), "notes", findings.notes());
+        return UpgradeReply.checked(findings.obstacles(), findings.notes());
     }
 
-    Map<String, Object> rehearse(UpgradeOrder order, Optional<String> script, UpgradeJob job)
+    UpgradeReply rehearse(UpgradeOrder order, Optional<String> script, UpgradeJob job)
             throws UpgradeFailure, InterruptedException {
         HostUpgrade.Rehearsed rehearsed = host.rehearse(order, script, job::phase);
-        return Map.of("outage_ms", rehearsed.outage().toMillis(), "notes", rehearsed.notes());
+        return UpgradeReply.rehearsed(rehearsed.outage(), rehearsed.notes());
     }
 
-    private Map<String, Object> reportCheckpoint(UpgradeRecord upgrade, View view) throws UpgradeFailure {
+    private UpgradeReply reportCheckpoint(UpgradeRecord upgrade, View view) throws UpgradeFailure {
         if (upgrade.isAt(UpgradeRecord.Step.STOPPING) && view.endOfLog().isEmpty()) {
             throw new UpgradeFailure("PostgreSQL was not shut down cleanly as a primary; see the server log");
         }
@@ -121,10 +118,10 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
                 && !view.settings().tags().mayLead()) {
             throw new UpgradeFailure("The member's tags forbid its promotion");
         }
-        return fields(checkpoint());
+        return stoppedAtCheckpoint(List.of());
     }
 
-    private Map<String, Object> upgradePrimary(UpgradeRecord upgrade, UpgradeOrder order)
+    private UpgradeReply upgradePrimary(UpgradeRecord upgrade, UpgradeOrder order)
             throws UpgradeFailure, InterruptedException {
         boolean repeated = host.begun()
                 .filter(begun -> begun.order().id().equals(order.id()))
@@ -136,21 +133,16 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
         if (!repeated && !checkpoint().equals(recorded)) {
             throw new UpgradeFailure("PostgreSQL has run since its shutdown checkpoint " + recorded.lsn());
         }
-        List<String> warnings = host.upgradePrimary(order);
-        var result = new HashMap<>(fields(checkpoint()));
-        result.put("notes", warnings);
-        return result;
+        return stoppedAtCheckpoint(host.upgradePrimary(order));
     }
 
-    private Map<String, Object> upgradeStandby(UpgradeRecord upgrade, UpgradeOrder order, Cluster cluster)
+    private UpgradeReply upgradeStandby(UpgradeRecord upgrade, UpgradeOrder order, Cluster cluster)
             throws UpgradeFailure, InterruptedException {
         MemberName source = upgrade.roles().primary();
         String api = cluster.member(source)
                 .flatMap(Member::apiUrl)
                 .orElseThrow(() -> new UpgradeFailure(source + " has the upgraded catalogs, but no running agent"));
-        return host.upgradeStandby(order, api)
-                .map(reason -> Map.<String, Object>of(NEEDS_CLONE, reason))
-                .orElse(Map.of());
+        return UpgradeReply.ofStandby(host.upgradeStandby(order, api));
     }
 
     /** A delayed or paused standby connects only when it has replayed its local WAL, so the runner cannot wait until it streams. */
@@ -205,13 +197,9 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
                         () -> new UpgradeFailure("PostgreSQL is running, has no data, or was not shut down cleanly"));
     }
 
-    private static Map<String, Object> fields(Checkpoint checkpoint) {
-        return Map.of(
-                "system",
-                checkpoint.system().digits(),
-                "timeline",
-                checkpoint.timeline().number(),
-                "lsn",
-                checkpoint.lsn().toString());
+    private UpgradeReply stoppedAtCheckpoint(List<String> notes) throws UpgradeFailure {
+        Checkpoint checkpoint = checkpoint();
+        return UpgradeReply.stoppedAt(
+                checkpoint.system(), new WalPosition(checkpoint.timeline(), checkpoint.lsn()), notes);
     }
 }

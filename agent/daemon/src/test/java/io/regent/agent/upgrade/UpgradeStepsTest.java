@@ -35,7 +35,7 @@ class UpgradeStepsTest {
                 new Backups(settings, unpublished, new LocalBackupAccess(settings, postgres), Clocks.system()));
 
         assertThat(steps.check(UpgradeSteps.order("plan", new UpgradeRecord.Goal(17, 18, "link", Optional.empty())))
-                        .get("obstacles"))
+                        .obstacles())
                 .asString()
                 .contains("Citus", "Upgrade by hand");
     }

@@ -5,7 +5,6 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -27,27 +26,21 @@ public record MemberSurvey(
 
     /** Reads a member's answer. A member without a result has the reason as its obstacle. */
     public static MemberSurvey of(Member member, OrderReply reply) {
-        return of(
-                member,
-                switch (reply) {
-                    case OrderReply.Done done -> done.result();
-                    case OrderReply.Running _ -> Map.of("obstacle", "The agent is busy");
-                    case OrderReply.Unavailable(String reason) -> Map.of("obstacle", reason);
-                    case OrderReply.Refused(String reason) -> Map.of("obstacle", reason);
-                    case OrderReply.Failed(String reason) -> Map.of("obstacle", reason);
-                });
+        return switch (reply) {
+            case OrderReply.Done done -> {
+                RestoreResult.Survey found = done.as(RestoreResult.Survey.class);
+                yield new MemberSurvey(
+                        member, found.obstacle(), found.tool(), found.room(), found.size(), found.kept());
+            }
+            case OrderReply.Running _ -> obstructed(member, "The agent is busy");
+            case OrderReply.Unavailable(String reason) -> obstructed(member, reason);
+            case OrderReply.Refused(String reason) -> obstructed(member, reason);
+            case OrderReply.Failed(String reason) -> obstructed(member, reason);
+        };
     }
 
-    private static MemberSurvey of(Member member, Map<?, ?> answer) {
-        return new MemberSurvey(
-                member,
-                Optional.ofNullable(answer.get("obstacle")).map(Object::toString),
-                Optional.ofNullable(answer.get("tool")).map(Object::toString),
-                answer.get("room") instanceof Number room ? room.longValue() : 0,
-                answer.get("size") instanceof Number size ? size.longValue() : 0,
-                answer.get("kept") instanceof List<?> kept
-                        ? kept.stream().map(String::valueOf).toList()
-                        : List.of());
+    private static MemberSurvey obstructed(Member member, String obstacle) {
+        return new MemberSurvey(member, Optional.of(obstacle), Optional.empty(), 0, 0, List.of());
     }
 
     public MemberName name() {

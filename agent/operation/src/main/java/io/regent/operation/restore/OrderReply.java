@@ -3,8 +3,9 @@ package io.regent.operation.restore;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.summary.ProgressText;
+import io.regent.settings.Maps;
 import io.regent.transport.json.Json;
-import java.util.HashMap;
+import io.regent.transport.json.JsonBinding;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,13 +15,20 @@ public sealed interface OrderReply {
     /** The work has succeeded. */
     record Done(Map<?, ?> result) implements OrderReply {
 
+        /**
+         * The result of the work that was ordered.
+         *
+         * @throws IllegalArgumentException when it lacks a required field
+         */
+        public <T extends Record> T as(Class<T> type) {
+            return JsonBinding.lenient(Maps.withTextKeys(result), type)
+                    .orElseThrow(() ->
+                            new IllegalArgumentException("the member's result is incomplete: " + result.keySet()));
+        }
+
         /** Of a check, a restore or a test. */
         public RestorePlan plan() {
-            var fields = new HashMap<String, String>();
-            if (result.get("plan") instanceof Map<?, ?> plan) {
-                plan.forEach((name, value) -> fields.put(String.valueOf(name), String.valueOf(value)));
-            }
-            return RestorePlan.of(fields);
+            return RestorePlan.of(as(RestoreResult.Checked.class).plan());
         }
     }
 

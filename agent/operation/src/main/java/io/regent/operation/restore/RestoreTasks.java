@@ -14,7 +14,6 @@ import io.regent.operation.model.Facts;
 import io.regent.operation.model.Move;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestorePlan;
-import io.regent.postgres.wal.Timeline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,9 +119,10 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                 done -> order(
                         state.member(),
                         RestoreOrder.SEAL,
-                        reply -> reply.result().get("timeline") instanceof Number timeline
-                                ? done.sealedOn(new Timeline(timeline.intValue()))
-                                : done));
+                        reply -> reply.as(RestoreResult.Sealed.class)
+                                .timeline()
+                                .map(done::sealedOn)
+                                .orElse(done)));
     }
 
     /** The last leader has to take part: in a pause its host keeps the virtual IP until its agent removes it. */
@@ -257,7 +257,7 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
         return order(
                 member,
                 RestoreOrder.PUT_BACK,
-                reply -> Boolean.TRUE.equals(reply.result().get("too_late"))
+                reply -> reply.as(RestoreResult.PutBack.class).tooLate()
                         ? state.at(Step.STARTING).with(state.execution().warn(text().tooLate(member)))
                         : done);
     }

@@ -13,7 +13,6 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -51,15 +50,14 @@ public record RestoreText(String cluster, ZoneId zone) {
 
     /** How to inspect the copy, and what can follow. */
     String ready(RestoreRecord record, OrderReply.Done reply) {
-        Map<?, ?> ready = reply.result();
+        RestoreResult.Restored ready = reply.as(RestoreResult.Restored.class);
         return "The copy is ready. The cluster still has its old data and %s.\n"
                         .formatted(record.isBeside() ? "runs as before" : "is read-only")
                 + commits(reply.plan().commits())
                 + "Inspect the restored copy on %s, as the operating system user %s:\n"
-                        .formatted(record.member(), ready.get("os_user"))
-                + "  psql -h %s -p %s -U %s\nThen:\n"
-                        .formatted(ready.get("socket"), ready.get("port"), ready.get("user"))
-                + choices(Boolean.TRUE.equals(ready.get("goes_on")));
+                        .formatted(record.member(), ready.osUser())
+                + "  psql -h %s -p %s -U %s\nThen:\n".formatted(ready.socket(), ready.port(), ready.user())
+                + choices(ready.goesOn());
     }
 
     /** What the check has found. */

@@ -101,7 +101,7 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
                         state.roles().primary(),
                         UpgradeWork.UPGRADE_PRIMARY,
                         reply -> done(noted(reply)
-                                .upgraded(reply.system(), reply.checkpoint().lsn()))));
+                                .upgraded(reply.identifier(), reply.checkpoint().lsn()))));
     }
 
     Move<UpgradeRecord> publishSystem(MemberName leader, Lsn lsn) {
@@ -209,7 +209,7 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
                 member,
                 UpgradeWork.REPORT_CHECKPOINT,
                 STANDBY_STOP,
-                reply -> reply.system().equals(state.oldSystem())
+                reply -> reply.identifier().equals(state.oldSystem())
                                 && reply.checkpoint().equals(state.checkpoint())
                         ? then
                         : new Move.Stop<>(
@@ -231,7 +231,7 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
         return new Move.Post<>(
                 member, UpgradeReply.ENDPOINT, resultOrder(work), REQUEST_TIMEOUT, answer -> switch (UpgradeReply.read(
                         answer)) {
-                    case OrderReply.Done(var result) -> then.apply(new UpgradeReply(result));
+                    case OrderReply.Done done -> then.apply(done.as(UpgradeReply.class));
                     case OrderReply.Running _
                     when work == UpgradeWork.REPORT_CHECKPOINT ->
                         new Move.Wait<>(member + " has not reported its checkpoint", limit);

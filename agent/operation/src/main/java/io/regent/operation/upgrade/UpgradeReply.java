@@ -1,5 +1,7 @@
 package io.regent.operation.upgrade;
 
+import static java.util.Optional.empty;
+
 import io.regent.operation.restore.OrderReply;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
@@ -8,10 +10,23 @@ import io.regent.postgres.wal.WalPosition;
 import io.regent.restapi.client.RestAnswer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
-/** The result of a member's work, from {@code POST /upgrade}. */
-public record UpgradeReply(Map<?, ?> result) {
+/**
+ * The result of a member's work, from {@code POST /upgrade}.
+ *
+ * @param outageMs what a rehearsal has measured
+ * @param system with {@code timeline} and {@code lsn}, the shutdown checkpoint
+ * @param needsClone why a standby is not upgraded in place
+ */
+public record UpgradeReply(
+        List<String> obstacles,
+        List<String> notes,
+        Optional<Long> outageMs,
+        Optional<String> system,
+        Optional<Timeline> timeline,
+        Optional<String> lsn,
+        Optional<String> needsClone) {
 
     public static final String ENDPOINT = "upgrade";
 
@@ -23,34 +38,38 @@ public record UpgradeReply(Map<?, ?> result) {
                 : OrderReply.of(answer);
     }
 
-    public List<String> obstacles() {
-        return texts("obstacles");
+    public static UpgradeReply checked(List<String> obstacles, List<String> notes) {
+        return new UpgradeReply(obstacles, notes, empty(), empty(), empty(), empty(), empty());
     }
 
-    public List<String> notes() {
-        return texts("notes");
+    public static UpgradeReply noted(List<String> notes) {
+        return checked(List.of(), notes);
     }
 
-    /** What a rehearsal has measured. */
-    public Duration outage() {
-        return Duration.ofMillis(Long.parseLong(text("outage_ms")));
+    public static UpgradeReply rehearsed(Duration outage, List<String> notes) {
+        return new UpgradeReply(List.of(), notes, Optional.of(outage.toMillis()), empty(), empty(), empty(), empty());
     }
 
-    SystemIdentifier system() {
-        return new SystemIdentifier(text("system"));
+    public static UpgradeReply stoppedAt(SystemIdentifier system, WalPosition checkpoint, List<String> notes) {
+        return new UpgradeReply(
+                List.of(),
+                notes,
+                empty(),
+                Optional.of(system.digits()),
+                Optional.of(checkpoint.timeline()),
+                Optional.of(checkpoint.lsn().toString()),
+                empty());
+    }
+
+    public static UpgradeReply ofStandby(Optional<String> needsClone) {
+        return new UpgradeReply(List.of(), List.of(), empty(), empty(), empty(), empty(), needsClone);
+    }
+
+    SystemIdentifier identifier() {
+        return new SystemIdentifier(system.orElseThrow());
     }
 
     WalPosition checkpoint() {
-        return new WalPosition(new Timeline(Integer.parseInt(text("timeline"))), Lsn.parse(text("lsn")));
-    }
-
-    private String text(String name) {
-        return String.valueOf(result.get(name));
-    }
-
-    private List<String> texts(String name) {
-        return result.get(name) instanceof List<?> list
-                ? list.stream().map(String::valueOf).toList()
-                : List.of();
+        return new WalPosition(timeline.orElseThrow(), Lsn.parse(lsn.orElseThrow()));
     }
 }

@@ -12,6 +12,7 @@ import io.regent.postgres.ScramVerifier;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.RestAnswer;
 import java.time.Duration;

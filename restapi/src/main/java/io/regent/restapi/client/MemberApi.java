@@ -1,7 +1,6 @@
 package io.regent.restapi.client;
 
 import java.time.Duration;
-import java.util.Map;
 
 /** What one agent asks another. Each call blocks its caller for at most its timeout. */
 public interface MemberApi {
@@ -35,8 +34,7 @@ public interface MemberApi {
      * Asks a member to consent that the caller leads on without the DCS.
      *
      * @param apiUrl as the member published it
-     * @param caller name, addresses and slots of the caller
      * @param timeout for everything, name look-up included; more than zero
      */
-    ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout);
+    ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout);
 }

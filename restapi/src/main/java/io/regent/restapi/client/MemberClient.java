@@ -6,6 +6,7 @@ import io.regent.transport.http.HttpClient;
 import io.regent.transport.http.HttpClient.Timeouts;
 import io.regent.transport.http.HttpFailure;
 import io.regent.transport.http.HttpResponse;
+import io.regent.transport.json.JsonBinding;
 import io.regent.transport.net.Dialer;
 import io.regent.transport.tls.InvalidTls;
 import java.io.IOException;
@@ -93,9 +94,9 @@ public final class MemberClient implements MemberApi {
     }
 
     @Override
-    public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
+    public ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout) {
         var request =
-                MemberRequest.to(MemberRequest.Method.POST, apiUrl, "failsafe").with(caller);
+                MemberRequest.to(MemberRequest.Method.POST, apiUrl, "failsafe").with(JsonBinding.plain(caller));
         try {
             HttpResponse response = exchange(request, timeout, timeout);
             return ConsentAnswer.of(replied(response), response.headers());

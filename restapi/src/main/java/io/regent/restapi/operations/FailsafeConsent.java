@@ -1,18 +1,13 @@
 package io.regent.restapi.operations;
 
-import io.regent.dcs.MemberName;
-import io.regent.postgres.wal.Lsn;
-import io.regent.restapi.FailsafeCaller;
 import io.regent.restapi.FailsafeReply;
 import io.regent.restapi.Operations;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.operations.ApiReply.Consent;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
 import io.regent.restapi.operations.ApiReply.Sentence;
+import io.regent.transport.json.JsonBinding;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** {@code POST /failsafe}: a leader without the DCS asks for the consent of this member. */
 public final class FailsafeConsent {
@@ -29,12 +24,7 @@ public final class FailsafeConsent {
 
     /** Gives this member's answer; a caller without a name gets none. Fields of the wrong type count as absent. */
     public ApiReply vote(Map<String, Object> body) {
-        return text(body.get("name"))
-                .map(name -> new FailsafeCaller(
-                        new MemberName(name),
-                        text(body.get("conn_url")),
-                        text(body.get("api_url")),
-                        slots(body.get("slots"))))
+        return JsonBinding.lenient(body, FailsafeCaller.class)
                 .map(this::vote)
                 .orElseGet(() -> new ErrorPage(BAD_REQUEST));
     }
@@ -46,21 +36,5 @@ public final class FailsafeConsent {
             case FailsafeReply.Refused(String why) -> new Sentence(SERVER_ERROR, why);
             case FailsafeReply.Off _ -> new ErrorPage(BAD_GATEWAY);
         };
-    }
-
-    private static Optional<String> text(@Nullable Object value) {
-        return value instanceof String text && !text.isBlank() ? Optional.of(text) : Optional.empty();
-    }
-
-    private static SortedMap<String, Lsn> slots(@Nullable Object value) {
-        var slots = new TreeMap<String, Lsn>();
-        if (value instanceof Map<?, ?> map) {
-            map.forEach((name, position) -> {
-                if (position instanceof Number number) {
-                    slots.put(String.valueOf(name), new Lsn(number.longValue()));
-                }
-            });
-        }
-        return slots;
     }
 }

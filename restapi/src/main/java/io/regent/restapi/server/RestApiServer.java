@@ -9,6 +9,7 @@ import io.regent.restapi.Operations;
 import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.Encryption;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.RevokedKeys;
 import java.time.Duration;
@@ -56,6 +57,7 @@ public final class RestApiServer implements AutoCloseable {
     /** Has Java initialize what the start and the first request need, for a caller with a processor to spare. Opens nothing. */
     public static void prepare() {
         Listeners.prepare();
+        FailsafeCaller.prepare();
     }
 
     /**

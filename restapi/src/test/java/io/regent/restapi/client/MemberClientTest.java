@@ -3,6 +3,7 @@ package io.regent.restapi.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.dcs.MemberName;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.client.MemberRequest.Method;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -139,7 +141,10 @@ class MemberClientTest {
     }
 
     private ConsentAnswer consent(Scripted member) {
-        return client.askConsent(member.url("/patroni"), Map.of("name", "pg-1"), ENOUGH);
+        return client.askConsent(
+                member.url("/patroni"),
+                new FailsafeCaller(new MemberName("pg-1"), Optional.empty(), Optional.empty(), new TreeMap<>()),
+                ENOUGH);
     }
 
     @Spec("HA-024")

@@ -60,6 +60,19 @@ class ConsentTest {
     }
 
     @Test
+    void an_invalid_field_of_the_caller_counts_as_absent() {
+        client.send("POST", "/failsafe", """
+            {"name": "pg-2", "conn_url": " ", "api_url": "http://b", "slots": {"a": 16, "b": "x", "c": null}, "later": 1}""");
+        client.send("POST", "/failsafe", "{\"name\": \"pg-2\", \"api_url\": 5, \"slots\": null}");
+
+        assertThat(agent.calls)
+                .containsExactly(
+                        "consent to FailsafeCaller[name=pg-2, connUrl=Optional.empty, apiUrl=Optional[http://b], slots={a=0/10}]",
+                        "consent to FailsafeCaller[name=pg-2, connUrl=Optional.empty, apiUrl=Optional.empty, slots={}]");
+        assertThat(code(client.send("POST", "/failsafe", "{\"name\": \" \"}"))).isEqualTo(400);
+    }
+
+    @Test
     void it_needs_a_body_and_the_password() {
         assertThat(code(client.send("POST", "/failsafe", "{}"))).isEqualTo(400);
         assertThat(code(client.request("POST", "/failsafe", ""))).isEqualTo(411);

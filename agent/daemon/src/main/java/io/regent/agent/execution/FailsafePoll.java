@@ -14,10 +14,9 @@ import io.regent.dcs.MemberName;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.wal.Lsn;
 import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberApi;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -56,7 +55,7 @@ public final class FailsafePoll {
     }
 
     private SortedMap<MemberName, FailsafeAnswer> answers(
-            SortedMap<MemberName, String> voters, Map<String, Object> body, FailsafeRound round) {
+            SortedMap<MemberName, String> voters, FailsafeCaller body, FailsafeRound round) {
         MemberApi api = client.get();
         Deadline end = Deadline.after(round.sent(), round.patience());
         var requests = new TreeMap<MemberName, TimeLimitedCall<FailsafeAnswer>>();
@@ -70,7 +69,7 @@ public final class FailsafePoll {
 
     /** Retries once if the member is unreachable or its response is lost; the request is idempotent. */
     private FailsafeAnswer answer(
-            MemberApi api, String url, Map<String, Object> body, Duration timeout, Deadline end, Duration ttl) {
+            MemberApi api, String url, FailsafeCaller body, Duration timeout, Deadline end, Duration ttl) {
         ConsentAnswer first = api.askConsent(url, body, timeout.dividedBy(2));
         Duration left = end.leftAt(clock.nanos());
         ConsentAnswer last =
@@ -83,14 +82,11 @@ public final class FailsafePoll {
         };
     }
 
-    private Map<String, Object> requestBody(View view) {
-        var slots = new TreeMap<String, Object>();
-        EndOfTurnTasks.slotPositions(view).forEach((name, position) -> slots.put(name, position.position()));
-        var body = new LinkedHashMap<String, Object>();
-        body.put("name", view.me().value());
-        body.put("conn_url", ServerAddress.url(view, settings, listens.get()));
-        body.put("api_url", settings.file().restapi().apiUrl());
-        body.put("slots", slots);
-        return body;
+    private FailsafeCaller requestBody(View view) {
+        return new FailsafeCaller(
+                view.me(),
+                Optional.of(ServerAddress.url(view, settings, listens.get())),
+                Optional.of(settings.file().restapi().apiUrl()),
+                new TreeMap<>(EndOfTurnTasks.slotPositions(view)));
     }
 }

@@ -14,6 +14,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.memory.MemoryDcs;
 import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.PeerStatus;
@@ -24,7 +25,6 @@ import io.regent.settings.values.HostAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -204,7 +204,7 @@ class ReaderAddressTest {
         }
 
         @Override
-        public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
+        public ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout) {
             throw new UnsupportedOperationException();
         }
     }

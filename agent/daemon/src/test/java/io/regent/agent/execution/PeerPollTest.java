@@ -11,6 +11,7 @@ import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.dcs.MemberName;
 import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.PeerStatus;
@@ -18,7 +19,6 @@ import io.regent.restapi.client.RestAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -120,7 +120,7 @@ class PeerPollTest {
         }
 
         @Override
-        public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
+        public ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout) {
             throw new UnsupportedOperationException("a poll asks for no consent");
         }
     }

@@ -8,7 +8,9 @@ import io.regent.Spec;
 import io.regent.TestCertificates;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.fake.Samples;
+import io.regent.dcs.MemberName;
 import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.PeerStatus;
 import io.regent.transport.tls.Authorities;
 import io.regent.transport.tls.Identity;
@@ -21,8 +23,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
@@ -82,7 +84,15 @@ class MemberClientsTest {
 
             assertThat(clients.current().ask(url, ENOUGH)).isInstanceOf(PeerStatus.Told.class);
             assertThat(heard.take()).startsWith("GET /patroni ").contains("Authorization: Basic dTpw");
-            assertThat(clients.current().askConsent(url, Map.of("name", "pg-1"), ENOUGH))
+            assertThat(clients.current()
+                            .askConsent(
+                                    url,
+                                    new FailsafeCaller(
+                                            new MemberName("pg-1"),
+                                            Optional.empty(),
+                                            Optional.empty(),
+                                            new TreeMap<>()),
+                                    ENOUGH))
                     .isInstanceOf(ConsentAnswer.Refused.class);
             assertThat(heard.take()).startsWith("POST /failsafe ").contains("Authorization: Basic dTpw");
             assertThat(clients.isAlive(url)).isTrue();

@@ -12,6 +12,7 @@ import io.regent.agent.fence.Supervision;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.agent.view.View;
 import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.PeerStatus;
@@ -20,7 +21,6 @@ import io.regent.settings.values.HostAddress;
 import io.regent.watchdog.Watchdog;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -158,7 +158,7 @@ final class Parts {
                     }
 
                     @Override
-                    public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
+                    public ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout) {
                         return instead.apply(real.askConsent(apiUrl, caller, timeout));
                     }
                 };

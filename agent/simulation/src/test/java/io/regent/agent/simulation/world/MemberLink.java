@@ -8,6 +8,7 @@ import io.regent.agent.view.DataSource;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.restapi.client.ConsentAnswer;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.PeerStatus;
@@ -19,6 +20,7 @@ import io.regent.restapi.operations.ApiReply;
 import io.regent.restapi.operations.FailsafeConsent;
 import io.regent.restapi.status.NodeDocument;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
@@ -132,8 +134,8 @@ final class MemberLink implements MemberApi {
     }
 
     @Override
-    public ConsentAnswer askConsent(String apiUrl, Map<String, ?> caller, Duration timeout) {
-        String body = Json.compact(caller);
+    public ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout) {
+        String body = Json.compact(JsonBinding.plain(caller));
         SimulatedNode peer = world.node(new MemberName(URI.create(apiUrl).getHost()));
         Deadline end = Deadline.after(world.now(), timeout);
         Reply reply = exchange(

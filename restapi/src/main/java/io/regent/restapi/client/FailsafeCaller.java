@@ -1,0 +1,39 @@
+package io.regent.restapi.client;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import io.regent.dcs.MemberName;
+import io.regent.postgres.wal.Lsn;
+import io.regent.transport.json.JsonBinding;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The body of {@code POST /failsafe}: a leader that cannot reach the DCS asks for a member's consent.
+ *
+ * @param connUrl the URL of its PostgreSQL server
+ * @param apiUrl the URL of its REST API
+ * @param slots the LSNs of its slots by name
+ */
+public record FailsafeCaller(
+        MemberName name,
+        Optional<String> connUrl,
+        Optional<String> apiUrl,
+        @JsonSetter(contentNulls = Nulls.SKIP) SortedMap<String, Lsn> slots) {
+
+    public FailsafeCaller {
+        connUrl = connUrl.filter(url -> !url.isBlank());
+        apiUrl = apiUrl.filter(url -> !url.isBlank());
+        slots = Collections.unmodifiableSortedMap(new TreeMap<>(slots));
+    }
+
+    /** Has Jackson inspect this record now, because a failsafe round has little time. */
+    public static void prepare() {
+        var sample = new FailsafeCaller(
+                new MemberName("a"), Optional.of("b"), Optional.of("c"), new TreeMap<>(Map.of("a", Lsn.NONE)));
+        JsonBinding.lenient(JsonBinding.plain(sample), FailsafeCaller.class);
+    }
+}

@@ -16,9 +16,10 @@ async function load() {
   const { ok, text, status } = await send('POST', 'console', { order: 'clusters' });
   summary.className = `answer ${ok ? '' : 'refused'}`;
   if (ok) {
-    const { clusters, at } = JSON.parse(text);
+    const { clusters, at, omitted } = JSON.parse(text);
     const unhealthy = clusters.filter(cluster => cluster.troubles.length).length;
-    say(summary, `${count(clusters.length, 'cluster')}, ${unhealthy || 'none'} with problems, as of ${clock(at, at)}.`);
+    const rest = omitted ? ` The console has reached its limit and left out ${omitted} more. To see all, run: regentctl clusters` : '';
+    say(summary, `${count(clusters.length, 'cluster')}, ${unhealthy || 'none'} with problems, as of ${clock(at, at)}.${rest}`);
     fill(byId('cluster-list'), clusters, title, clusterItem);
   } else {
     say(summary, text);

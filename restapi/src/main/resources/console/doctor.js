@@ -1,15 +1,15 @@
-// The findings of regentctl doctor, each with its fix. Needs the same authorization as a change.
+// The findings that the agent knows, each with its fix. Needs the same authorization as a change.
 import { send } from './orders.js';
 import { byId, count, element, say, STATUS_WORDS } from './view.js';
 
 byId('examine').addEventListener('click', async () => {
   byId('examine').toggleAttribute('disabled', true);
   byId('examined').className = 'answer';
-  say(byId('examined'), 'Running checks. This takes up to a minute …');
+  say(byId('examined'), 'Querying the members …');
   const { ok, text } = await send('POST', 'console', { order: 'examine' });
   const findings = ok ? JSON.parse(text).findings : [];
   byId('examined').className = `answer ${ok ? '' : 'refused'}`;
-  say(byId('examined'), ok ? findings.length ? `${count(findings.length, 'finding')}:` : 'No findings.' : text);
+  say(byId('examined'), ok ? `${count(findings.length, 'finding')}:` : text);
   byId('findings').replaceChildren(...findings.map(findingItem));
   byId('examine').toggleAttribute('disabled', false);
 });

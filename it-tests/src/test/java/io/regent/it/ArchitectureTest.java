@@ -72,7 +72,6 @@ class ArchitectureTest {
         "io.regent.operation..",
         "io.regent.postgres.restore.plan",
         "io.regent.ctl.doctor",
-        "io.regent.ctl.doctor.finding",
         "io.regent.ctl.doctor.observation",
         "io.regent.ctl.usage",
     };

@@ -4,6 +4,7 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.WriteAnswer;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.Outcome;
@@ -81,8 +82,11 @@ public interface Operations {
      */
     SortedMap<MemberName, RestAnswer> askOthers(String endpoint);
 
-    /** Has {@code regentctl} do something; blocks for about a minute at most. Of each kind only one at a time is possible. */
-    ErrandAnswer run(Errand errand);
+    /** The names in this member's namespace of the DCS, read over a connection of its own. */
+    ScopesAnswer listScopes(Duration atMost);
+
+    /** Reads a cluster of this member's namespace, with all its Citus groups, over a connection of its own. */
+    ReadAnswer readScope(String scope, Duration atMost);
 
     /** Gives the body of {@code POST /operation} to the engine, which validates it. Blocks for the DCS and for a request to each member. */
     OperationAnswer operate(Map<String, Object> body);

@@ -6,6 +6,7 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.Tags;
 import io.regent.dcs.WriteAnswer;
 import io.regent.postgres.CachedBlocks;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.snakeyaml.engine.v2.api.Dump;
@@ -68,7 +68,8 @@ public final class FakeOperations implements Operations {
 
     public final SortedMap<MemberName, RestAnswer> statuses = new ConcurrentSkipListMap<>();
 
-    public final Map<Errand, ErrandAnswer> errands = new ConcurrentHashMap<>();
+    public volatile ScopesAnswer scopes = new ScopesAnswer.Unknown("permission denied");
+    public volatile Function<String, ReadAnswer> scope = _ -> new ReadAnswer.Unreachable("timed out");
 
     public RestoreAnswer restore = new RestoreAnswer.Running(Optional.empty());
     public boolean hasScheduledRestart;
@@ -171,9 +172,15 @@ public final class FakeOperations implements Operations {
     }
 
     @Override
-    public ErrandAnswer run(Errand errand) {
-        calls.add(errand.name());
-        return errands.getOrDefault(errand, new ErrandAnswer.Failed("regentctl is not installed"));
+    public ScopesAnswer listScopes(Duration atMost) {
+        calls.add("list scopes");
+        return scopes;
+    }
+
+    @Override
+    public ReadAnswer readScope(String name, Duration atMost) {
+        calls.add("read scope " + name);
+        return scope.apply(name);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.DoctorReport;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
 import io.regent.ctl.doctor.Diagnosis;
 import io.regent.ctl.doctor.examination.ClusterExamination;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.DoctorReport;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.output.BackupText;
 import io.regent.ctl.output.Format;
@@ -14,6 +14,7 @@ import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
+import io.regent.transport.json.JsonBinding;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -79,8 +80,6 @@ final class DoctorCommand implements Command {
                                 "fix the cause, take a new base backup, and test again",
                                 seen.site().program() + " doctor " + RESTORE_TEST))));
         var doctorReport = new DoctorReport("cluster " + seen.site().path().scope(), findings);
-        var document = new LinkedHashMap<>(doctorReport.document());
-        trial.ifPresent(tried -> document.put("restore_test", tried.document()));
         boolean json = arguments
                 .text("--format")
                 .flatMap(Format::of)
@@ -90,7 +89,7 @@ final class DoctorCommand implements Command {
                 .terminal()
                 .print(
                         json
-                                ? JsonText.of(document) + "\n"
+                                ? json(doctorReport, trial)
                                 : trial.map(BackupTrial::text).orElse("") + doctorReport.text());
         if (!json) {
             seen.cluster()
@@ -100,6 +99,12 @@ final class DoctorCommand implements Command {
                     .ifPresent(backups -> commandContext.terminal().print("\n" + backups));
         }
         return doctorReport.exitCode();
+    }
+
+    private static String json(DoctorReport report, Optional<BackupTrial> trial) {
+        var document = new LinkedHashMap<>(JsonBinding.plain(report.document()));
+        trial.ifPresent(tried -> document.put("restore_test", tried.document()));
+        return JsonText.of(document) + "\n";
     }
 
     private static BackupTrial trial(Given arguments, CommandContext commandContext) {

@@ -9,9 +9,9 @@ import static io.regent.cluster.finding.Check.BACKUP_OLD;
 import static io.regent.cluster.finding.Check.RESTORE_IMPOSSIBLE;
 import static io.regent.cluster.finding.Check.RESTORE_UNSUPPORTED;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.output.BackupText;
 import io.regent.dcs.Cluster;

@@ -1,9 +1,7 @@
 package io.regent.ctl.doctor;
 
-import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
+import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.ctl.doctor.observation.Observations;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -36,9 +34,7 @@ public final class Diagnosis {
 
     /** What is wrong, one entry for each kind. */
     public static List<DoctorFinding> of(Observations seen) {
-        var byKind = new EnumMap<Check, DoctorFinding>(Check.class);
-        Stream.concat(new SharedFindings(seen).all(), RULES.stream().flatMap(rule -> rule.apply(seen).stream()))
-                .forEach(finding -> byKind.merge(finding.check(), finding, DoctorFinding::and));
-        return List.copyOf(byKind.values());
+        return DoctorFinding.oneOfEachKind(Stream.concat(
+                new SharedFindings(seen).all(), RULES.stream().flatMap(rule -> rule.apply(seen).stream())));
     }
 }

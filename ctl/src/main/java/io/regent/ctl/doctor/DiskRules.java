@@ -3,9 +3,9 @@ package io.regent.ctl.doctor;
 import static io.regent.cluster.finding.Check.DISK_FULL;
 import static io.regent.cluster.finding.Check.DISK_SPACE_LOW;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;

@@ -4,8 +4,8 @@ import static io.regent.cluster.FailoverPolicy.DEFAULT_LAG_LIMIT;
 import static io.regent.cluster.finding.Check.FAILSAFE_OFF;
 import static io.regent.cluster.finding.Check.LAG_LIMIT;
 
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.SynchronousMode;

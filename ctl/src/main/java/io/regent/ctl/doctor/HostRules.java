@@ -5,9 +5,9 @@ import static io.regent.cluster.finding.Check.FOREIGN_STARTER;
 import static io.regent.cluster.finding.Check.MEMORY_STOPS_SERVER;
 import static io.regent.cluster.finding.Check.SECRETS_READABLE;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.SecretFile;
 import io.regent.ctl.doctor.observation.ServiceUnit;

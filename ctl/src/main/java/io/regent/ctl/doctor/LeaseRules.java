@@ -5,8 +5,8 @@ import static io.regent.cluster.finding.Check.LEASE_LONG;
 import static io.regent.cluster.finding.Check.LEASE_TIMING;
 import static io.regent.cluster.finding.Check.VIP_SHORT_LEASE;
 
+import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
 import io.regent.restapi.client.RenewalDelay;

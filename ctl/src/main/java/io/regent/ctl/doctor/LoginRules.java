@@ -6,9 +6,9 @@ import static io.regent.cluster.finding.Check.REPLICATION_REFUSED;
 import static io.regent.cluster.finding.Check.TRUST;
 import static io.regent.cluster.finding.Check.TRUST_ON_HOST;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.HostPort;

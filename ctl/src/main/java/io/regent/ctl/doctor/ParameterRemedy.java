@@ -1,6 +1,6 @@
 package io.regent.ctl.doctor;
 
-import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.BooleanText;

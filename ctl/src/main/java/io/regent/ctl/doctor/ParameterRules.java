@@ -1,8 +1,8 @@
 package io.regent.ctl.doctor;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.HostParameters;

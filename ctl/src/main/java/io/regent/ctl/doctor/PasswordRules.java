@@ -3,8 +3,8 @@ package io.regent.ctl.doctor;
 import static io.regent.cluster.finding.Check.PASSWORD_PLACEHOLDER;
 import static io.regent.cluster.finding.Check.SECRETS_SHARED;
 
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
 import java.util.ArrayList;

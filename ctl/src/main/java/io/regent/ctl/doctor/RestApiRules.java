@@ -4,7 +4,7 @@ import static io.regent.cluster.finding.Check.REST_ALLOWLIST_WIDE;
 import static io.regent.cluster.finding.Check.REST_IN_CLEAR;
 import static io.regent.cluster.finding.Check.REST_OPEN;
 
-import io.regent.ctl.doctor.finding.DoctorFinding;
+import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.HostPort;

@@ -3,8 +3,8 @@ package io.regent.ctl.doctor;
 import static io.regent.cluster.finding.Check.REWIND_IMPOSSIBLE;
 import static io.regent.cluster.finding.Check.REWIND_OFF;
 
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
 import java.util.List;

@@ -6,9 +6,9 @@ import static io.regent.cluster.finding.Check.POSTGRESQL_UNSUPPORTED;
 import static io.regent.cluster.finding.Check.SLOT_HOLDS_LOG;
 import static io.regent.cluster.finding.Check.UNSAFE_WRITES;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.sql.survey.SlotUse;

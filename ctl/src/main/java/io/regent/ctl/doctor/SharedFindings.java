@@ -3,14 +3,13 @@ package io.regent.ctl.doctor;
 import io.regent.cluster.Candidate;
 import io.regent.cluster.Candidates;
 import io.regent.cluster.Purpose;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Advice;
 import io.regent.cluster.finding.DcsFindings;
 import io.regent.cluster.finding.Evidence;
 import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.Findings;
-import io.regent.cluster.finding.Remedy;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.StoreSettings;
 import io.regent.dcs.Cluster;
@@ -32,13 +31,7 @@ import java.util.stream.Stream;
 record SharedFindings(Observations seen) {
 
     Stream<DoctorFinding> all() {
-        return findings()
-                .map(finding -> new DoctorFinding(
-                        finding.check(),
-                        finding.severity(),
-                        Stream.concat(Stream.of(finding.cause()), finding.details().stream())
-                                .toList(),
-                        remedy(finding)));
+        return findings().map(finding -> new DoctorFinding(finding, remedy(finding)));
     }
 
     private Stream<Finding> findings() {
@@ -73,16 +66,8 @@ record SharedFindings(Observations seen) {
             case DISK_FULL -> List.of(DiskRules.FREE_SPACE);
             case STANDBY_UNFIT -> makeFit(subject.orElseThrow());
             case AGENT_LOGIN_REFUSED, AGENT_TLS_FAILS -> repairLogin(subject.orElseThrow());
-            default -> List.of(step(finding.remedy()));
+            default -> List.of(RemedyStep.of(finding.remedy()));
         };
-    }
-
-    private static RemedyStep step(Remedy remedy) {
-        String words =
-                Character.toLowerCase(remedy.words().charAt(0)) + remedy.words().substring(1);
-        return remedy.command()
-                .map(command -> new RemedyStep(words.replaceFirst(":$", ""), command))
-                .orElseGet(() -> new RemedyStep("next", remedy.words()));
     }
 
     private RemedyStep checkDcs() {

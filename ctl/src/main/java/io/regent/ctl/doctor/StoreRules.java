@@ -8,8 +8,8 @@ import static io.regent.cluster.finding.Check.DCS_OPEN;
 import static io.regent.cluster.finding.Check.DCS_SINGLE;
 import static io.regent.cluster.finding.Check.DCS_TOGETHER;
 
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.StoreSettings;
 import io.regent.dcs.Cluster;

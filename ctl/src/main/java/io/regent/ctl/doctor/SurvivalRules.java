@@ -1,9 +1,9 @@
 package io.regent.ctl.doctor;
 
 import io.regent.cluster.Survival;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.SurvivalGoal;
 import io.regent.dcs.raft.RaftStatus;

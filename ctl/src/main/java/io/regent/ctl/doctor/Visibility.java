@@ -3,8 +3,8 @@ package io.regent.ctl.doctor;
 import static io.regent.cluster.finding.Check.NOT_EXAMINED;
 import static io.regent.cluster.finding.Check.SERVER_SILENT;
 
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.Sight;
 import io.regent.dcs.operation.UpgradeRecord;

@@ -2,8 +2,8 @@ package io.regent.ctl.doctor;
 
 import static io.regent.cluster.finding.Check.WATCHDOG_ABSENT;
 
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.RemedyStep;
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.SynchronousMode;

@@ -183,10 +183,8 @@ public final class RecordedCluster implements AutoCloseable {
 
     /** What was read, with the groups of a Citus cluster. */
     NamedCluster whole(Cluster cluster) {
-        SortedMap<Integer, Cluster> groups = CitusGroups.of(cluster);
-        return groups.isEmpty() || !cluster.members().isEmpty()
-                ? named(cluster)
-                : new NamedCluster.AllGroups(name(), groups);
+        SortedMap<Integer, Cluster> groups = CitusGroups.inPlaceOf(cluster);
+        return groups.isEmpty() ? named(cluster) : new NamedCluster.AllGroups(name(), groups);
     }
 
     /** What was read of this one cluster, with its name. */

@@ -5,10 +5,10 @@ import static io.regent.ctl.doctor.Patient.PG_2;
 import static io.regent.ctl.doctor.Patient.PG_3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cluster.doctor.DoctorFinding;
+import io.regent.cluster.doctor.DoctorReport;
 import io.regent.cluster.finding.Check;
 import io.regent.ctl.Scene;
-import io.regent.ctl.doctor.finding.DoctorFinding;
-import io.regent.ctl.doctor.finding.DoctorReport;
 import io.regent.ctl.doctor.observation.DebianCluster;
 import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;

@@ -2,7 +2,7 @@ package io.regent.ctl.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.ctl.doctor.finding.DoctorReport;
+import io.regent.cluster.doctor.DoctorReport;
 import io.regent.dcs.MemberName;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -19,7 +19,7 @@ public final class RoutePolicy {
     private static final Set<String> QUESTIONS =
             Set.of("examine", "clusters", "parse config", "plan rollout", "plan", "probe");
 
-    /** Without {@code examine}: the doctor reports how to get in without a password. */
+    /** The other orders, such as {@code examine}, need the role admin. */
     private static final Set<String> CONSOLE_OF_OPERATORS = Set.of(
             "restart",
             "forget restart",

@@ -126,7 +126,7 @@ final class ApiResponses {
         this.allEvents = new SharedContent(events::ofAll, EVENTS_FRESH, clock);
         this.hour = new SharedContent(() -> curves(ClusterHistory.Span.HOUR), CURVES_FRESH, clock);
         this.day = new SharedContent(() -> curves(ClusterHistory.Span.DAY), CURVES_FRESH, clock);
-        this.consoleOrder = new ConsoleOrder(operations, status, clock, time);
+        this.consoleOrder = new ConsoleOrder(operations, status, () -> console.doctor(status), clock, time);
         this.configOperation = new ConfigOperation(operations);
         this.consent = new FailsafeConsent(operations);
         this.citus = new CitusEvents(operations);

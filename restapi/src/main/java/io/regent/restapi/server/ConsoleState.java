@@ -1,12 +1,15 @@
 package io.regent.restapi.server;
 
+import io.regent.cluster.doctor.DoctorReport;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MonotonicClock;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.Operations;
 import io.regent.restapi.StatusSnapshot;
+import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.status.ConsoleDoctor;
 import io.regent.restapi.status.ConsoleDocument;
 import io.regent.restapi.status.MemberReports;
 import io.regent.transport.json.Json;
@@ -52,6 +55,12 @@ final class ConsoleState {
             background.execute(this::poll);
         }
         return (known.expires().passedAt(now) ? withoutReports : known.document()).of(status, now);
+    }
+
+    /** Blocks while it queries the other members. */
+    DoctorReport doctor(StatusSource status) {
+        MemberReports reports = reports(operations.askOthers("patroni"));
+        return ConsoleDoctor.report(status.snapshot(), reports, decisions.history(), clock.nanos());
     }
 
     private void poll() {

@@ -16,7 +16,9 @@ import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.WritesBlocked;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.history.ClusterHistory;
+import io.regent.restapi.summary.FindingDocument;
 import io.regent.restapi.summary.RolloutProgress;
+import io.regent.transport.json.JsonBinding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -94,7 +96,11 @@ public final class ConsoleDocument {
     }
 
     private List<Map<String, Object>> findings(Predicate<Finding> wanted) {
-        return observed.findings().stream().filter(wanted).map(Finding::fields).toList();
+        return observed.findings().stream()
+                .filter(wanted)
+                .map(FindingDocument::of)
+                .map(JsonBinding::plain)
+                .toList();
     }
 
     private void putLeader(Map<String, @Nullable Object> document) {

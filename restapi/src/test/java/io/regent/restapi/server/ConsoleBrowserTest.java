@@ -14,6 +14,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.ReadAnswer.Seen;
+import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.audit.Actor;
 import io.regent.dcs.audit.AuditEntry;
@@ -23,8 +24,6 @@ import io.regent.postgres.WorkProgress.Amount;
 import io.regent.postgres.WorkProgress.Work;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
-import io.regent.restapi.Errand;
-import io.regent.restapi.ErrandAnswer;
 import io.regent.restapi.FakeAudit;
 import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
@@ -44,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -261,43 +261,29 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void fifty_clusters_are_one_page() {
-        var trouble = Map.of("severity", "critical", "text", "No leader: clients cannot write.");
-        var clusters = Stream.concat(
-                Stream.of(Map.of(
-                        "name",
-                        "<b>billing</b>",
-                        "members",
-                        2,
-                        "api_url",
-                        "javascript:1",
-                        "troubles",
-                        List.of(trouble))),
-                IntStream.rangeClosed(2, 50)
-                        .mapToObj(i -> Map.of(
-                                "name",
-                                "shop-" + i,
-                                "leader",
-                                "shop-%d-a".formatted(i),
-                                "members",
-                                3,
-                                "lag",
-                                i % 7 * 4096,
-                                "api_url",
-                                "http://127.0.0.%d:8008/patroni".formatted(i),
-                                "troubles",
-                                List.of())));
-        agent.errands.put(Errand.CLUSTERS, new ErrandAnswer.Report(Map.of("clusters", clusters.toList())));
+    void the_clusters_of_the_namespace_are_one_page_that_states_its_limit() {
+        var scopes = new TreeSet<>(List.of("<b>billing</b>"));
+        IntStream.rangeClosed(102, 303).forEach(i -> scopes.add("shop-" + i));
+        agent.scopes = new ScopesAnswer.Seen(scopes);
+        agent.scope = scope -> new Seen(
+                scope.startsWith("shop-")
+                        ? neighbour(Optional.of(ME), "http://127.0.0.1:8008/patroni")
+                        : neighbour(Optional.empty(), "javascript:1"));
         node = shown(ME, primary("pg-1"), standby("pg-2", 0));
         open();
         browser.awaitText("pg-1 is the primary");
-        assertThat(agent.calls).doesNotContain("CLUSTERS");
+        assertThat(agent.calls).doesNotContain("list scopes");
         browser.press("All clusters");
-        browser.awaitText("50 clusters, 1 with problems");
+        browser.awaitText("200 clusters, 1 with problems");
 
-        assertThat(browser.text()).contains("<b>billing</b>", "No leader", "Leader shop-50-a, 3 members");
+        assertThat(browser.text())
+                .contains(
+                        "<b>billing</b>",
+                        "no member holds the leader lease",
+                        "Leader pg-1, 2 members",
+                        "left out 3 more");
         assertThat(browser.value("document.querySelector('#cluster-list a').href"))
-                .isEqualTo("http://127.0.0.2:8008/console");
+                .isEqualTo("http://127.0.0.1:8008/console");
         pictures("clusters");
         browser.press("This cluster");
         browser.awaitText("pg-1 is the primary");
@@ -534,29 +520,20 @@ class ConsoleBrowserTest {
     }
 
     @Test
-    void weak_spots_are_told_with_what_mends_them() {
-        node = shown(ME, primary("pg-1"), standby("pg-2", 0));
-        agent.errands.put(
-                Errand.DOCTOR,
-                new ErrandAnswer.Report(Map.of(
-                        "findings",
-                        List.of(Map.of(
-                                "severity",
-                                "warning",
-                                "finding",
-                                "The primary stops when the DCS is away",
-                                "evidence",
-                                List.of("failsafe_mode is off: without the DCS the primary goes read-only"),
-                                "remedy",
-                                List.of(Map.of(
-                                        "where", "run",
-                                        "change", "regentctl edit-config demo -s failsafe_mode=true")))))));
+    void the_doctor_shows_the_findings_and_names_the_checks_that_need_regentctl() {
+        node = shown(
+                ME, primary("pg-1"), standby("pg-2", 0), with(standby("pg-3", 0), Map.of("stuck", "WAL is missing")));
         open();
         browser.press("Run checks");
-        browser.awaitText("1 finding:");
+        browser.awaitText("2 findings:");
 
-        assertThat(browser.text())
-                .contains("The primary stops when the DCS is away", "regentctl edit-config demo -s failsafe_mode=true");
+        assertThat(texts("#findings > li"))
+                .containsSubsequence(
+                        "Replication on a standby is stuck",
+                        "regentctl reinit demo pg-3",
+                        "Some checks were skipped",
+                        "pg_hba.conf",
+                        "regentctl doctor demo");
         pictures("doctor");
     }
 
@@ -765,6 +742,12 @@ class ConsoleBrowserTest {
                 .withUnreachableVoters()
                 .storingOn(new VolumeSpace("data", 310L << 30, 500L << 30))
                 .heard(Instant.now());
+    }
+
+    private static Cluster neighbour(Optional<MemberName> leader, String apiUrl) {
+        Member first = with(leader.isPresent() ? primary("pg-1") : standby("pg-1", 0), Map.of("api_url", apiUrl));
+        Member second = with(standby("pg-2", 4096), Map.of("api_url", apiUrl));
+        return shown(leader, first, second).snapshot().dcs().lastRead().orElseThrow();
     }
 
     private static Member primary(String name) {

@@ -6,8 +6,7 @@ import static io.regent.restapi.server.RawClient.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.dcs.MemberName;
-import io.regent.restapi.Errand;
-import io.regent.restapi.ErrandAnswer;
+import io.regent.dcs.ScopesAnswer;
 import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.FakeStatus;
@@ -23,6 +22,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -192,7 +192,7 @@ class ConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"clusters", "plan rollout", "run rollout", "resume rollout", "abort rollout"})
-    void regentctl_is_not_run_without_the_password(String order) {
+    void an_order_needs_the_password(String order) {
         server.reload(PLAIN.withPassword().settings());
 
         assertThat(code(order("{\"order\": \"%s\", \"plan\": \"\"}".formatted(order))))
@@ -202,12 +202,12 @@ class ConsoleTest {
 
     @Test
     void the_store_is_searched_for_clusters_once_for_all_who_look() {
-        agent.errands.put(Errand.CLUSTERS, new ErrandAnswer.Report(Map.of("clusters", List.of())));
+        agent.scopes = new ScopesAnswer.Seen(new TreeSet<>());
 
         assertThat(body(order("{\"order\": \"clusters\"}")))
                 .isEqualTo(body(order("{\"order\": \"clusters\"}")))
                 .isEqualTo("{\"clusters\": [], \"at\": \"2026-03-01T12:00:00Z\"}");
-        assertThat(agent.calls).containsExactly("CLUSTERS");
+        assertThat(agent.calls).containsExactly("list scopes");
     }
 
     private String order(String body) {

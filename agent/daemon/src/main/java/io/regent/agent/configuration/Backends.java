@@ -5,6 +5,7 @@ import io.regent.dcs.DcsBackend;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.StoreHost;
 import io.regent.dcs.StoreMember;
 import io.regent.settings.AgentSettings;
@@ -36,7 +37,17 @@ public final class Backends {
      * @throws InvalidDcsSettings when its section cannot be used
      */
     public static ReadAnswer look(AgentSettings file, Duration atMost) {
-        return named(file.dcs()).look(file.dcs().settings(), file.storePath(), atMost);
+        return look(file, file.storePath(), atMost);
+    }
+
+    /** The same for another cluster. */
+    public static ReadAnswer look(AgentSettings file, ClusterPath path, Duration atMost) {
+        return named(file.dcs()).look(file.dcs().settings(), path, atMost);
+    }
+
+    /** The names in the cluster's namespace. */
+    public static ScopesAnswer scopes(AgentSettings file, Duration atMost) {
+        return named(file.dcs()).scopes(file.dcs().settings(), file.path(), atMost);
     }
 
     /**

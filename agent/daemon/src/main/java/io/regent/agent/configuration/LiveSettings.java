@@ -104,11 +104,6 @@ public final class LiveSettings {
         return new LiveSettings(source, environment, file, file.firstDocument());
     }
 
-    /** Where the file was read from; empty when the environment alone says everything. */
-    public Optional<Path> source() {
-        return source;
-    }
-
     /** The file with the environment. */
     public AgentSettings file() {
         return inForce.file();

@@ -2,6 +2,7 @@ package io.regent.agent.operation;
 
 import io.regent.agent.address.ReaderConsent;
 import io.regent.agent.citus.Citus;
+import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.FailsafeVoter;
 import io.regent.agent.cycle.FailsafeVoter.Vote;
@@ -15,6 +16,7 @@ import io.regent.agent.successor.FollowTrial;
 import io.regent.agent.view.FailsafeLeader;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
+import io.regent.dcs.ClusterPath;
 import io.regent.dcs.ClusterStore;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Fitness;
@@ -22,6 +24,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.LoginRole;
@@ -37,8 +40,6 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.CitusEvent;
 import io.regent.restapi.ConfigAnswer;
-import io.regent.restapi.Errand;
-import io.regent.restapi.ErrandAnswer;
 import io.regent.restapi.FailoverAnswer;
 import io.regent.restapi.FailsafeReply;
 import io.regent.restapi.OperationAnswer;
@@ -58,6 +59,7 @@ import io.regent.restapi.YamlAnswer;
 import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.RestAnswer;
+import io.regent.settings.AgentSettings;
 import io.regent.settings.yaml.Yaml;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -90,7 +92,6 @@ public final class NodeOperations implements Operations {
     private final Poolers poolers;
     private final FollowTrial followTrial;
     private final Prewarming prewarming;
-    private final Errands errands;
     private final RestoreOrders restore;
     private final Function<UpgradeRequest, RestoreAnswer> upgrade;
     private final HostedOperations hosted;
@@ -129,10 +130,6 @@ public final class NodeOperations implements Operations {
         this.followTrial =
                 new FollowTrial(postgres, peers, agentComponents.clocks().monotonic());
         this.poolers = agentComponents.poolers();
-        this.errands = new Errands(
-                agentComponents.settings().source(),
-                System.getenv(),
-                Errands.programBeside(System.getProperty("java.class.path", "")));
         this.restore = restore;
         this.upgrade = upgrade;
         this.hosted = hosted;
@@ -225,8 +222,14 @@ public final class NodeOperations implements Operations {
     }
 
     @Override
-    public ErrandAnswer run(Errand errand) {
-        return errands.run(errand);
+    public ScopesAnswer listScopes(Duration atMost) {
+        return Backends.scopes(settings.file(), atMost);
+    }
+
+    @Override
+    public ReadAnswer readScope(String scope, Duration atMost) {
+        AgentSettings file = settings.file();
+        return Backends.look(file, new ClusterPath(file.path().namespace(), scope), atMost);
     }
 
     @Override

@@ -32,7 +32,7 @@ public record Advice(String program, String scope, Optional<Integer> group) {
     }
 
     /** It takes the group from the configuration. */
-    String doctor() {
+    public String doctor() {
         return program + " doctor " + quoted(scope);
     }
 

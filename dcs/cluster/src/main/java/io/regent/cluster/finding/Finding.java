@@ -2,9 +2,7 @@ package io.regent.cluster.finding;
 
 import io.regent.dcs.MemberName;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -59,21 +57,5 @@ public record Finding(
     /** Whether it is worse than a notice. */
     public boolean isProblem() {
         return severity != Severity.NOTICE;
-    }
-
-    /** As the console and {@code regentctl clusters} have it in JSON. */
-    public Map<String, Object> fields() {
-        var fields = new LinkedHashMap<String, Object>();
-        fields.put("severity", severity.word());
-        fields.put("text", cause);
-        if (!details.isEmpty()) {
-            fields.put("details", details);
-        }
-        since.ifPresent(time -> fields.put("since", time.toString()));
-        fields.put("next", remedy.words());
-        remedy.command().ifPresent(command -> fields.put("command", command));
-        fields.put("id", check.id());
-        subject.ifPresent(member -> fields.put("subject", member.value()));
-        return fields;
     }
 }

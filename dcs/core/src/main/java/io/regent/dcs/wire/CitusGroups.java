@@ -17,6 +17,11 @@ public final class CitusGroups {
 
     private CitusGroups() {}
 
+    /** The groups by number; none if the cluster has members of its own, whatever else is stored below it. */
+    public static SortedMap<Integer, Cluster> inPlaceOf(Cluster whole) {
+        return whole.members().isEmpty() ? of(whole) : new TreeMap<>();
+    }
+
     /** The groups by number; none of a cluster without Citus. */
     public static SortedMap<Integer, Cluster> of(Cluster whole) {
         var entries = new HashMap<Integer, Map<ClusterKey, Versioned<String>>>();

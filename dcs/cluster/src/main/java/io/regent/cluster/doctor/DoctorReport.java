@@ -1,8 +1,7 @@
-package io.regent.ctl.doctor.finding;
+package io.regent.cluster.doctor;
 
 import io.regent.cluster.finding.Severity;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -90,29 +89,30 @@ public record DoctorReport(String subject, List<DoctorFinding> findings) {
     }
 
     /** For programs. */
-    public Map<String, Object> document() {
-        var document = new LinkedHashMap<String, Object>();
-        document.put("subject", subject);
-        document.put("findings", findings.stream().map(DoctorReport::document).toList());
-        return document;
+    public Document document() {
+        return new Document(subject, findings.stream().map(Entry::new).toList());
     }
 
-    private static Map<String, Object> document(DoctorFinding finding) {
-        var document = new LinkedHashMap<String, Object>();
-        document.put("id", finding.check().id());
-        document.put("severity", finding.severity().word());
-        document.put("finding", finding.check().title());
-        document.put("evidence", finding.evidence());
-        document.put(
-                "remedy", finding.remedy().stream().map(DoctorReport::document).toList());
-        document.put("manual", finding.check().manual());
-        return document;
-    }
+    /** The report as JSON has it. */
+    public record Document(String subject, List<Entry> findings) {}
 
-    private static Map<String, Object> document(RemedyStep remedyStep) {
-        var document = new LinkedHashMap<String, Object>();
-        document.put("where", remedyStep.where());
-        document.put("change", remedyStep.change());
-        return document;
+    /** A finding as JSON has it. */
+    public record Entry(
+            String id,
+            Severity severity,
+            String finding,
+            List<String> evidence,
+            List<RemedyStep> remedy,
+            String manual) {
+
+        private Entry(DoctorFinding found) {
+            this(
+                    found.check().id(),
+                    found.severity(),
+                    found.check().title(),
+                    found.evidence(),
+                    found.remedy(),
+                    found.check().manual());
+        }
     }
 }

@@ -1,9 +1,11 @@
-package io.regent.ctl.doctor.finding;
+package io.regent.cluster.doctor;
 
 import io.regent.cluster.finding.Check;
+import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.Severity;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,13 +36,29 @@ public record DoctorFinding(Check check, Severity severity, List<String> evidenc
         this(check, List.of(evidence), List.of(remedy));
     }
 
+    /** A finding that every surface reports. */
+    public DoctorFinding(Finding finding, List<RemedyStep> remedy) {
+        this(
+                finding.check(),
+                finding.severity(),
+                Stream.concat(Stream.of(finding.cause()), finding.details().stream())
+                        .toList(),
+                remedy);
+    }
+
+    /** Joins those of the same kind. */
+    public static List<DoctorFinding> oneOfEachKind(Stream<DoctorFinding> findings) {
+        var byKind = new EnumMap<Check, DoctorFinding>(Check.class);
+        findings.forEach(finding -> byKind.merge(finding.check(), finding, DoctorFinding::and));
+        return List.copyOf(byKind.values());
+    }
+
     /** A finding, unless there is no evidence. */
     public static Optional<DoctorFinding> ifAny(Check check, List<String> evidence, List<RemedyStep> remedy) {
         return evidence.isEmpty() ? Optional.empty() : Optional.of(new DoctorFinding(check, evidence, remedy));
     }
 
-    /** Together with another one of the same kind. */
-    public DoctorFinding and(DoctorFinding other) {
+    private DoctorFinding and(DoctorFinding other) {
         return new DoctorFinding(
                 check,
                 Collections.min(List.of(severity, other.severity)),

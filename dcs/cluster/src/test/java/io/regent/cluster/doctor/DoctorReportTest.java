@@ -1,9 +1,10 @@
-package io.regent.ctl.doctor.finding;
+package io.regent.cluster.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.output.JsonText;
+import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,12 +45,11 @@ class DoctorReportTest {
 
     @Test
     void programs_get_the_same_as_a_document() {
-        assertThat(JsonText.of(new DoctorReport("cluster demo", List.of(NOTICE)).document()))
-                .isEqualTo(
-                        "{\"subject\": \"cluster demo\", \"findings\": [{\"id\": \"restart-pending\","
-                                + " \"severity\": \"notice\", \"finding\": \"Members have a pending restart\","
-                                + " \"evidence\": [\"pg-2 waits\"],"
-                                + " \"remedy\": [{\"where\": \"run\", \"change\": \"regentctl restart demo --pending\"}], \"manual\": \"rolling-restart.md\"}]}");
+        assertThat(Json.compact(JsonBinding.plain(new DoctorReport("cluster demo", List.of(NOTICE)).document())))
+                .isEqualTo("""
+                        {"subject":"cluster demo","findings":[{"id":"restart-pending","severity":"notice",\
+                        "finding":"Members have a pending restart","evidence":["pg-2 waits"],\
+                        "remedy":[{"where":"run","change":"regentctl restart demo --pending"}],"manual":"rolling-restart.md"}]}""");
     }
 
     @Test

@@ -1,4 +1,0 @@
-@NullMarked
-package io.regent.ctl.doctor.finding;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package io.regent.restapi.summary;
+
+import io.regent.cluster.finding.Advice;
+import io.regent.cluster.finding.Check;
+import io.regent.cluster.finding.Evidence;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.Findings;
+import io.regent.cluster.finding.Remedy;
+import io.regent.cluster.finding.Severity;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Initialization;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A cluster in the overview of a namespace. Each group of a Citus cluster is one.
+ *
+ * @param lag the largest replay lag, in bytes
+ * @param apiUrl of a member that has a console, preferably the leader
+ * @param troubles the worst first, without notices
+ */
+public record ClusterSummary(
+        String name,
+        Optional<Integer> group,
+        Optional<String> leader,
+        int members,
+        Optional<Long> lag,
+        Optional<String> apiUrl,
+        List<FindingDocument> troubles) {
+
+    /** Then by name. */
+    public static final Comparator<ClusterSummary> WORST_FIRST = Comparator.comparing((ClusterSummary summary) ->
+                    summary.worst().map(FindingDocument::severity).orElse(Severity.NOTICE))
+            .thenComparing(ClusterSummary::name);
+
+    /** Empty if the keys under that name are no cluster. */
+    public static Optional<ClusterSummary> of(String name, Optional<Integer> group, Cluster cluster) {
+        if (cluster.members().isEmpty() && cluster.initialization() instanceof Initialization.Absent) {
+            return Optional.empty();
+        }
+        List<Finding> findings =
+                Findings.of(Evidence.of(cluster, Optional.empty(), Optional.empty()), new Advice(name, group));
+        return Optional.of(of(name, group, cluster, findings));
+    }
+
+    /** A cluster whose keys could not be read. */
+    public static ClusterSummary unread(String name, String cause) {
+        var unread = new Finding(Check.DCS_SILENT, cause, new Remedy("Query the REST API of one of its members."));
+        return of(name, Optional.empty(), Cluster.EMPTY, List.of(unread.rated(Severity.WARNING)));
+    }
+
+    private static ClusterSummary of(String name, Optional<Integer> group, Cluster cluster, List<Finding> findings) {
+        return new ClusterSummary(
+                name,
+                group,
+                cluster.leader().map(MemberName::value),
+                cluster.members().size(),
+                cluster.members().stream()
+                        .filter(member -> !cluster.isLedBy(member.name()))
+                        .flatMap(member -> member.replayLsn().or(member::walPosition).stream())
+                        .map(reached -> reached.bytesBehind(cluster.status().optime()))
+                        .max(Comparator.naturalOrder()),
+                Stream.concat(cluster.leaderMember().stream(), cluster.members().stream())
+                        .filter(Member::isRegent)
+                        .flatMap(member -> member.apiUrl().stream())
+                        .findFirst(),
+                findings.stream()
+                        .filter(Finding::isProblem)
+                        .map(FindingDocument::of)
+                        .toList());
+    }
+
+    public Optional<FindingDocument> worst() {
+        return troubles.stream().findFirst();
+    }
+}

@@ -1,0 +1,33 @@
+package io.regent.restapi.summary;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.Severity;
+import io.regent.dcs.MemberName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A {@link Finding} as the console and {@code regentctl clusters} have it in JSON. */
+public record FindingDocument(
+        Severity severity,
+        String text,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> details,
+        Optional<Instant> since,
+        String next,
+        Optional<String> command,
+        String id,
+        Optional<String> subject) {
+
+    public static FindingDocument of(Finding finding) {
+        return new FindingDocument(
+                finding.severity(),
+                finding.cause(),
+                finding.details(),
+                finding.since(),
+                finding.remedy().words(),
+                finding.remedy().command(),
+                finding.check().id(),
+                finding.subject().map(MemberName::value));
+    }
+}

@@ -136,6 +136,34 @@ class PauseScenariosTest {
         });
     }
 
+    /** The disk hangs from within the pause until well after it. The oracles watch for a second writer when it returns. */
+    @Spec("LES-115")
+    @ParameterizedTest
+    @CsvSource({
+        "true, false, 1", "true, false, 60", "true, true, 1", "true, true, 60",
+        "false, false, 1", "false, false, 60", "false, true, 1", "false, true, 60"
+    })
+    void a_primary_whose_disk_hangs_in_the_pause_never_commits_beside_another(
+            boolean likeInit, boolean agentRestarts, int secondsToResume) {
+        play(likeInit ? LikeInit.DEFAULT : Wiring.whole(), stage -> {
+            SimulatedNode primary = leader(stage);
+            stage.runFor(Play.TTL);
+            stage.happen(Kind.PAUSE, primary.name(), Play.TURN.plusSeconds(secondsToResume));
+            stage.runFor(Play.TURN);
+            stage.happen(Kind.STALL_DISK, primary.name(), MINUTES);
+            if (agentRestarts) {
+                primary.loseAgent();
+                primary.startAgent();
+            }
+
+            boolean twoWriters = stage.runUntil(
+                    () -> primary.canCommit() && standbyIsPromoted(stage, primary), MINUTES.multipliedBy(2));
+
+            assertThat(twoWriters).describedAs(stage::story).isFalse();
+            assertThat(becomesHealthy(stage)).describedAs(stage::story).isTrue();
+        });
+    }
+
     private static SimulatedNode resumeWithoutItsAgent(Stage stage, Duration after) {
         SimulatedNode primary = leader(stage);
         stage.runFor(Play.TTL);

@@ -3,12 +3,12 @@ package io.regent.ctl.command;
 import io.regent.cluster.Candidates;
 import io.regent.cluster.FailoverPolicy;
 import io.regent.cluster.Purpose;
+import io.regent.dcs.BackupNote;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Drain;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SynchronousMode;
-import io.regent.dcs.backup.BackupNote;
 import io.regent.postgres.SyncNames;
 import io.regent.settings.ClusterSettings;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ record DrainEffects(Cluster cluster, MemberName member) {
                     .formatted(member));
         }
         if (cluster.member(member)
-                .flatMap(BackupNote::of)
+                .flatMap(found -> found.data().backup())
                 .filter(BackupNote::isRunning)
                 .isPresent()) {
             warnings.add("The base backup that is running on %s will be cancelled".formatted(member));
@@ -93,7 +93,7 @@ record DrainEffects(Cluster cluster, MemberName member) {
             return Optional.of("its agent has not applied the drain, and may be an older release");
         }
         return published
-                .flatMap(BackupNote::of)
+                .flatMap(found -> found.data().backup())
                 .filter(BackupNote::claims)
                 .map(_ -> "it is still responsible for base backups");
     }

@@ -70,7 +70,7 @@ final class FlushCommand implements Command {
         MemberApis rest = commandContext.members();
         var replies = new Replies();
         for (Member member : members) {
-            if (!member.data().containsKey("scheduled_restart")) {
+            if (member.data().scheduledRestart().isEmpty()) {
                 terminal.say("No scheduled restart for member " + member.name());
                 continue;
             }

@@ -199,8 +199,7 @@ final class OperationClient {
 
     /** An agent that accepts orders from here, and whose requests every member accepts that accepts those of this process. */
     private Optional<MemberName> agent(Cluster cluster) {
-        if (cluster.members().isEmpty()
-                || !cluster.members().stream().allMatch(member -> member.data().containsKey("regent"))) {
+        if (cluster.members().isEmpty() || !cluster.members().stream().allMatch(Member::isRegent)) {
             return Optional.empty();
         }
         Optional<MemberName> agent = cluster.members().stream()

@@ -220,7 +220,7 @@ final class RestartCommand implements Command {
         var replies = new Replies();
         for (Member member : members) {
             boolean isFree = !replacing
-                    || !member.data().containsKey("scheduled_restart")
+                    || member.data().scheduledRestart().isEmpty()
                     || replies.of(member, rest.act(member, Method.DELETE, "restart"))
                             .isPresent();
             if (isFree) {

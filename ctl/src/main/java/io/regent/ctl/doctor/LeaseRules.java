@@ -63,7 +63,7 @@ final class LeaseRules {
         boolean used = seen.file().has("vip")
                 || seen.cluster().seen().stream()
                         .flatMap(cluster -> cluster.members().stream())
-                        .anyMatch(member -> member.data().containsKey("vip"));
+                        .anyMatch(member -> !member.data().vip().isEmpty());
         return used && ShortLease.letsVipLapse(seen.settings().preferredTtl())
                 ? Optional.of(new DoctorFinding(
                         VIP_SHORT_LEASE,

@@ -1,9 +1,9 @@
 package io.regent.ctl.output;
 
+import io.regent.dcs.BackupNote.Archiving;
+import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.backup.BackupNote.Archiving;
-import io.regent.dcs.backup.Catalogue;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.dcs.operation.UpgradeRecord;
 import java.time.Duration;

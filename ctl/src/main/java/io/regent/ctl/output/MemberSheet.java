@@ -5,6 +5,8 @@ import io.regent.ctl.output.NamedCluster.Part;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberData.PendingChange;
+import io.regent.dcs.MemberData.RestartSchedule;
 import io.regent.postgres.wal.Lsn;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -17,7 +19,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The members of a cluster as rows. */
 public final class MemberSheet {
@@ -178,43 +179,31 @@ public final class MemberSheet {
     }
 
     private Object reason(Member member) {
-        if (!(member.data().get("pending_restart_reason") instanceof Map<?, ?> reasons)) {
-            return "";
-        }
-        return String.join(
-                "\n",
-                reasons.entrySet().stream()
-                        .map(entry -> reason(String.valueOf(entry.getKey()), entry.getValue()))
-                        .toList());
+        return member.data().pendingRestartReason().entrySet().stream()
+                .map(entry -> reason(entry.getKey(), entry.getValue()))
+                .collect(Collectors.joining("\n"));
     }
 
-    private String reason(String parameter, Object change) {
-        String text = "%s: %s->%s".formatted(parameter, field(change, "old_value"), field(change, "new_value"));
+    private String reason(String parameter, PendingChange change) {
+        String text = "%s: %s->%s"
+                .formatted(
+                        parameter,
+                        change.oldValue().orElse(""),
+                        change.newValue().orElse(""));
         return style.isForTheEye() && text.length() > REASON_LIMIT ? parameter + ": [hidden - too long]" : text;
     }
 
     private static String addresses(Member member) {
-        return member.data().get("vip") instanceof Map<?, ?> held
-                ? held.entrySet().stream()
-                        .map(address -> "%s (%s)".formatted(address.getKey(), address.getValue()))
-                        .collect(Collectors.joining(", "))
-                : "";
+        return member.data().vip().entrySet().stream()
+                .map(address -> "%s (%s)".formatted(address.getKey(), address.getValue()))
+                .collect(Collectors.joining(", "));
     }
 
     private static Object scheduledRestart(Member member) {
-        Object scheduled = member.data().get("scheduled_restart");
-        String at = field(scheduled, "schedule");
-        String version = field(scheduled, "postgres_version");
+        Optional<RestartSchedule> restart = member.data().scheduledRestart();
+        String at = restart.flatMap(RestartSchedule::schedule).orElse("");
+        String version = restart.flatMap(RestartSchedule::postgresVersion).orElse("");
         return at.isEmpty() || version.isEmpty() ? at : at + " if version < " + version;
-    }
-
-    private static String field(@Nullable Object map, String key) {
-        return Optional.ofNullable(map)
-                .filter(Map.class::isInstance)
-                .map(Map.class::cast)
-                .map(fields -> fields.get(key))
-                .map(Object::toString)
-                .orElse("");
     }
 
     private Object tags(Member member) {

@@ -11,6 +11,7 @@ import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.wire.ClusterReader;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -106,7 +107,9 @@ final class ClusterFromMembers {
 
     private void add(MemberName name, List<Member> members, RestAnswer answer) {
         var record = new LinkedHashMap<String, Object>();
-        members.stream().filter(member -> member.name().equals(name)).forEach(member -> record.putAll(member.data()));
+        members.stream()
+                .filter(member -> member.name().equals(name))
+                .forEach(member -> record.putAll(JsonBinding.plain(member.data())));
         answer(answer).ifPresentOrElse(status -> tell(name, status, record), () -> {
             record.put("state", "silent");
             record.put("problem", MemberFindings.UNREACHABLE_API + cause(answer));
@@ -144,8 +147,8 @@ final class ClusterFromMembers {
     /** Who holds every commit stands in the store, and nobody can change it there while it is silent. */
     private void promise(Map<String, Object> last) {
         String standbys = members(last).stream()
-                .filter(member ->
-                        SYNCHRONOUS.contains(String.valueOf(member.data().get(PART))))
+                .filter(member -> SYNCHRONOUS.contains(
+                        String.valueOf(member.data().unknown().get(PART))))
                 .map(member -> member.name().value())
                 .collect(Collectors.joining(","));
         Optional.ofNullable(entries.get(ClusterKey.LEADER))

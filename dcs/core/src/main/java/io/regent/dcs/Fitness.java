@@ -3,7 +3,6 @@ package io.regent.dcs;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  */
 public record Fitness(Map<Cause, String> findings) {
     public static final String FIELD = "unfit";
-    public static final String MISSING_SLOTS = "missing_slots";
 
     /** The kinds of findings. */
     public enum Cause {
@@ -40,8 +38,8 @@ public record Fitness(Map<Cause, String> findings) {
     public static Fitness of(Member member) {
         var findings = new EnumMap<Cause, String>(Cause.class);
         for (Cause cause : Cause.values()) {
-            if (member.data().get(FIELD) instanceof Map<?, ?> published
-                    && published.get(cause.word()) instanceof String text) {
+            String text = member.data().unfit().get(cause.word());
+            if (text != null) {
                 findings.put(cause, text);
             }
         }
@@ -50,7 +48,7 @@ public record Fitness(Map<Cause, String> findings) {
 
     /** Whether the member has published a finding. */
     public static boolean isUnfit(Member member) {
-        return !of(member).findings.isEmpty();
+        return !member.data().unfit().isEmpty() && !of(member).findings.isEmpty();
     }
 
     /** The same by name; false for an absent member. */
@@ -60,10 +58,9 @@ public record Fitness(Map<Cause, String> findings) {
 
     /** Only a warning: each new slot is missing for a moment, which must not move the synchronous role. */
     public static Optional<String> missingSlots(Member member) {
-        return member.data().get(MISSING_SLOTS) instanceof List<?> names
-                ? Optional.of(
-                        "it has no copy of the logical slots %s, whose consumers would miss changes".formatted(names))
-                : Optional.empty();
+        return Optional.of(member.data().missingSlots())
+                .filter(names -> !names.isEmpty())
+                .map("it has no copy of the logical slots %s, whose consumers would miss changes"::formatted);
     }
 
     /** All findings and missing slots of the member in one sentence; empty without any. */
@@ -75,12 +72,11 @@ public record Fitness(Map<Cause, String> findings) {
 
     /** The member as if it had published these findings. */
     public Member publishedBy(Member member) {
-        var data = new LinkedHashMap<>(member.data());
-        data.put(FIELD, fields());
-        return new Member(member.name(), data);
+        record Change(Map<String, String> unfit) {}
+        return new Member(member.name(), member.data().with(new Change(fields())));
     }
 
-    /** The value of {@link #FIELD}. */
+    /** The value of {@link MemberData#unfit}. */
     public Map<String, String> fields() {
         var fields = new LinkedHashMap<String, String>();
         findings.forEach((cause, text) -> fields.put(cause.word(), text));

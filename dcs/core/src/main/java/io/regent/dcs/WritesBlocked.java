@@ -1,12 +1,12 @@
 package io.regent.dcs;
 
-import java.util.Arrays;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.regent.transport.json.JsonBinding;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Why clients cannot commit. {@code regentctl list}, the metrics, the alert and the console all derive their report from this value.
@@ -17,9 +17,6 @@ public record WritesBlocked(Cause cause, String detail) {
 
     /** Its name in a member key and in the REST API. */
     public static final String FIELD = "writes_blocked";
-
-    /** Where a standby's member key repeats, under the leader's name, a cause that the leader cannot publish. */
-    public static final String PROBED_FIELD = "leader_writes_blocked";
 
     /** The names are part of the REST API and of the metrics. */
     public enum Cause {
@@ -35,7 +32,14 @@ public record WritesBlocked(Cause cause, String detail) {
         READ_ONLY,
         WRITE_HOLD;
 
+        /** Throws for a cause that only a later release knows, so that the report counts as absent. */
+        @JsonCreator
+        static Cause of(String word) {
+            return valueOf(word.toUpperCase(Locale.ROOT));
+        }
+
         /** As JSON and the metrics' label have it. */
+        @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -142,19 +146,9 @@ public record WritesBlocked(Cause cause, String detail) {
         return new WritesBlocked(Cause.SYNC_STANDBY, "commits on %s wait for a synchronous standby".formatted(leader));
     }
 
-    /** Reads {@link #fields}. A cause that only a later release knows counts as absent. */
-    static Optional<WritesBlocked> read(@Nullable Object json) {
-        return json instanceof Map<?, ?> fields && fields.get("detail") instanceof String detail
-                ? Arrays.stream(Cause.values())
-                        .filter(cause -> cause.word().equals(fields.get("cause")))
-                        .findFirst()
-                        .map(cause -> new WritesBlocked(cause, detail))
-                : Optional.empty();
-    }
-
     /** As JSON has it. */
     public Map<String, Object> fields() {
-        return new TreeMap<>(Map.of("cause", cause.word(), "detail", detail));
+        return JsonBinding.plain(this);
     }
 
     /** For people; no full stop. */

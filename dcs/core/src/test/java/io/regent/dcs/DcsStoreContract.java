@@ -252,7 +252,7 @@ public abstract class DcsStoreContract extends StoreUnderTest {
         one.announce(PG_1, "{\"state\":\"running\",\"of_a_later_version\":1}", LASTING);
 
         assertThat(seen(other).config().orElseThrow().value().document()).containsKey("of_a_later_version");
-        assertThat(seen(other).member(PG_1).orElseThrow().data()).containsEntry("of_a_later_version", 1);
+        assertThat(seen(other).member(PG_1).orElseThrow().data().unknown()).containsEntry("of_a_later_version", 1);
     }
 
     @Test

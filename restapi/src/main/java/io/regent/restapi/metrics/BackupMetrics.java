@@ -1,11 +1,11 @@
 package io.regent.restapi.metrics;
 
-import io.regent.dcs.backup.BackupNote;
-import io.regent.dcs.backup.Catalogue;
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.Catalogue;
+import io.regent.dcs.Progress;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.restapi.StatusSnapshot;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 
 /** The families about backups. Every member tells those of the cluster, so that they go on when the role moves; none without a section {@code backup}. */
@@ -57,7 +57,7 @@ final class BackupMetrics {
     }
 
     private static void ofMember(Optional<BackupNote> own, Exposition text) {
-        Map<String, Object> progress = own.map(BackupNote::progress).orElse(Map.of());
+        Optional<Progress> progress = own.flatMap(BackupNote::progress);
         text.gauge(
                 "regent_backup_role",
                 "Value is 1 if this node is responsible for base backups, 0 otherwise.",
@@ -65,19 +65,15 @@ final class BackupMetrics {
         text.gauge(
                 "regent_backup_running",
                 "Value is 1 if this node is taking a base backup, 0 otherwise.",
-                !progress.isEmpty());
+                progress.isPresent());
         text.gauge(
                 "regent_backup_bytes",
                 "Bytes copied by the running base backup, 0 if unknown.",
-                number(progress, "bytes"));
+                progress.flatMap(Progress::bytes).orElse(0L));
         text.gauge(
                 "regent_backup_total_bytes",
                 "Total size in bytes of the running base backup, 0 if unknown.",
-                number(progress, "total_bytes"));
-    }
-
-    private static long number(Map<String, Object> progress, String field) {
-        return progress.get(field) instanceof Number number ? number.longValue() : 0;
+                progress.flatMap(Progress::totalBytes).orElse(0L));
     }
 
     private static long epoch(Optional<Instant> time) {

@@ -1,8 +1,8 @@
 package io.regent.restapi.status;
 
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.backup.BackupNote;
-import io.regent.dcs.backup.Catalogue;
 import io.regent.dcs.backup.ClusterBackups;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

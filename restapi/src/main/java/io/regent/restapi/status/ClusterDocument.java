@@ -7,6 +7,7 @@ import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.Member;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.wal.Lsn;
+import io.regent.transport.json.JsonBinding;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -71,8 +72,9 @@ public final class ClusterDocument {
             document.put("host", address.host());
             document.put("port", address.port());
         });
+        Map<String, Object> key = JsonBinding.plain(member.data());
         COPIED_FIELDS.forEach(field -> {
-            Object value = member.data().get(field);
+            Object value = key.get(field);
             if (value != null) {
                 document.put(field, value);
             }

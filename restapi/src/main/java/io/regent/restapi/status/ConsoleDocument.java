@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the console shows of the cluster as it is now: the body of {@code GET /console/now}. */
@@ -224,20 +223,17 @@ public final class ConsoleDocument {
         var document = new LinkedHashMap<String, @Nullable Object>(
                 ClusterDocument.member(cluster, member, ClusterModes.of(cluster)));
         member.walPosition().ifPresent(lsn -> document.put("lsn", lsn.toString()));
-        Stream.of(
-                        "regent",
-                        "version",
-                        "stuck",
-                        "problem",
-                        "vip_problem",
-                        "connections_problem",
-                        "pgbouncer_problem",
-                        "commits_wait")
-                .forEach(field ->
-                        Optional.ofNullable(member.data().get(field)).ifPresent(value -> document.put(field, value)));
-        if (!member.progress().isEmpty()) {
-            document.put("progress", member.progress());
+        member.data().regent().ifPresent(version -> document.put("regent", version));
+        member.data().version().ifPresent(version -> document.put("version", version));
+        member.stuck().ifPresent(reason -> document.put("stuck", reason));
+        member.problem().ifPresent(problem -> document.put("problem", problem));
+        member.vipProblem().ifPresent(problem -> document.put("vip_problem", problem));
+        member.connectionsProblem().ifPresent(problem -> document.put("connections_problem", problem));
+        member.pgbouncerProblem().ifPresent(problem -> document.put("pgbouncer_problem", problem));
+        if (member.commitsWait()) {
+            document.put("commits_wait", true);
         }
+        member.progress().ifPresent(progress -> document.put("progress", JsonBinding.plain(progress)));
         if (!cluster.isLedBy(member.name())) {
             member.replayLsn()
                     .map(reached -> history.secondsBehind(reached, status.dcs().lastContact()))

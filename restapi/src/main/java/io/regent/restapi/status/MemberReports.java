@@ -5,6 +5,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.WritesBlocked;
+import io.regent.transport.json.JsonBinding;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,7 +79,7 @@ public record MemberReports(Map<MemberName, Map<String, ?>> statuses, Map<Member
     }
 
     private Member reported(Member last) {
-        var fields = new LinkedHashMap<>(last.data());
+        var fields = new LinkedHashMap<>(JsonBinding.plain(last.data()));
         fields.keySet().retainAll(IDENTITY);
         Map<String, ?> status = statuses.getOrDefault(last.name(), Map.of("state", "unknown"));
         REPORTED.forEach(field -> Optional.ofNullable(status.get(field)).ifPresent(value -> fields.put(field, value)));

@@ -1,25 +1,27 @@
 package io.regent.restapi.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.regent.cluster.finding.Advice;
 import io.regent.cluster.finding.Evidence;
 import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.Findings;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
+import io.regent.dcs.Progress;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.WritesBlocked;
+import io.regent.postgres.ServerFacts;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.history.ClusterHistory;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,20 +93,26 @@ public record ObservedCluster(Cluster lastRead, MemberReports reports, Evidence 
     /** This member's snapshot is newer than its key in the DCS. */
     private static Cluster withOwnFacts(Cluster cluster, StatusSnapshot status) {
         MemberName me = status.node().name();
-        var fields = new LinkedHashMap<String, Object>(
-                cluster.member(me).map(Member::data).orElse(Map.of()));
-        fields.put("state", status.server().state().map(MemberState::words).orElse("unknown"));
-        fields.put("role", status.server().role().word());
-        Stream.of("problem", "stuck", "progress", WritesBlocked.FIELD).forEach(fields::remove);
-        status.server()
-                .facts()
-                .ifPresent(facts -> facts.replicationState()
-                        .ifPresentOrElse(
-                                state -> fields.put("replication_state", state),
-                                () -> fields.remove("replication_state")));
-        status.problem().ifPresent(problem -> fields.put("problem", problem));
-        status.stuck().ifPresent(stuck -> fields.put("stuck", stuck.reason()));
-        status.progress().ifPresent(progress -> fields.put("progress", progress.fields()));
-        return cluster.with(new Member(me, fields));
+        MemberData key = cluster.member(me).map(Member::data).orElse(MemberData.NONE);
+        var facts = new OwnFacts(
+                status.server().state().map(MemberState::words).orElse("unknown"),
+                status.server().role().word(),
+                status.server().facts().map(ServerFacts::replicationState).orElse(key.replicationState()),
+                status.problem(),
+                status.stuck().map(stuck -> stuck.reason()),
+                status.progress().map(PublishedValues::progress),
+                /* writesBlocked= */ Optional.empty());
+        return cluster.with(new Member(me, key.with(facts)));
     }
+
+    /** The fields of the member key that the snapshot replaces or clears. */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    private record OwnFacts(
+            String state,
+            String role,
+            Optional<String> replicationState,
+            Optional<String> problem,
+            Optional<String> stuck,
+            Optional<Progress> progress,
+            Optional<WritesBlocked> writesBlocked) {}
 }

@@ -1,7 +1,7 @@
 package io.regent.restapi.summary;
 
 import io.regent.dcs.Member;
-import java.util.Map;
+import io.regent.dcs.Progress;
 import java.util.Optional;
 
 /** How far a member is whose server is kept away by long work: {@code clone from pg-1, copying: 512 of 2048 MB (25%), 80 MB/s}. */
@@ -14,37 +14,27 @@ public final class ProgressText {
 
     /** Empty when the member tells of no such work. */
     public static Optional<String> of(Member member) {
-        return of(member.progress());
+        return member.progress().map(ProgressText::of);
     }
 
-    /** The same for the field {@code progress} of an answer. */
-    public static Optional<String> of(Map<?, ?> progress) {
-        if (!(progress.get("work") instanceof String work)) {
-            return Optional.empty();
-        }
-        String from = progress.get("source") instanceof String source ? " from " + source : "";
-        String phase = progress.get("phase") instanceof String words ? ", " + words : "";
-        return Optional.of(work + from + phase + amount(progress));
+    public static String of(Progress progress) {
+        return progress.work()
+                + progress.source().map(" from "::concat).orElse("")
+                + progress.phase().map(", "::concat).orElse("")
+                + progress.bytes().map(bytes -> ": " + amount(progress, bytes)).orElse("");
     }
 
-    private static String amount(Map<?, ?> progress) {
-        if (!(progress.get("bytes") instanceof Number bytes)) {
-            return "";
-        }
-        String done = progress.get("total_bytes") instanceof Number total && total.longValue() > 0
+    private static String amount(Progress progress, long bytes) {
+        long total = progress.totalBytes().orElse(0L);
+        long speed = progress.bytesPerSecond().orElse(0L);
+        String done = total > 0
                 ? "%s of %s MB (%d%%)"
-                        .formatted(
-                                megabytes(bytes),
-                                megabytes(total),
-                                Math.min(PERCENT, bytes.longValue() * PERCENT / total.longValue()))
+                        .formatted(megabytes(bytes), megabytes(total), Math.min(PERCENT, bytes * PERCENT / total))
                 : megabytes(bytes) + " MB";
-        String rate = progress.get("bytes_per_second") instanceof Number speed && speed.longValue() > 0
-                ? ", %s MB/s".formatted(megabytes(speed))
-                : "";
-        return ": " + done + rate;
+        return speed > 0 ? "%s, %s MB/s".formatted(done, megabytes(speed)) : done;
     }
 
-    private static String megabytes(Number bytes) {
-        return String.valueOf(Math.round(bytes.longValue() / MEGABYTE));
+    private static String megabytes(long bytes) {
+        return String.valueOf(Math.round(bytes / MEGABYTE));
     }
 }

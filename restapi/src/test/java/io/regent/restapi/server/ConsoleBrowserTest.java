@@ -33,6 +33,7 @@ import io.regent.restapi.TestNode;
 import io.regent.restapi.TestSettings;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -777,7 +778,7 @@ class ConsoleBrowserTest {
     }
 
     private static Member with(Member member, Map<String, Object> more) {
-        var data = new LinkedHashMap<>(member.data());
+        var data = new LinkedHashMap<>(JsonBinding.plain(member.data()));
         data.putAll(more);
         return new Member(member.name(), data);
     }

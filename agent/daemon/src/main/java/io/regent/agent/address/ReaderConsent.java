@@ -89,7 +89,7 @@ public final class ReaderConsent {
 
     private static boolean isPatroni(Cluster cluster, String name) {
         return cluster.member(new MemberName(name))
-                .filter(member -> !member.data().containsKey("regent"))
+                .filter(member -> !member.isRegent())
                 .isPresent();
     }
 

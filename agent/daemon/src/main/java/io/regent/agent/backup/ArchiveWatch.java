@@ -1,7 +1,7 @@
 package io.regent.agent.backup;
 
 import io.regent.agent.backup.Errand.End;
-import io.regent.dcs.backup.BackupNote.Archiving;
+import io.regent.dcs.BackupNote.Archiving;
 import io.regent.postgres.ServerFacts;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.regent.agent.backup;
 
 import io.regent.agent.clock.MachineClock;
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.Catalogue;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.backup.BackupNote;
-import io.regent.dcs.backup.Catalogue;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.settings.BackupSettings;

@@ -2,8 +2,9 @@ package io.regent.agent.backup;
 
 import io.regent.agent.backup.Errand.End;
 import io.regent.agent.clock.MachineClock;
-import io.regent.dcs.backup.BackupNote.Failure;
-import io.regent.dcs.backup.BackupNote.Taken;
+import io.regent.dcs.BackupNote.Failure;
+import io.regent.dcs.BackupNote.Taken;
+import io.regent.dcs.Progress;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.Role;
@@ -13,10 +14,10 @@ import io.regent.postgres.backup.BackupOrder;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.wal.WalPosition;
+import io.regent.restapi.status.PublishedValues;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -71,7 +72,7 @@ final class BackupRuns {
                 running.flatMap(backup -> backup.errand().end());
         end.ifPresent(outcome -> learn(outcome, situation.time()));
         taken = Stream.concat(taken.stream(), situation.backups().taken().stream())
-                .filter(last -> situation.isOfPresentVersion(last.position().lsn()))
+                .filter(last -> situation.isOfPresentVersion(last.lsn()))
                 .max(Comparator.comparing(Taken::at));
         failure = failure.filter(last -> Stream.concat(newest.stream(), taken.map(Taken::at).stream())
                 .noneMatch(finished -> finished.isAfter(last.at())));
@@ -85,7 +86,7 @@ final class BackupRuns {
         switch (end) {
             case End.Done<WalPosition>(WalPosition begun) -> {
                 LOG.info("Base backup completed");
-                taken = Optional.of(new Taken(now, begun));
+                taken = Optional.of(new Taken(now, begun.timeline(), begun.lsn()));
                 request.ifPresent(asked -> asked.failure().complete(Optional.empty()));
             }
             case End.Failed<WalPosition>(String words) -> {
@@ -103,8 +104,8 @@ final class BackupRuns {
     }
 
     /** As it is published; empty when no backup runs. */
-    Map<String, Object> progress() {
-        return meter.now().map(WorkProgress::fields).orElse(Map.of());
+    Optional<Progress> progress() {
+        return meter.now().map(PublishedValues::progress);
     }
 
     Optional<Failure> failure() {

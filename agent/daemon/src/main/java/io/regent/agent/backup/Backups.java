@@ -4,7 +4,6 @@ import io.regent.agent.clock.Alarm;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.dcs.Deadline;
-import io.regent.dcs.backup.BackupNote;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.backup.BackupFailure;
@@ -12,6 +11,7 @@ import io.regent.postgres.backup.BackupTool;
 import io.regent.restapi.StatusSource;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.BackupSettings;
+import io.regent.transport.json.JsonBinding;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -147,9 +147,7 @@ public final class Backups implements AutoCloseable {
                             clocks.wall().instant());
                     Duration ttl = settings.cluster().timing().ttl();
                     fields = Map.of(
-                            BackupNote.FIELD,
-                            duty.turn(situation, section.get(), tool.get(), ttl, request)
-                                    .fields());
+                            "backup", JsonBinding.plain(duty.turn(situation, section.get(), tool.get(), ttl, request)));
                 } else if (!fields.isEmpty()) {
                     standDown();
                 }

@@ -1,10 +1,10 @@
 package io.regent.agent.backup;
 
 import io.regent.agent.backup.Errand.End;
+import io.regent.dcs.BackupNote.Archiving;
+import io.regent.dcs.BackupNote.Taken;
+import io.regent.dcs.Catalogue;
 import io.regent.dcs.Deadline;
-import io.regent.dcs.backup.BackupNote.Archiving;
-import io.regent.dcs.backup.BackupNote.Taken;
-import io.regent.dcs.backup.Catalogue;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.backup.BackupTool;

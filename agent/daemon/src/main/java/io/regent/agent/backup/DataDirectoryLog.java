@@ -1,6 +1,6 @@
 package io.regent.agent.backup;
 
-import io.regent.dcs.backup.BackupNote.Archiving;
+import io.regent.dcs.BackupNote.Archiving;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.backup.BackupFailure;

@@ -1,7 +1,7 @@
 package io.regent.agent.backup;
 
-import io.regent.dcs.backup.BackupNote.Taken;
-import io.regent.dcs.backup.Catalogue;
+import io.regent.dcs.BackupNote.Taken;
+import io.regent.dcs.Catalogue;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.backup.ArchivedLog;
 import io.regent.postgres.backup.Backup;
@@ -13,6 +13,7 @@ import io.regent.postgres.backup.Coverage.Gap;
 import io.regent.postgres.backup.RelocatingTool;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalPosition;
 import io.regent.settings.BackupSchedule;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,8 +95,7 @@ record Stock(
         Stream<Instant> listed = (gapCounts ? coverage.complete() : coverage.onHistory())
                 .stream().filter(_ -> newTablespace.isEmpty()).map(Backup::finished);
         Stream<Instant> told = onHistory(taken)
-                .filter(last ->
-                        !gapCounts || coverage.isAfterGap(last.position().lsn()))
+                .filter(last -> !gapCounts || coverage.isAfterGap(last.lsn()))
                 .map(Taken::at)
                 .filter(finished -> backups.isEmpty() || finished.plus(BELIEVED).isAfter(now))
                 .stream();
@@ -106,7 +106,7 @@ record Stock(
     }
 
     private Optional<Taken> onHistory(Optional<Taken> taken) {
-        return taken.filter(last -> log.history().contains(last.position()));
+        return taken.filter(last -> log.history().contains(new WalPosition(last.timeline(), last.lsn())));
     }
 
     /**

@@ -14,7 +14,6 @@ import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.cluster.OwnObstacle;
-import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.RegentVersion;
@@ -99,7 +98,7 @@ public final class MemberRecord {
         BlockedWrites.unreachableLeader(view).ifPresent(leader -> record.put("unreachable_leader", leader.value()));
         BlockedWrites.probedFault(view)
                 .ifPresent(fault -> record.put(
-                        WritesBlocked.PROBED_FIELD,
+                        "leader_writes_blocked",
                         Map.of(fault.name().value(), fault.blocked().fields())));
         ClientLimits.connectionsProblem(view).ifPresent(problem -> record.put("connections_problem", problem));
         FullDiskSwitchover.spareBytes(view).ifPresent(bytes -> record.put("spare_bytes", bytes));
@@ -154,7 +153,7 @@ public final class MemberRecord {
         }
         SortedSet<String> missing = LogicalSlots.notCopied(view, facts);
         if (!view.isPrimary() && !missing.isEmpty()) {
-            record.put(Fitness.MISSING_SLOTS, List.copyOf(missing));
+            record.put("missing_slots", List.copyOf(missing));
         }
         if (!facts.pendingRestart().isEmpty()) {
             record.put("pending_restart", true);

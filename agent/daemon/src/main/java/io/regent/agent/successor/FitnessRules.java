@@ -31,7 +31,7 @@ final class FitnessRules {
      */
     static Fitness judge(
             Inventory inventory,
-            Map<?, ?> ofPrimary,
+            Map<String, String> ofPrimary,
             List<VolumeSpace> volumes,
             Optional<String> obstacleToFollowing,
             Fitness before) {
@@ -57,10 +57,9 @@ final class FitnessRules {
         return new Fitness(findings);
     }
 
-    private static Stream<String> otherVersions(Inventory inventory, Map<?, ?> ofPrimary) {
+    private static Stream<String> otherVersions(Inventory inventory, Map<String, String> ofPrimary) {
         return inventory.collations().entrySet().stream()
                 .flatMap(own -> Optional.ofNullable(ofPrimary.get(own.getKey()))
-                        .map(Object::toString)
                         .or(own.getValue()::recorded)
                         .filter(expected -> !expected.equals(own.getValue().actual()))
                         .map(expected -> "%s: %s instead of %s"

@@ -44,7 +44,7 @@ public final class FitnessWatch {
     private volatile Inventory inventory = Inventory.EMPTY;
     private volatile Deadline next;
     private Optional<Check> last = Optional.empty();
-    private Map<?, ?> ofPrimary = Map.of();
+    private Map<String, String> ofPrimary = Map.of();
     private Optional<String> obstacleToFollowing = Optional.empty();
     private Fitness fitness = new Fitness(Map.of());
 
@@ -95,9 +95,7 @@ public final class FitnessWatch {
     /** What the leader has published is kept when its member key is gone, because the leader race comes after that. */
     private void judge(StatusSnapshot now) {
         Cluster cluster = now.dcs().lastRead().orElse(Cluster.EMPTY);
-        cluster.leaderMember()
-                .ifPresent(leader ->
-                        ofPrimary = leader.data().get(COLLATIONS) instanceof Map<?, ?> versions ? versions : Map.of());
+        cluster.leaderMember().ifPresent(leader -> ofPrimary = leader.data().collations());
         cluster.leaderMember()
                 .filter(FollowWatch::isPromoted)
                 .ifPresent(leader ->

@@ -63,10 +63,7 @@ final class FollowWatch {
 
     /** The cause that the leader has published about a standby. */
     static Optional<String> about(MemberName standby, Member leader) {
-        return leader.data().get(FIELD) instanceof Map<?, ?> causes
-                        && causes.get(standby.value()) instanceof String cause
-                ? Optional.of(cause)
-                : Optional.empty();
+        return Optional.ofNullable(leader.data().cannotFollow().get(standby.value()));
     }
 
     /** If this member is promoted, the former leader's results stand until its own first trial. */

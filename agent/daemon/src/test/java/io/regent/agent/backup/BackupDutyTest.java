@@ -2,8 +2,8 @@ package io.regent.agent.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.dcs.Catalogue;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.backup.Catalogue;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.BackupKind;

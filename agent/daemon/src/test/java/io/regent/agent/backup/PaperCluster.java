@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Await;
 import io.regent.agent.fake.ManualClock;
 import io.regent.agent.fake.Samples;
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Deadline;
@@ -14,8 +16,6 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.backup.BackupNote;
-import io.regent.dcs.backup.Catalogue;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.UpgradeRecord;
@@ -27,6 +27,7 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.settings.BackupSettings;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -208,8 +209,8 @@ final class PaperCluster implements LocalLog {
                 member.equals(LEADER) ? leaderRole : "replica",
                 "timeline",
                 history.current().number(),
-                BackupNote.FIELD,
-                note.fields());
+                "backup",
+                JsonBinding.plain(note));
         return new Member(member, Json.parseObject(Json.compact(fields)).orElseThrow());
     }
 

@@ -1,6 +1,9 @@
 package io.regent.agent.trace;
 
 import io.regent.agent.view.Inlined;
+import io.regent.dcs.MemberData;
+import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -73,6 +76,7 @@ final class RecordCodec {
                 values.stream()
                         .map(element -> encode(element, argument(type, 0)))
                         .collect(Collectors.toList());
+            case MemberData key -> JsonBinding.plain(key);
             case Record tree -> raw.isSealed() ? named(tree) : record(tree, type);
             default -> throw formless(type);
         };
@@ -87,6 +91,10 @@ final class RecordCodec {
         Class<?> raw = RecordShape.raw(type);
         if (raw == Optional.class) {
             return json == null ? Optional.empty() : Optional.of(decode(json, argument(type, 0)));
+        }
+        if (raw == MemberData.class) {
+            return MemberData.read(Json.parseObject(Json.compact(Objects.requireNonNullElse(json, Map.of())))
+                    .orElseThrow());
         }
         if (raw.isRecord()) {
             return built(RecordShape.of(raw), json, type);

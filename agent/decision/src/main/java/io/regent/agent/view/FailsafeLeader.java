@@ -1,11 +1,13 @@
 package io.regent.agent.view;
 
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberRole;
+import io.regent.dcs.MemberState;
 import io.regent.postgres.SlotName;
 import io.regent.postgres.wal.Lsn;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,12 +28,10 @@ public record FailsafeLeader(
 
     /** A substitute for its member key, which may have expired in the DCS. */
     Member record() {
-        var fields = new LinkedHashMap<String, Object>();
-        connUrl.ifPresent(url -> fields.put("conn_url", url));
-        apiUrl.ifPresent(url -> fields.put("api_url", url));
-        fields.put("state", "running");
-        fields.put("role", "primary");
-        return new Member(name, fields);
+        record Key(Optional<String> connUrl, Optional<String> apiUrl, String state, String role) {}
+        return new Member(
+                name,
+                MemberData.NONE.with(new Key(connUrl, apiUrl, MemberState.RUNNING.words(), MemberRole.PRIMARY.word())));
     }
 
     /** The primary's own LSN, or {@link Lsn#NONE} if it sent none. */

@@ -3,6 +3,7 @@ package io.regent.agent.trace;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,6 +67,9 @@ final class AnyValue {
         }
         if (raw == Duration.class) {
             return Duration.ofMillis(random.nextInt());
+        }
+        if (raw == Instant.class) {
+            return Instant.ofEpochSecond(random.nextInt());
         }
         if (raw == OffsetDateTime.class) {
             return OffsetDateTime.parse("2026-03-01T12:00:00.123456+01:00").plusSeconds(random.nextInt());

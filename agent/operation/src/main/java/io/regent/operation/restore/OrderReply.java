@@ -1,5 +1,6 @@
 package io.regent.operation.restore;
 
+import io.regent.dcs.Progress;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.summary.ProgressText;
@@ -54,11 +55,11 @@ public sealed interface OrderReply {
                 body.get("result") instanceof Map<?, ?> result
                         ? new Done(result)
                         : new Failed(String.valueOf(body.get("failure")));
-            case 202 ->
-                new Running(
-                        body.get("progress") instanceof Map<?, ?> progress
-                                ? ProgressText.of(progress)
-                                : Optional.empty());
+            case 202 -> {
+                record Accepted(Progress progress) {}
+                yield new Running(JsonBinding.lenient(body, Accepted.class)
+                        .map(accepted -> ProgressText.of(accepted.progress())));
+            }
             case 409 -> new Refused(words(answer));
             case 501 -> new Failed("The agent does not support restores: it is Patroni or an older Regent");
             case 503 -> new Unavailable(words(answer));

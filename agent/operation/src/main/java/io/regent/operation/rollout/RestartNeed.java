@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Why a member waits for a restart.
@@ -37,15 +36,11 @@ public record RestartNeed(List<ParameterChange> changes) {
     /** What the member has recorded of it. */
     public static RestartNeed of(Member member) {
         var changes = new ArrayList<ParameterChange>();
-        if (member.data().get("pending_restart_reason") instanceof Map<?, ?> reasons) {
-            reasons.forEach((name, values) -> changes.add(
-                    new ParameterChange(String.valueOf(name), value(values, "old_value"), value(values, "new_value"))));
-        }
+        member.data()
+                .pendingRestartReason()
+                .forEach((name, change) -> changes.add(new ParameterChange(
+                        name, change.oldValue().orElse(""), change.newValue().orElse(""))));
         return new RestartNeed(changes);
-    }
-
-    private static String value(@Nullable Object values, String field) {
-        return values instanceof Map<?, ?> map && map.get(field) != null ? String.valueOf(map.get(field)) : "";
     }
 
     /** Whether the primary cannot restart before its standbys have. */

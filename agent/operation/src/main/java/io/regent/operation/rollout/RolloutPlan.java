@@ -69,7 +69,10 @@ public final class RolloutPlan {
     public static List<RolloutStep> agents(Cluster cluster, String version) {
         return Stream.concat(RestartOrder.standbys(cluster).stream(), cluster.leader().stream())
                 .flatMap(name -> cluster.member(name).stream())
-                .filter(member -> member.data().get("regent") instanceof String own && !own.equals(version))
+                .filter(member -> member.data()
+                        .regent()
+                        .filter(own -> !own.equals(version))
+                        .isPresent())
                 .<RolloutStep>map(member -> new RolloutStep.ReplaceAgent(member.name(), version))
                 .toList();
     }
@@ -107,7 +110,7 @@ public final class RolloutPlan {
                         hindrances.add("a switchover is scheduled for %s; cancel it: regentctl flush %s switchover"
                                 .formatted(Wire.timestamp(time), name)));
         for (Member member : cluster.members()) {
-            if (member.data().containsKey("scheduled_restart")) {
+            if (member.data().scheduledRestart().isPresent()) {
                 hindrances.add("%s has a scheduled restart; cancel it: regentctl flush %s %s restart"
                         .formatted(member.name(), name, member.name()));
             }

@@ -118,8 +118,7 @@ record RolloutStages(RolloutRun run, Facts facts) {
             case REPLACE_AGENT -> {
                 Optional<String> version = cluster()
                         .member(step.member())
-                        .map(member -> member.data().get("regent"))
-                        .map(String::valueOf);
+                        .flatMap(member -> member.data().regent());
                 yield doneUnless(
                         BY_HAND,
                         unless(

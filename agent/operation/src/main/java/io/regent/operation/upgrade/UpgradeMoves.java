@@ -195,8 +195,8 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
                                         && member.stuck().isEmpty())))
                 .findFirst()
                 .map(member -> member.isIn(MemberState.CREATING_REPLICA)
-                        ? new Move.Working<>(member.name() + ": "
-                                + ProgressText.of(member.progress()).orElse("cloning"))
+                        ? new Move.Working<>(
+                                member.name() + ": " + ProgressText.of(member).orElse("cloning"))
                         : waitFor(member.name() + " does not stream"
                                 + member.problem()
                                         .or(member::stuck)

@@ -5,6 +5,7 @@ import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.Progress;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.adapter.Budget;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -95,7 +95,7 @@ final class StartupWait {
             }
             Cluster cluster = dcs.read();
             Optional<Member> member = cluster.member(new MemberName(host.name()));
-            member.map(Member::progress).ifPresent(this::countFailedClones);
+            member.flatMap(Member::progress).ifPresent(this::countFailedClones);
             return member.filter(found -> isReady(found, cluster)).isPresent()
                     ? Optional.empty()
                     : Optional.of(member.flatMap(StartupWait::activity).orElse("waiting for the agent to register"));
@@ -105,10 +105,12 @@ final class StartupWait {
     }
 
     /** The agent retries for ever, as on a disk that is too small, and each attempt looks like progress. */
-    private void countFailedClones(Map<String, Object> progress) {
-        if ("copying".equals(progress.get("phase")) && progress.get("bytes") instanceof Number bytes) {
-            failedClones += bytes.longValue() < clonedBytes ? 1 : 0;
-            clonedBytes = bytes.longValue();
+    private void countFailedClones(Progress progress) {
+        if (progress.phase().equals(Optional.of("copying"))) {
+            progress.bytes().ifPresent(bytes -> {
+                failedClones += bytes < clonedBytes ? 1 : 0;
+                clonedBytes = bytes;
+            });
         }
     }
 

@@ -1,5 +1,7 @@
 package io.regent.dcs.backup;
 
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import java.util.Collections;
@@ -25,7 +27,7 @@ public record ClusterBackups(NavigableMap<MemberName, BackupNote> notes, Optiona
     /** As the records tell. */
     public static ClusterBackups of(Cluster cluster) {
         var notes = new TreeMap<MemberName, BackupNote>();
-        cluster.members().forEach(member -> BackupNote.of(member).ifPresent(note -> notes.put(member.name(), note)));
+        cluster.members().forEach(member -> member.data().backup().ifPresent(note -> notes.put(member.name(), note)));
         return new ClusterBackups(notes, cluster.leader());
     }
 
@@ -96,10 +98,11 @@ public record ClusterBackups(NavigableMap<MemberName, BackupNote> notes, Optiona
     /** Why {@code regentctl restore} would refuse the cluster, each with its member. A member without the field {@code regent} runs Patroni. */
     public static List<String> restoreObstacles(Cluster cluster) {
         return cluster.members().stream()
-                .flatMap(member -> BackupNote.of(member)
+                .flatMap(member -> member
+                        .data()
+                        .backup()
                         .map(BackupNote::restoreObstacle)
-                        .orElseGet(() ->
-                                member.data().containsKey("regent") ? Optional.empty() : Optional.of("It runs Patroni"))
+                        .orElseGet(() -> member.isRegent() ? Optional.empty() : Optional.of("It runs Patroni"))
                         .map(obstacle -> member.name() + ": " + obstacle)
                         .stream())
                 .toList();

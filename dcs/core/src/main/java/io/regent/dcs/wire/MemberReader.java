@@ -1,13 +1,12 @@
 package io.regent.dcs.wire;
 
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /** Reads {@code members/<name>}: an object, or the connection URL that ancient members write. */
@@ -23,17 +22,16 @@ final class MemberReader {
                 name,
                 text.startsWith("postgres")
                         ? fromUrl(text)
-                        : Json.parseObject(text).orElse(Map.of()));
+                        : JsonBinding.lenient(text, MemberData.class).orElse(MemberData.NONE));
     }
 
-    private static Map<String, Object> fromUrl(String url) {
+    private static MemberData fromUrl(String url) {
+        record Urls(String connUrl, Optional<String> apiUrl) {}
         int query = url.indexOf('?');
-        var data = new LinkedHashMap<String, Object>();
-        data.put("conn_url", query < 0 ? url : url.substring(0, query));
-        if (query >= 0) {
-            apiUrl(url.substring(query + 1)).ifPresent(api -> data.put("api_url", api));
-        }
-        return data;
+        return MemberData.NONE.with(
+                query < 0
+                        ? new Urls(url, Optional.empty())
+                        : new Urls(url.substring(0, query), apiUrl(url.substring(query + 1))));
     }
 
     private static Optional<String> apiUrl(String query) {

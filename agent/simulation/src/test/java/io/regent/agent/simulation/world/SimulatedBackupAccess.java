@@ -4,7 +4,7 @@ import io.regent.agent.backup.BackupAccess;
 import io.regent.agent.backup.LocalLog;
 import io.regent.agent.simulation.server.BackupRepository;
 import io.regent.agent.simulation.server.Data;
-import io.regent.dcs.backup.BackupNote;
+import io.regent.dcs.BackupNote;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;

@@ -1,8 +1,10 @@
-package io.regent.dcs.backup;
+package io.regent.dcs;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.transport.json.OrEmpty;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What a tool had when it was asked, and what that is good for.
@@ -17,8 +19,9 @@ import java.util.Optional;
  * @param olderGap what is missing in the archive before the newest backup
  * @param foreignTimeline the newest timeline in the archive, when that is newer than the cluster's
  */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
 public record Catalogue(
-        String tool,
+        @OrEmpty String tool,
         Instant askedAt,
         Optional<String> error,
         Optional<Instant> newest,
@@ -29,19 +32,8 @@ public record Catalogue(
         Optional<String> olderGap,
         Optional<Long> foreignTimeline) {
 
-    static Optional<Catalogue> of(Fields fields) {
-        return fields.time("asked_at")
-                .map(at -> new Catalogue(
-                        fields.text("tool").orElse("the tool"),
-                        at,
-                        fields.text("error"),
-                        fields.time("newest"),
-                        fields.text("newest_name"),
-                        fields.flag("too_old"),
-                        fields.time("back_to"),
-                        fields.text("lack"),
-                        fields.text("older_gap"),
-                        fields.number("foreign_timeline")));
+    public Catalogue {
+        tool = tool.isEmpty() ? "the tool" : tool;
     }
 
     /** Of a tool that has told nothing. */
@@ -74,18 +66,17 @@ public record Catalogue(
                 tool, askedAt, error, newest, newestName, isTooOld, backTo, lack, olderGap, foreignTimeline);
     }
 
-    Map<String, Object> fields() {
-        return new Fields()
-                .with("tool", Optional.of(tool))
-                .with("asked_at", Optional.of(askedAt))
-                .with("error", error)
-                .with("newest", newest)
-                .with("newest_name", newestName)
-                .with("too_old", tooOld)
-                .with("back_to", backTo)
-                .with("lack", lack)
-                .with("older_gap", olderGap)
-                .with("foreign_timeline", foreignTimeline)
-                .values();
+    Catalogue withTimes(UnaryOperator<Instant> change) {
+        return new Catalogue(
+                tool,
+                change.apply(askedAt),
+                error,
+                newest.map(change),
+                newestName,
+                tooOld,
+                backTo.map(change),
+                lack,
+                olderGap,
+                foreignTimeline);
     }
 }

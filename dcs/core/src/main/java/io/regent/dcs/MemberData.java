@@ -1,0 +1,202 @@
+package io.regent.dcs;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
+import io.regent.transport.json.JsonBinding;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The value of the member key {@code members/<name>}, in the order in which it is written. Patroni and other releases write it too, so every field
+ * may be absent. A value of the wrong type and an empty text count as absent.
+ *
+ * @param connUrl {@code postgres://host:port/dbname}, without credentials
+ * @param proxyUrl the same through a proxy
+ * @param apiUrl ends in {@code /patroni}
+ * @param pgbouncer {@code host:port} of the console of the local PgBouncer; absent if the member does not manage poolers
+ * @param vip the virtual IPs on its host, each with the role that it is for
+ * @param state the words of a {@link MemberState}, or whatever another product wrote
+ * @param role the word of a {@link MemberRole}, or whatever another product wrote
+ * @param version of Patroni, or the one that the agent is compatible with
+ * @param regent the version of Regent; absent for Patroni
+ * @param site the data centre, availability zone or other failure domain
+ * @param knowsSurvive the agent applies the setting {@code survive}; published only while that is set
+ * @param shortLease the agent knows that {@code ttl} is below Patroni's minimum, and can keep such a lease
+ * @param xlogLocation the end of its WAL
+ * @param replayDelay {@code recovery_min_apply_delay}, if it is set
+ * @param replicationState {@code streaming} or {@code in archive recovery}
+ * @param missingSlots the leader's logical slots of which this standby has no copy
+ * @param pendingRestartReason by parameter
+ * @param stuck why this running standby makes no progress by itself
+ * @param failoverObstacles why its own agent would not enter the leader race, one word for each cause; absent if it does not check that
+ * @param problem what is wrong with its server, or with work on it that is being retried
+ * @param commitsWait it leads, and commits wait for standbys that do not confirm them
+ * @param writesBlocked why clients cannot commit, where it leads and its state and role do not show that
+ * @param unreachableLeader the leader from which this standby gets no WAL, and whose REST API and PostgreSQL it cannot reach
+ * @param leaderWritesBlocked a cause that the leader cannot publish and this standby has probed, under the leader's name
+ * @param connectionsProblem why its server refuses new connections of applications
+ * @param spareBytes free on its fullest volume; published by a standby only while the leader's disk is full
+ * @param blockedPortOf the leader whose REST API it reaches, but not its PostgreSQL port; published only while commits wait there
+ * @param reaches the other standbys that it reaches; published only while commits wait on the leader
+ * @param checkpointAfterPromote false until the checkpoint after its promotion is done
+ * @param replacesData its data directory is being reinitialized, or is about to be
+ * @param progress of the work that keeps its server down
+ * @param tags the user's configuration, see {@link Tags}
+ * @param vipProblem why its host lacks a virtual IP that it should have, could not hold one, or has one that it should not
+ * @param cannotHoldVip that problem concerns the leader's virtual IP
+ * @param backup absent without a section {@code backup}
+ * @param collations the collation versions of its host, by provider or collation
+ * @param cannotFollow why this leader could not replicate from a standby, by the standby's name
+ * @param unfit the findings of its {@link Fitness}, by the word of their cause
+ * @param restore the progress of a restore beside its server
+ * @param pgbouncerProblem why a PgBouncer that it manages does not lead to the primary
+ * @param unknown the fields of other products and later releases
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record MemberData(
+        Optional<String> connUrl,
+        Optional<String> proxyUrl,
+        Optional<String> apiUrl,
+        Optional<String> pgbouncer,
+        Map<String, String> vip,
+        Optional<String> state,
+        Optional<String> role,
+        Optional<String> version,
+        Optional<String> regent,
+        Optional<String> site,
+        boolean knowsSurvive,
+        boolean shortLease,
+        Optional<Lsn> xlogLocation,
+        Optional<Lsn> receiveLsn,
+        Optional<Lsn> replayLsn,
+        Optional<String> replayDelay,
+        boolean replayPaused,
+        Optional<String> replicationState,
+        Optional<Timeline> timeline,
+        List<String> missingSlots,
+        boolean pendingRestart,
+        Map<String, PendingChange> pendingRestartReason,
+        Optional<String> stuck,
+        Optional<List<String>> failoverObstacles,
+        Optional<String> problem,
+        boolean commitsWait,
+        Optional<WritesBlocked> writesBlocked,
+        Optional<String> unreachableLeader,
+        Map<String, WritesBlocked> leaderWritesBlocked,
+        Optional<String> connectionsProblem,
+        Optional<Long> spareBytes,
+        Optional<String> blockedPortOf,
+        List<MemberName> reaches,
+        Optional<Boolean> checkpointAfterPromote,
+        boolean replacesData,
+        Optional<Progress> progress,
+        Optional<RestartSchedule> scheduledRestart,
+        Map<String, Object> tags,
+        boolean pause,
+        Optional<String> vipProblem,
+        boolean cannotHoldVip,
+        Optional<BackupNote> backup,
+        Map<String, String> collations,
+        Map<String, String> cannotFollow,
+        Map<String, String> unfit,
+        Optional<Progress> restore,
+        Optional<String> pgbouncerProblem,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
+
+    /** No field at all. */
+    public static final MemberData NONE = read(Map.of());
+
+    /** The running and the configured value of a parameter that needs a restart. */
+    public record PendingChange(
+            Optional<String> oldValue,
+            Optional<String> newValue,
+            @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {}
+
+    /**
+     * A scheduled restart, with the conditions of {@code POST /restart}. The times keep their writer's form, because they are only shown.
+     *
+     * @param timeout in seconds
+     * @param postmasterStartTime of the server that is to be restarted
+     */
+    public record RestartSchedule(
+            Optional<String> schedule,
+            Optional<String> role,
+            Optional<String> postgresVersion,
+            Optional<Long> timeout,
+            Optional<Boolean> restartPending,
+            Optional<String> postmasterStartTime,
+            @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {}
+
+    public MemberData {
+        connUrl = text(connUrl);
+        proxyUrl = text(proxyUrl);
+        apiUrl = text(apiUrl);
+        pgbouncer = text(pgbouncer);
+        vip = copy(vip);
+        state = text(state);
+        role = text(role);
+        version = text(version);
+        regent = text(regent);
+        site = text(site);
+        replayDelay = text(replayDelay);
+        replicationState = text(replicationState);
+        missingSlots = List.copyOf(missingSlots);
+        pendingRestartReason = copy(pendingRestartReason);
+        stuck = text(stuck);
+        failoverObstacles = failoverObstacles.map(
+                causes -> causes.stream().filter(Objects::nonNull).toList());
+        problem = text(problem);
+        unreachableLeader = text(unreachableLeader);
+        leaderWritesBlocked = copy(leaderWritesBlocked);
+        connectionsProblem = text(connectionsProblem);
+        blockedPortOf = text(blockedPortOf);
+        reaches = List.copyOf(reaches);
+        tags = copyWithNulls(tags);
+        vipProblem = text(vipProblem);
+        collations = copy(collations);
+        cannotFollow = copy(cannotFollow);
+        unfit = copy(unfit);
+        pgbouncerProblem = text(pgbouncerProblem);
+        unknown = copyWithNulls(unknown);
+    }
+
+    /** Reads the fields of a JSON object. */
+    public static MemberData read(Map<String, ?> json) {
+        return JsonBinding.lenient(json, MemberData.class).orElseThrow();
+    }
+
+    /**
+     * A copy with other values in some fields.
+     *
+     * @param fields has components of the same names. An empty one changes nothing, unless {@code JsonInclude(ALWAYS)} makes it clear the field.
+     */
+    public MemberData with(Record fields) {
+        var json = new LinkedHashMap<>(JsonBinding.plain(this));
+        json.putAll(JsonBinding.plain(fields));
+        return read(json);
+    }
+
+    private static Optional<String> text(Optional<String> value) {
+        return value.filter(text -> !text.isEmpty());
+    }
+
+    private static <V> Map<String, V> copy(Map<String, V> map) {
+        if (map.isEmpty()) {
+            return Collections.emptyMap();
+        }
+        var present = new LinkedHashMap<>(map);
+        present.values().removeIf(Objects::isNull);
+        return Collections.unmodifiableMap(present);
+    }
+
+    private static Map<String, Object> copyWithNulls(Map<String, Object> map) {
+        return map.isEmpty() ? Collections.emptyMap() : Collections.unmodifiableMap(new LinkedHashMap<>(map));
+    }
+}

@@ -1,0 +1,137 @@
+package io.regent.dcs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.dcs.wire.ClusterReader;
+import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The member key is a stored format, which Patroni and other releases read and write. */
+class MemberDataTest {
+
+    /** Every field, in the form and order of the past releases. */
+    private static final String WHOLE = """
+            {"conn_url":"postgres://10.0.0.2:5432/postgres","proxy_url":"postgres://10.0.0.2:6432/postgres",\
+            "api_url":"http://10.0.0.2:8008/patroni","pgbouncer":"10.0.0.2:6432","vip":{"10.0.0.100/24":"leader"},\
+            "state":"running","role":"replica","version":"4.1.0","regent":"0.3.0","site":"b","knows_survive":true,"short_lease":true,\
+            "xlog_location":5000000000,"receive_lsn":83886080,"replay_lsn":0,"replay_delay":"1h","replay_paused":true,\
+            "replication_state":"streaming","timeline":3,"missing_slots":["cdc"],"pending_restart":true,\
+            "pending_restart_reason":{"wal_level":{"old_value":"replica","new_value":"logical"},"cluster_name":{"old_value":"","new_value":"a"}},\
+            "stuck":"WAL is missing","failover_obstacles":["watchdog"],"problem":"f\\u00fcr","commits_wait":true,\
+            "writes_blocked":{"cause":"disk_full","detail":"full"},"unreachable_leader":"pg-1",\
+            "leader_writes_blocked":{"pg-1":{"cause":"postmaster_hung","detail":"hung"}},"connections_problem":"none left","spare_bytes":0,\
+            "blocked_port_of":"pg-1","reaches":["pg-3"],"checkpoint_after_promote":false,"replaces_data":true,\
+            "progress":{"work":"clone","source":"pg-1","phase":"copying","bytes":0,"total_bytes":40,"bytes_per_second":0},\
+            "scheduled_restart":{"schedule":"2030-01-01T10:00:00+00:00","role":"replica","postgres_version":"15.4","timeout":0,\
+            "restart_pending":true,"postmaster_start_time":"2026-01-02 03:04:05.000006+00:00"},\
+            "tags":{"zone":"b","clonefrom":false,"note":null},"pause":true,"vip_problem":"no interface","cannot_hold_vip":true,\
+            "backup":{"offers":true,"claims":true,"progress":{"work":"backup","phase":"starting"},\
+            "failure":{"at":"2027-01-03T11:59:00Z","words":""},"taken":{"at":"2027-01-03T02:41:10Z","timeline":3,"lsn":7},\
+            "archive":{"before":0,"stuck_since":"2027-01-03T11:30:00Z","words":"no space"},\
+            "catalogue":{"tool":"Barman","asked_at":"2027-01-03T11:55:00Z","error":"timed out","newest":"2026-12-20T12:00:00Z",\
+            "newest_name":"a","too_old":true,"back_to":"2026-12-19T12:00:00Z","lack":"a gap","older_gap":"another","foreign_timeline":4},\
+            "restore_obstacle":"a mount point"},\
+            "collations":{"icu":"153.120","libc":"2.36"},"cannot_follow":{"pg-3":"refused"},"unfit":{"collation":"differs","disk":"nearly full"},\
+            "restore":{"work":"restore","phase":"fetching"},"pgbouncer_problem":"paused"}""";
+
+    @Test
+    void every_field_is_known_and_written_as_it_was_read() {
+        assertThat(JsonBinding.compact(read(WHOLE))).isEqualTo(WHOLE);
+        assertThat(read(WHOLE).unknown()).isEmpty();
+        assertThat(MemberData.read(json(WHOLE))).isEqualTo(read(WHOLE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{\"failover_obstacles\":[]}",
+                "{\"backup\":{}}",
+                "{\"role\":\"master\"}",
+                "{\"state\":\"running\",\"later\":{\"a\":[1,null]},\"nothing\":null}",
+                "{\"pending_restart_reason\":{\"a\":{\"old_value\":\"1\",\"later\":2}}}",
+                "{\"scheduled_restart\":{\"restart_pending\":false,\"later\":2}}",
+                "{\"progress\":{\"work\":\"scrub\",\"later\":2}}",
+                "{\"unfit\":{\"later\":\"why\"}}"
+            })
+    void empty_and_unknown_values_survive(String text) {
+        assertThat(JsonBinding.compact(read(text))).isEqualTo(text);
+    }
+
+    static Set<String> fields() {
+        return json(WHOLE).keySet();
+    }
+
+    @ParameterizedTest
+    @MethodSource("fields")
+    void a_wrong_type_a_null_or_an_empty_text_costs_that_field_only(String field) {
+        var rest = new LinkedHashMap<>(json(WHOLE));
+        rest.remove(field);
+        String wrong = json(WHOLE).get(field) instanceof List ? "{\"a\":1}" : "[5]";
+
+        for (String value : List.of(wrong, "null", "\"\"")) {
+            String text =
+                    "{\"%s\":%s,%s".formatted(field, value, Json.compact(rest).substring(1));
+            assertThat(JsonBinding.plain(read(text))).as(value).isEqualTo(rest);
+        }
+    }
+
+    @Test
+    void an_invalid_entry_costs_that_entry_only() {
+        String text = """
+                {"vip":{"a":null,"b":"leader","c":1},"failover_obstacles":[null,"lag"],"reaches":[" ",null,"pg-3"],\
+                "writes_blocked":{"cause":"later","detail":"x"},"leader_writes_blocked":{"pg-1":{"cause":"later","detail":"x"}},\
+                "backup":{"claims":true,"failure":{"at":"2027-01-03T11:59:00Z","words":1},"taken":{"at":"2027-01-03T02:41:10Z","timeline":0,"lsn":7},\
+                "archive":{},"catalogue":{"asked_at":"2027-01-03T11:55:00Z","newest":"today"}}}""";
+
+        assertThat(JsonBinding.compact(read(text))).isEqualTo("""
+                {"vip":{"b":"leader"},"failover_obstacles":["lag"],"reaches":["pg-3"],\
+                "backup":{"claims":true,"failure":{"at":"2027-01-03T11:59:00Z","words":""},\
+                "catalogue":{"tool":"the tool","asked_at":"2027-01-03T11:55:00Z"}}}""");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_cause_of_blocked_writes_is_its_word(WritesBlocked.Cause cause) {
+        String text = "{\"writes_blocked\":{\"cause\":\"%s\",\"detail\":\"x\"}}".formatted(cause.word());
+
+        assertThat(read(text).writesBlocked()).contains(new WritesBlocked(cause, "x"));
+        assertThat(JsonBinding.compact(read(text))).isEqualTo(text);
+    }
+
+    @Test
+    void the_times_of_backups_are_written_in_whole_seconds() {
+        assertThat(JsonBinding.compact(read(WHOLE.replace("Z\"", ".75Z\"")))).isEqualTo(WHOLE);
+    }
+
+    @Test
+    void a_copy_changes_and_clears_only_the_given_fields() {
+        @JsonInclude(JsonInclude.Include.ALWAYS)
+        record Change(String state, Optional<String> problem) {}
+
+        assertThat(read(WHOLE).with(new Change("stopped", Optional.empty())))
+                .isEqualTo(read(WHOLE.replace("\"running\"", "\"stopped\"").replace("\"problem\":\"f\\u00fcr\",", "")));
+    }
+
+    private static MemberData read(String text) {
+        return ClusterReader.read(Map.of(ClusterKey.member(new MemberName("pg-2")), new Versioned<>(text, 1)), 1)
+                .members()
+                .getFirst()
+                .data();
+    }
+
+    private static Map<String, Object> json(String text) {
+        return Json.parseObject(text).orElseThrow();
+    }
+}

@@ -1,8 +1,6 @@
 package io.regent.postgres;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -48,18 +46,5 @@ public record VolumeSpace(
     /** Whether writes that need space or a new file fail. */
     public boolean isFull() {
         return freeBytes < FULL_BELOW || hasFewerInodesThan(1);
-    }
-
-    /** As JSON has it, below the volume's name. */
-    public Map<String, Object> fields() {
-        var fields = new LinkedHashMap<String, Object>();
-        fields.put("free_bytes", freeBytes);
-        fields.put("size_bytes", sizeBytes);
-        fullIn.ifPresent(time -> fields.put("full_in_seconds", time.toSeconds()));
-        inodes.ifPresent(counted -> {
-            fields.put("free_inodes", counted.free());
-            fields.put("inodes", counted.total());
-        });
-        return fields;
     }
 }

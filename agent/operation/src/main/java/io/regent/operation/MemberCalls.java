@@ -9,8 +9,8 @@ import io.regent.operation.restore.MemberSurvey;
 import io.regent.operation.restore.OrderReply;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
-import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -91,10 +91,8 @@ public record MemberCalls(EngineHost host) {
     public MemberStatuses probe(Cluster cluster, MemberStatuses before) {
         var answers = new HashMap<MemberName, MemberStatuses.Status>();
         for (Member member : cluster.members()) {
-            if (send(member, MemberRequest::status, PROMPTLY) instanceof RestAnswer.Replied replied) {
-                Json.parseObject(replied.body())
-                        .ifPresent(json -> answers.put(member.name(), MemberStatuses.Status.of(json)));
-            }
+            MemberStatus.in(send(member, MemberRequest::status, PROMPTLY))
+                    .ifPresent(status -> answers.put(member.name(), MemberStatuses.Status.of(status)));
         }
         return before.updated(answers, cluster);
     }

@@ -6,15 +6,13 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
-import io.regent.operation.model.MemberStatuses;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.sql.WriterProbe;
 import io.regent.postgres.wal.ByteCount;
 import io.regent.postgres.wal.Lsn;
-import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.settings.StandbyClusterSettings;
-import io.regent.transport.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,21 +80,19 @@ final class OtherSite {
 
     /** Our own LSN is read last, so that WAL which is on its way does not count as lost. */
     private void warnOfLoss(Member leader, List<Optional<Lsn>> ends) {
-        Map<String, Object> status =
-                commandContext.members().read(leader, "patroni") instanceof RestAnswer.Replied reply
-                        ? Json.parseObject(reply.body()).orElse(Map.of())
-                        : Map.of();
-        Lsn ours = new Lsn(MemberStatuses.Status.of(status).lsn())
+        Optional<MemberStatus> status = MemberStatus.in(commandContext.members().read(leader, "patroni"));
+        Lsn ours = status.map(MemberStatus::furthest)
+                .orElse(Lsn.NONE)
                 .max(leader.walPosition().orElse(Lsn.NONE));
         Lsn theirs = ends.stream().flatMap(Optional::stream).reduce(Lsn.NONE, Lsn::max);
         String has = "%s has WAL up to %s%s"
                 .formatted(
                         leader.name(),
                         ours,
-                        status.get("xlog") instanceof Map<?, ?> wal
-                                        && wal.get("replayed_timestamp") instanceof String time
-                                ? ", and its last replayed commit is of " + time
-                                : "");
+                        status.flatMap(MemberStatus::xlog)
+                                .flatMap(MemberStatus.Xlog::replayedTimestamp)
+                                .map(", and its last replayed commit is of "::concat)
+                                .orElse(""));
         if (theirs.isAfter(ours)) {
             commandContext
                     .terminal()

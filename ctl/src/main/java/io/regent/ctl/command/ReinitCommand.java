@@ -9,9 +9,8 @@ import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberState;
 import io.regent.restapi.client.MemberRequest.Method;
-import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer.Replied;
-import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,34 +121,28 @@ final class ReinitCommand implements Command {
         while (!left.isEmpty()) {
             commandContext.terminal().pause(POLL);
             for (Member member : List.copyOf(left)) {
-                Map<String, Object> status = status(rest.status(member));
-                if (isBack(member, status)) {
+                // A member that is unreachable may still be reinitializing.
+                Optional<MemberStatus> status = MemberStatus.in(rest.status(member));
+                Optional<String> problem = status.flatMap(MemberStatus::problem);
+                if (status.filter(known -> isBack(member, known)).isPresent()) {
                     commandContext.terminal().say("Reinitialize is completed on: " + member.name());
                     left.remove(member);
-                } else if (status.get("problem") instanceof String problem
-                        && !problem.equals(problems.put(member, problem))) {
-                    commandContext.terminal().say("Not completed yet on " + member.name() + ": " + problem);
+                } else if (problem.isPresent() && !problem.get().equals(problems.put(member, problem.get()))) {
+                    commandContext.terminal().say("Not completed yet on " + member.name() + ": " + problem.get());
                 }
             }
         }
     }
 
-    /** A member that does not answer may still be at it. */
-    private static Map<String, Object> status(RestAnswer answer) {
-        return answer instanceof Replied(int _, String body, var _)
-                ? Json.parseObject(body).orElse(Map.of())
-                : Map.of();
-    }
-
-    /** The copy is of use when it streams. Of a member of Patroni only the end of the copy can be told for certain. */
-    private static boolean isBack(Member member, Map<String, Object> status) {
-        boolean regent = status.get("patroni") instanceof Map<?, ?> product && product.containsKey("regent");
-        Object state = status.getOrDefault("state", "");
-        return regent
-                ? state.equals(MemberState.RUNNING.words())
-                        && (status.containsKey("replication_state")
+    /** The clone is of use when it streams. Patroni reliably reports only the end of the base backup. */
+    private static boolean isBack(Member member, MemberStatus status) {
+        return status.patroni().flatMap(MemberStatus.Agent::regent).isPresent()
+                ? status.isRunning()
+                        && (status.replicationState().isPresent()
                                 || member.tags().nostream())
-                : !state.equals("") && !state.equals(MemberState.CREATING_REPLICA.words());
+                : status.state()
+                        .filter(state -> !state.isEmpty() && !state.equals(MemberState.CREATING_REPLICA.words()))
+                        .isPresent();
     }
 
     /** What is asked of one member. */

@@ -7,14 +7,13 @@ import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.RegentVersion;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
-import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /** {@code version}: of this tool, and of the members of a cluster. */
@@ -59,8 +58,8 @@ final class VersionCommand implements Command {
 
     private static String of(Member member, MemberApis memberApis) {
         return switch (memberApis.status(member)) {
-            case RestAnswer.Replied(int _, String body, var _) ->
-                Json.parseObject(body)
+            case RestAnswer.Replied reply ->
+                MemberStatus.in(reply)
                         .map(VersionCommand::told)
                         .orElse("failed to get version: the response is not a JSON object");
             case RestAnswer.Unreachable(String cause) -> "failed to get version: " + cause;
@@ -68,12 +67,16 @@ final class VersionCommand implements Command {
         };
     }
 
-    private static String told(Map<String, Object> document) {
-        Map<?, ?> product = document.get("patroni") instanceof Map<?, ?> map ? map : Map.of();
-        Object version = product.get("version");
-        String server = document.get("server_version") instanceof Integer number ? " PostgreSQL " + server(number) : "";
-        String own = product.get("regent") instanceof String regent ? " (Regent " + regent + ")" : "";
-        return "Patroni " + (version == null ? "unknown" : version) + server + own;
+    private static String told(MemberStatus status) {
+        return "Patroni "
+                + status.patroni().flatMap(MemberStatus.Agent::version).orElse("unknown")
+                + status.serverVersion()
+                        .map(number -> " PostgreSQL " + server(number))
+                        .orElse("")
+                + status.patroni()
+                        .flatMap(MemberStatus.Agent::regent)
+                        .map(" (Regent %s)"::formatted)
+                        .orElse("");
     }
 
     /** Releases before 10 have three parts. */

@@ -6,11 +6,11 @@ import static io.regent.cluster.finding.Check.DISK_SPACE_LOW;
 import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
-import io.regent.ctl.doctor.observation.Document;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.wal.ByteCount;
+import io.regent.restapi.client.MemberStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,24 +55,10 @@ final class DiskRules {
         return DoctorFinding.ifAny(check, evidence, List.of(FREE_SPACE));
     }
 
-    private static List<VolumeSpace> volumes(Document status) {
-        Document volumes = status.below("volumes");
-        return volumes.values().keySet().stream()
-                .map(name -> volume(name, volumes.below(name)))
+    private static List<VolumeSpace> volumes(MemberStatus status) {
+        return status.volumes().entrySet().stream()
+                .map(volume -> volume.getValue().space(volume.getKey()))
                 .toList();
-    }
-
-    private static VolumeSpace volume(String name, Document fields) {
-        return new VolumeSpace(
-                name,
-                fields.bytes("free_bytes", Long.MAX_VALUE),
-                fields.bytes("size_bytes", 0),
-                Optional.of(fields.seconds("full_in_seconds", -1))
-                        .filter(seconds -> seconds >= 0)
-                        .map(Duration::ofSeconds),
-                fields.text("free_inodes")
-                        .flatMap(free -> fields.text("inodes")
-                                .map(total -> new VolumeSpace.Inodes(Long.parseLong(free), Long.parseLong(total)))));
     }
 
     private static List<String> words(MemberName member, VolumeSpace space) {

@@ -9,6 +9,7 @@ import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.finding.Check;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RenewalDelay;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.ShortLease;
@@ -101,8 +102,7 @@ final class LeaseRules {
         var delays = new TreeMap<MemberName, RenewalDelay>();
         seen.members()
                 .forEach((member, status) -> status.seen()
-                        .flatMap(document -> RenewalDelay.of(
-                                document.below(RenewalDelay.FIELD).values()))
+                        .flatMap(MemberStatus::renewalDelay)
                         .ifPresent(delay -> delays.put(member, delay)));
         return delays;
     }

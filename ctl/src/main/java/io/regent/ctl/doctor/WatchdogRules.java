@@ -7,6 +7,7 @@ import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.SynchronousMode;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.settings.WatchdogSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +32,7 @@ final class WatchdogRules {
             lookAtDevice(seen, evidence, remedy);
         }
         seen.members().forEach((member, status) -> {
-            if (status.seen()
-                    .filter(told -> told.flag("watchdog_failed", false))
-                    .isPresent()) {
+            if (status.seen().filter(MemberStatus::watchdogFailed).isPresent()) {
                 evidence.add(member + " cannot use its watchdog");
                 remedy.add(new RemedyStep("on the host of " + member, "ls -l /dev/watchdog*"));
             }

@@ -5,116 +5,106 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.wire.ClusterReader;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.transport.json.Json;
 import io.regent.transport.json.JsonBinding;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A cluster as its members tell of it while the store is silent. Who they are is what one of them read last; what they do is what each says
- * now, so that nothing old is taken for news.
+ * A cluster as its members report it while the DCS is unreachable. The list of members is from the last DCS read of one of them. Everything else is
+ * each member's current status, so that nothing outdated is shown.
  */
 final class ClusterFromMembers {
 
-    /** What a member says of itself over its API in the words of its record in the store. */
-    private static final List<String> SAME_WORDS = List.of(
-            "site",
-            "state",
-            "role",
-            "timeline",
-            "replication_state",
-            "tags",
-            "pending_restart",
-            "pending_restart_reason",
-            "scheduled_restart",
-            "stuck",
-            "problem",
-            WritesBlocked.FIELD,
-            "progress");
-
     private static final List<String> LEADING = List.of("primary", "master", "standby_leader");
-    /** What a member was to the cluster, which is not its role in its own record. */
-    private static final String PART = "part";
-
     private static final List<String> SYNCHRONOUS = List.of("sync_standby", "quorum_standby");
+
+    /** What is needed of {@code GET /cluster}. */
+    private record Listing(List<Listed> members) {}
+
+    private record Listed(
+            MemberName name, String apiUrl, Optional<String> role, Optional<String> host, Optional<Integer> port) {
+
+        Addresses addresses() {
+            return new Addresses(
+                    Optional.of(apiUrl),
+                    host.flatMap(known ->
+                            port.map(number -> "postgres://%s/postgres".formatted(new HostPort(known, number)))));
+        }
+    }
+
+    /** The fields of a member key that a status lacks. */
+    private record Addresses(Optional<String> apiUrl, Optional<String> connUrl) {}
 
     private final Map<ClusterKey, Versioned<String>> entries = new HashMap<>();
 
     private ClusterFromMembers() {}
 
     /**
-     * Asks for the members at the one that is known, and then each of them.
+     * Asks one member for the list of members, and then each of them for its status.
      *
-     * @param apiUrl of the one that is known
-     * @return empty when that one does not answer
+     * @return empty if the member at that URL is unreachable
      */
     static Optional<Cluster> ask(String apiUrl, MemberApis rest) {
         Member asked = new Member(new MemberName(apiUrl), Map.of("api_url", apiUrl));
-        Optional<Map<String, Object>> status = answer(rest.read(asked, "health"));
+        Optional<MemberStatus> status = MemberStatus.in(rest.read(asked, "health"));
         if (status.isEmpty()) {
             return Optional.empty();
         }
-        var word = new ClusterFromMembers();
-        Optional<Map<String, Object>> last = answer(rest.read(asked, "cluster?last"));
-        List<Member> members = last.map(ClusterFromMembers::members)
-                .filter(known -> !known.isEmpty())
-                .orElseGet(() -> List.of(itself(asked, status.get())));
-        answer(rest.read(asked, "config")).ifPresent(config -> word.put(ClusterKey.CONFIG, Json.compact(config)));
-        AtOnce.ask(members, member -> rest.read(member, "health"))
-                .forEach((name, answer) -> word.add(name, members, answer));
-        last.ifPresent(word::promise);
-        return Optional.of(ClusterReader.read(word.entries, 0));
+        var keys = new ClusterFromMembers();
+        List<Listed> listed = body(rest.read(asked, "cluster?last"))
+                .flatMap(text -> JsonBinding.lenient(text, Listing.class))
+                .map(Listing::members)
+                .orElse(List.of());
+        List<Member> members = listed.isEmpty()
+                ? List.of(itself(asked, status.get()))
+                : listed.stream()
+                        .map(member -> new Member(member.name(), MemberData.NONE.with(member.addresses())))
+                        .toList();
+        body(rest.read(asked, "config"))
+                .flatMap(Json::parseObject)
+                .ifPresent(config -> keys.put(ClusterKey.CONFIG, Json.compact(config)));
+        Map<MemberName, RestAnswer> answers = AtOnce.ask(members, member -> rest.read(member, "health"));
+        members.forEach(member -> keys.add(member, Objects.requireNonNull(answers.get(member.name()))));
+        keys.addSynchronousStandbys(listed);
+        return Optional.of(ClusterReader.read(keys.entries, 0));
     }
 
-    private static Optional<Map<String, Object>> answer(RestAnswer answer) {
-        return answer instanceof RestAnswer.Replied(int _, String body, var _)
-                ? Json.parseObject(body)
-                : Optional.empty();
+    private static Optional<String> body(RestAnswer answer) {
+        return answer instanceof RestAnswer.Replied reply ? Optional.of(reply.body()) : Optional.empty();
     }
 
-    private static Member itself(Member asked, Map<String, Object> status) {
-        return status.get("patroni") instanceof Map<?, ?> product && product.get("name") instanceof String name
-                ? new Member(new MemberName(name), asked.data())
-                : asked;
+    private static Member itself(Member asked, MemberStatus status) {
+        return status.patroni()
+                .flatMap(MemberStatus.Agent::name)
+                .map(name -> new Member(new MemberName(name), asked.data()))
+                .orElse(asked);
     }
 
-    private static List<Member> members(Map<String, Object> cluster) {
-        var members = new ArrayList<Member>();
-        if (cluster.get("members") instanceof List<?> known) {
-            for (Object one : known) {
-                if (one instanceof Map<?, ?> member && member.get("api_url") instanceof String url) {
-                    var record = new LinkedHashMap<String, Object>(
-                            Map.of("api_url", url, PART, String.valueOf(member.get("role"))));
-                    if (member.get("host") instanceof String host && member.get("port") instanceof Integer port) {
-                        record.put("conn_url", "postgres://" + new HostPort(host, port).text() + "/postgres");
-                    }
-                    members.add(new Member(new MemberName(String.valueOf(member.get("name"))), record));
-                }
-            }
-        }
-        return members;
+    private void add(Member member, RestAnswer answer) {
+        Optional<MemberStatus> status = MemberStatus.in(answer);
+        status.ifPresent(known -> addClusterKeys(member.name(), known));
+        MemberData data = status.map(ClusterFromMembers::memberData)
+                .orElseGet(() -> MemberData.read(
+                        Map.of("state", "silent", "problem", MemberFindings.UNREACHABLE_API + cause(answer))));
+        put(
+                ClusterKey.member(member.name()),
+                JsonBinding.compact(data.with(new Addresses(member.apiUrl(), member.connUrl()))));
     }
 
-    private void add(MemberName name, List<Member> members, RestAnswer answer) {
-        var record = new LinkedHashMap<String, Object>();
-        members.stream()
-                .filter(member -> member.name().equals(name))
-                .forEach(member -> record.putAll(JsonBinding.plain(member.data())));
-        answer(answer).ifPresentOrElse(status -> tell(name, status, record), () -> {
-            record.put("state", "silent");
-            record.put("problem", MemberFindings.UNREACHABLE_API + cause(answer));
-        });
-        put(ClusterKey.member(name), Json.compact(record));
+    private static MemberData memberData(MemberStatus status) {
+        MemberData data = status.asMemberData();
+        return JsonBinding.with(data, "xlog_location", data.xlogLocation().or(data::receiveLsn));
     }
 
     private static String cause(RestAnswer answer) {
@@ -125,30 +115,20 @@ final class ClusterFromMembers {
         };
     }
 
-    private void tell(MemberName name, Map<String, Object> status, Map<String, Object> record) {
-        SAME_WORDS.forEach(word -> Optional.ofNullable(status.get(word)).ifPresent(value -> record.put(word, value)));
-        Map<?, ?> log = status.get("xlog") instanceof Map<?, ?> positions ? positions : Map.of();
-        Optional.ofNullable(log.get("received_location")).ifPresent(at -> {
-            record.put("receive_lsn", at);
-            record.put("xlog_location", at);
-        });
-        Optional.ofNullable(log.get("replayed_location")).ifPresent(at -> record.put("replay_lsn", at));
-        if (LEADING.contains(String.valueOf(status.get("role")))) {
+    private void addClusterKeys(MemberName name, MemberStatus status) {
+        if (status.role().filter(LEADING::contains).isPresent()) {
             put(ClusterKey.LEADER, name.value());
-            Optional.ofNullable(log.get("location")).ifPresent(at -> {
-                record.put("xlog_location", at);
-                put(ClusterKey.STATUS, Json.compact(Map.of("optime", at)));
-            });
+            status.xlog()
+                    .flatMap(MemberStatus.Xlog::location)
+                    .ifPresent(lsn -> put(ClusterKey.STATUS, Json.compact(Map.of("optime", lsn))));
         }
-        Optional.ofNullable(status.get("database_system_identifier"))
-                .ifPresent(system -> put(ClusterKey.INITIALIZE, system.toString()));
+        status.databaseSystemIdentifier().ifPresent(system -> put(ClusterKey.INITIALIZE, system));
     }
 
-    /** Who holds every commit stands in the store, and nobody can change it there while it is silent. */
-    private void promise(Map<String, Object> last) {
-        String standbys = members(last).stream()
-                .filter(member -> SYNCHRONOUS.contains(
-                        String.valueOf(member.data().unknown().get(PART))))
+    /** The synchronous standbys of the last read are current, because nobody can change them while the DCS is unreachable. */
+    private void addSynchronousStandbys(List<Listed> listed) {
+        String standbys = listed.stream()
+                .filter(member -> member.role().filter(SYNCHRONOUS::contains).isPresent())
                 .map(member -> member.name().value())
                 .collect(Collectors.joining(","));
         Optional.ofNullable(entries.get(ClusterKey.LEADER))

@@ -5,14 +5,12 @@ import io.regent.dcs.Member;
 import io.regent.restapi.client.MemberClient;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.MemberRequest.Method;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
-import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class MemberApis {
 
     private static final Duration AT_ONCE = Duration.ofSeconds(2);
-    private static final int MINOR_VERSIONS = 10_000;
     private static final int UNAUTHORIZED = 401;
     private static final Duration ACTION_TIMEOUT = Duration.ofHours(1);
 
@@ -64,12 +61,8 @@ public final class MemberApis {
     public OptionalInt serverVersion(Cluster cluster) {
         return cluster.leaderMember().flatMap(Member::apiUrl).stream()
                 .map(url -> client.send(MemberRequest.status(url), AT_ONCE, AT_ONCE))
-                .flatMap(answer -> answer instanceof RestAnswer.Replied(int _, String body, var _)
-                        ? Json.parseObject(body).stream()
-                        : Stream.empty())
-                .flatMapToInt(document -> document.get("server_version") instanceof Integer number
-                        ? IntStream.of(number / MINOR_VERSIONS)
-                        : IntStream.empty())
+                .flatMap(answer -> MemberStatus.in(answer).flatMap(MemberStatus::majorVersion).stream())
+                .mapToInt(Integer::intValue)
                 .findFirst();
     }
 

@@ -18,6 +18,7 @@ import io.regent.ctl.doctor.observation.StoreSettings;
 import io.regent.dcs.ClusterKey;
 import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.sql.survey.SlotUse;
+import io.regent.restapi.client.MemberStatus;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -649,7 +650,7 @@ class DiagnosisTest {
                         "chown postgres /dev/watchdog"),
                 new Ill(
                         Check.WATCHDOG_ABSENT,
-                        ill -> ill.status(PG_3, new Sight.Seen<>(new Document(Map.of("watchdog_failed", true)))),
+                        ill -> ill.status(PG_3, new Sight.Seen<>(MemberStatus.read(Map.of("watchdog_failed", true)))),
                         "pg-3 cannot use its watchdog",
                         "ls -l /dev/watchdog"));
     }

@@ -30,7 +30,9 @@ import io.regent.postgres.sql.survey.SlotUse;
 import io.regent.postgres.sql.survey.Survey;
 import io.regent.postgres.sql.survey.Survey.ClockOffset;
 import io.regent.postgres.wal.Lsn;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.settings.yaml.Yaml;
+import io.regent.transport.json.JsonBinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +67,7 @@ final class Patient {
     private final Map<String, Object> file = new LinkedHashMap<>();
     private final Map<String, Object> shared = new LinkedHashMap<>();
     private final Map<MemberName, Map<String, Object>> members = new TreeMap<>();
-    private final Map<MemberName, Sight<Document>> statuses = new TreeMap<>();
+    private final Map<MemberName, Sight<MemberStatus>> statuses = new TreeMap<>();
     private final Map<MemberName, Map<String, String>> settings = new TreeMap<>();
     private final Map<MemberName, Duration> clocks = new HashMap<>();
     private final Map<MemberName, ParameterFiles> parameterFiles = new HashMap<>();
@@ -131,7 +133,7 @@ final class Patient {
                         name.equals(PG_1) ? "primary" : "replica",
                         "xlog_location",
                         GIGABYTE)));
-        statuses.put(name, new Sight.Seen<>(Document.EMPTY));
+        statuses.put(name, new Sight.Seen<>(MemberStatus.read(Map.of())));
         settings.put(
                 name,
                 new HashMap<>(Map.of(
@@ -233,16 +235,19 @@ final class Patient {
     Patient late(MemberName name, int millis, int watchedSeconds) {
         return status(
                 name,
-                new Sight.Seen<>(new Document(
+                new Sight.Seen<>(MemberStatus.read(
                         Map.of("renewal_delay", Map.of("longest_ms", millis, "watched_s", watchedSeconds)))));
     }
 
     /** The member reports the space on one volume. */
     Patient storing(MemberName name, VolumeSpace space) {
-        return status(name, new Sight.Seen<>(new Document(Map.of("volumes", Map.of(space.volume(), space.fields())))));
+        return status(
+                name,
+                new Sight.Seen<>(MemberStatus.read(
+                        Map.of("volumes", Map.of(space.volume(), JsonBinding.plain(MemberStatus.Volume.of(space)))))));
     }
 
-    Patient status(MemberName name, Sight<Document> status) {
+    Patient status(MemberName name, Sight<MemberStatus> status) {
         statuses.put(name, status);
         return this;
     }

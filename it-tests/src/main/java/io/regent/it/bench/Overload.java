@@ -11,7 +11,6 @@ import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
-import io.regent.restapi.client.RenewalDelay;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
@@ -130,7 +129,7 @@ public final class Overload implements Callable<Integer> {
         try (var answer = URI.create(node.url("/patroni")).toURL().openStream()) {
             return new ObjectMapper()
                     .readTree(answer)
-                    .path(RenewalDelay.FIELD)
+                    .path("renewal_delay")
                     .path("longest_ms")
                     .asLong();
         }

@@ -20,6 +20,7 @@ import io.regent.restapi.FailoverAnswer.Requested;
 import io.regent.restapi.Operations;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.PeerStatus;
 import io.regent.restapi.operations.ApiReply.Sentence;
 import java.time.Duration;
@@ -239,7 +240,7 @@ public final class Switchover {
 
     private boolean saysPrimary(String apiUrl) {
         return PeerStatus.of(operations.send(MemberRequest.status(apiUrl), LONGEST_LOOK))
-                        instanceof PeerStatus.Told told
+                        instanceof PeerStatus.Told(MemberStatus told)
                 && told.isPrimary();
     }
 

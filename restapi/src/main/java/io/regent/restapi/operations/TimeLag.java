@@ -11,6 +11,7 @@ import io.regent.restapi.Operations;
 import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.PeerStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -83,7 +84,7 @@ public final class TimeLag {
         long at = clock.nanos();
         if (url.isPresent()
                 && PeerStatus.of(operations.send(MemberRequest.status(url.get()), LEADER_TIMEOUT))
-                        instanceof PeerStatus.Told told
+                        instanceof PeerStatus.Told(MemberStatus told)
                 && (told.isPrimary() || !known.settings().wantsPrimary())) {
             told.timeline().ifPresent(timeline -> add(new Sample(at, new WalPosition(timeline, told.furthest()))));
         }

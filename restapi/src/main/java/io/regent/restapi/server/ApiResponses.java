@@ -13,7 +13,6 @@ import io.regent.restapi.Operations;
 import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.access.Encryption;
-import io.regent.restapi.client.RenewalDelay;
 import io.regent.restapi.health.Health;
 import io.regent.restapi.health.HealthCheck;
 import io.regent.restapi.health.OrchestratorProbes;
@@ -44,6 +43,7 @@ import io.regent.restapi.status.ClusterDocument;
 import io.regent.restapi.status.DecisionsDocument;
 import io.regent.restapi.status.NodeDocument;
 import io.regent.restapi.status.Since;
+import io.regent.transport.json.JsonBinding;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +95,7 @@ final class ApiResponses {
     private final OperationOrders orders;
     private final PoolerPointing poolers;
     private final PreparedDocument<ByteBuffer> prepared = new PreparedDocument<>(
-            (snapshot, now) -> ByteBuffer.wrap(PatroniJson.written(NodeDocument.of(snapshot, now))));
+            (snapshot, now) -> ByteBuffer.wrap(PatroniJson.written(JsonBinding.plain(NodeDocument.of(snapshot, now)))));
     private final PreparedMetrics metrics = new PreparedMetrics();
     private final ConsoleState console;
     private final Instant startedAt;
@@ -229,15 +229,8 @@ final class ApiResponses {
     /** With what the server says now; waits for it. */
     ApiReply status() {
         StatusSnapshot present = status.present();
-        Map<String, @Nullable Object> document = NodeDocument.of(present, clock.nanos());
-        if (!present.volumes().isEmpty()) {
-            document.put("volumes", NodeDocument.volumes(present));
-        }
-        RenewalDelay delay = status.renewalDelay();
-        if (!delay.equals(RenewalDelay.UNKNOWN)) {
-            document.put(RenewalDelay.FIELD, delay.fields());
-        }
-        return new Document(OK, document);
+        return new Document(
+                OK, JsonBinding.plain(NodeDocument.detailed(present, status.renewalDelay(), clock.nanos())));
     }
 
     ByteBuffer[] metrics() {

@@ -8,11 +8,11 @@ import io.regent.restapi.DecisionSource;
 import io.regent.restapi.Operations;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.status.ConsoleDoctor;
 import io.regent.restapi.status.ConsoleDocument;
 import io.regent.restapi.status.MemberReports;
-import io.regent.transport.json.Json;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -79,13 +79,13 @@ final class ConsoleState {
     }
 
     private static MemberReports reports(Map<MemberName, RestAnswer> answers) {
-        var statuses = new HashMap<MemberName, Map<String, ?>>();
+        var statuses = new HashMap<MemberName, MemberStatus>();
         var failures = new HashMap<MemberName, String>();
         answers.forEach((member, answer) -> {
             switch (answer) {
                 case RestAnswer.Replied reply ->
-                    Json.parseObject(reply.body())
-                            .filter(status -> status.containsKey("state"))
+                    MemberStatus.in(reply)
+                            .filter(status -> status.state().isPresent())
                             .ifPresentOrElse(
                                     status -> statuses.put(member, status),
                                     () -> failures.put(

@@ -10,6 +10,7 @@ import io.regent.restapi.PresentStatusSource;
 import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.Encryption;
 import io.regent.restapi.client.FailsafeCaller;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.RevokedKeys;
 import java.time.Duration;
@@ -57,6 +58,7 @@ public final class RestApiServer implements AutoCloseable {
     /** Has Java initialize what the start and the first request need, for a caller with a processor to spare. Opens nothing. */
     public static void prepare() {
         Listeners.prepare();
+        MemberStatus.prepare();
         FailsafeCaller.prepare();
     }
 

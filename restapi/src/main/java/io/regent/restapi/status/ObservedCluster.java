@@ -16,13 +16,12 @@ import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ServerFacts;
 import io.regent.restapi.StatusSnapshot;
+import io.regent.restapi.client.RenewalDelay;
 import io.regent.restapi.history.ClusterHistory;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What an agent knows of its cluster at one moment, for the console and the metrics.
@@ -37,8 +36,9 @@ public record ObservedCluster(Cluster lastRead, MemberReports reports, Evidence 
             StatusSnapshot status, MemberReports others, ClusterHistory history, long nowNanos) {
         MemberName me = status.node().name();
         // While the HA loop hangs, this member's own snapshot is outdated too.
-        MemberReports reports =
-                status.heartbeat().isFreshAt(nowNanos) ? others.with(me, ownStatus(status, nowNanos)) : others;
+        MemberReports reports = status.heartbeat().isFreshAt(nowNanos)
+                ? others.with(me, NodeDocument.detailed(status, RenewalDelay.UNKNOWN, nowNanos))
+                : others;
         boolean hasView = status.dcs().viewAt(nowNanos).isPresent();
         boolean isCurrent =
                 hasView && status.dcs().quorum().filter(Quorum::isLost).isEmpty();
@@ -82,12 +82,6 @@ public record ObservedCluster(Cluster lastRead, MemberReports reports, Evidence 
         return blocked.filter(known -> known.cause() == WritesBlocked.Cause.PRIMARY_UNREACHABLE)
                 .flatMap(_ -> lastRead.leader())
                 .filter(leader -> !leader.equals(me));
-    }
-
-    private static Map<String, @Nullable Object> ownStatus(StatusSnapshot status, long nowNanos) {
-        Map<String, @Nullable Object> own = NodeDocument.of(status, nowNanos);
-        own.put("volumes", NodeDocument.volumes(status));
-        return own;
     }
 
     /** This member's snapshot is newer than its key in the DCS. */

@@ -136,7 +136,7 @@ class MemberClientTest {
                     .singleElement()
                     .satisfies(text -> assertThat(text.lines())
                             .startsWith("POST /failsafe HTTP/1.1")
-                            .endsWith("{\"name\":\"pg-1\"}"));
+                            .endsWith("{\"name\":\"pg-1\",\"slots\":{}}"));
         }
     }
 
@@ -160,16 +160,16 @@ class MemberClientTest {
                         Ending.CLOSE)) {
             assertThat(client.ask(standby.url("/patroni"), ENOUGH))
                     .isInstanceOfSatisfying(PeerStatus.Told.class, told -> {
-                        assertThat(told.timeline()).contains(new Timeline(3));
-                        assertThat(told.isPrimary()).isFalse();
-                        assertThat(told.furthest()).isEqualTo(new Lsn(67108872));
-                        assertThat(told.tags().mayLead()).isFalse();
-                        assertThat(told.watchdogFailed()).isTrue();
+                        assertThat(told.status().timeline()).contains(new Timeline(3));
+                        assertThat(told.status().isPrimary()).isFalse();
+                        assertThat(told.status().furthest()).isEqualTo(new Lsn(67108872));
+                        assertThat(told.status().tags()).containsEntry("nofailover", true);
+                        assertThat(told.status().watchdogFailed()).isTrue();
                     });
             assertThat(client.ask(primary.url("/patroni"), ENOUGH))
                     .isInstanceOfSatisfying(
                             PeerStatus.Told.class,
-                            told -> assertThat(told.isPrimary()).isTrue());
+                            told -> assertThat(told.status().isPrimary()).isTrue());
             assertThat(client.ask(stopped.url("/patroni"), ENOUGH))
                     .isEqualTo(new PeerStatus.Silent(
                             "its PostgreSQL server is down or not responding: No space left on device", true));

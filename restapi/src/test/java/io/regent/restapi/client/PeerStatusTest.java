@@ -89,7 +89,7 @@ class PeerStatusTest {
     private static String learned(String body) {
         return switch (PeerStatus.of(new RestAnswer.Replied(503, body))) {
             case PeerStatus.Silent silent -> silent.agentAnswered() ? "no LSN" : "no agent";
-            case PeerStatus.Told told ->
+            case PeerStatus.Told(MemberStatus told) ->
                 (told.isPrimary() ? "primary " : "standby ")
                         + told.furthest()
                         + told.replayed().map(lsn -> " replayed=" + lsn).orElse("")
@@ -97,9 +97,7 @@ class PeerStatusTest {
                                 .map(timeline -> " timeline=" + timeline)
                                 .orElse("")
                         + told.system().map(system -> " " + system).orElse("")
-                        + (told.tags().values().isEmpty()
-                                ? ""
-                                : " " + told.tags().values())
+                        + (told.tags().isEmpty() ? "" : " " + told.tags())
                         + (told.watchdogFailed() ? " watchdog_failed" : "")
                         + (told.dcsStable() ? " dcs_stable" : "");
         };

@@ -31,6 +31,7 @@ import io.regent.restapi.FakeStatus;
 import io.regent.restapi.OperationAnswer;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.TestSettings;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.transport.json.Json;
 import io.regent.transport.json.JsonBinding;
@@ -395,7 +396,10 @@ class ConsoleBrowserTest {
                         "state",
                         "running",
                         "volumes",
-                        Map.of("wal", new VolumeSpace("wal", 3L << 30, 100L << 30).fields())));
+                        Map.of(
+                                "wal",
+                                JsonBinding.plain(
+                                        MemberStatus.Volume.of(new VolumeSpace("wal", 3L << 30, 100L << 30))))));
         open();
         browser.awaitText("97% used");
         browser.show(390, 664, false);

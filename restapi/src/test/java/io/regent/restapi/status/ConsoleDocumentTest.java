@@ -20,6 +20,7 @@ import io.regent.postgres.WorkProgress.Work;
 import io.regent.restapi.Safeguards;
 import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.TestNode;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.history.ClusterHistory;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -251,7 +252,7 @@ class ConsoleDocumentTest {
     @Test
     void without_the_dcs_a_primary_promoted_since_the_last_read_is_the_leader() {
         reports = new MemberReports(
-                Map.of(new MemberName("pg-3"), Map.of("state", "running", "role", "primary")),
+                Map.of(new MemberName("pg-3"), MemberStatus.read(Map.of("state", "running", "role", "primary"))),
                 Map.of(OTHER, "timed out"));
         var document = of(TestNode.replica()
                 .withoutView()
@@ -264,7 +265,8 @@ class ConsoleDocumentTest {
 
     @Test
     void two_members_that_report_the_primary_role_are_a_split_brain() {
-        reports = new MemberReports(Map.of(OTHER, Map.of("state", "running", "role", "primary")), Map.of());
+        reports = new MemberReports(
+                Map.of(OTHER, MemberStatus.read(Map.of("state", "running", "role", "primary"))), Map.of());
 
         assertThat(of(TestNode.leader().withoutView()))
                 .containsEntry("split_brain", List.of("pg-1", "pg-2"))

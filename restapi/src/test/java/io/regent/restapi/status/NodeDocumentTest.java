@@ -21,11 +21,11 @@ import io.regent.restapi.Safeguards;
 import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.ScheduledRestart;
 import io.regent.restapi.TestNode;
+import io.regent.transport.json.JsonBinding;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class NodeDocumentTest {
@@ -130,7 +130,7 @@ class NodeDocumentTest {
                 .doesNotContainKey("logger_records_lost");
         assertThat(document(TestNode.leader().logging(new LogBacklog(1000, 7))))
                 .containsEntry("logger_queue_size", 1000)
-                .containsEntry("logger_records_lost", 7L);
+                .containsEntry("logger_records_lost", 7);
         assertThat(document(TestNode.leader().logging(new LogBacklog(10, 0)))).doesNotContainKey("logger_queue_size");
     }
 
@@ -181,7 +181,7 @@ class NodeDocumentTest {
                         + " restart_pending=true}");
     }
 
-    private static Map<String, @Nullable Object> document(TestNode node) {
-        return NodeDocument.of(node.snapshot(), NOW);
+    private static Map<String, Object> document(TestNode node) {
+        return JsonBinding.plain(NodeDocument.of(node.snapshot(), NOW));
     }
 }

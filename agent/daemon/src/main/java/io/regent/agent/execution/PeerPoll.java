@@ -11,10 +11,12 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.Tags;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.PeerStatus;
 import io.regent.restapi.client.RestAnswer;
 import java.time.Duration;
@@ -65,8 +67,8 @@ public final class PeerPoll {
                 .forEach((name, status) -> answers.put(
                         name,
                         switch (status) {
-                            case PeerStatus.Told told ->
-                                new CandidateAnswer.Answered(told.tags(), told.watchdogFailed());
+                            case PeerStatus.Told(MemberStatus told) ->
+                                new CandidateAnswer.Answered(new Tags(told.tags()), told.watchdogFailed());
                             case PeerStatus.Silent(String cause, boolean _) -> new CandidateAnswer.Silent(cause);
                         }));
         return answers;
@@ -107,15 +109,15 @@ public final class PeerPoll {
                 .forEach((name, status) -> answers.put(
                         name,
                         switch (status) {
-                            case PeerStatus.Told told
+                            case PeerStatus.Told(MemberStatus told)
                             when isReplacedStandby(told, view) ->
                                 new PeerAnswer.Unreached("a major upgrade has replaced its data");
-                            case PeerStatus.Told told ->
+                            case PeerStatus.Told(MemberStatus told) ->
                                 new PeerAnswer.Reached(
                                         told.isPrimary(),
                                         told.furthest(),
                                         told.timeline(),
-                                        told.tags(),
+                                        new Tags(told.tags()),
                                         told.watchdogFailed(),
                                         told.replayed(),
                                         told.dcsStable());
@@ -125,7 +127,7 @@ public final class PeerPoll {
     }
 
     /** The LSN of a standby that has missed a major upgrade or its rollback cannot be compared. A primary counts whatever its data are. */
-    private static boolean isReplacedStandby(PeerStatus.Told peer, View view) {
+    private static boolean isReplacedStandby(MemberStatus peer, View view) {
         return !peer.isPrimary()
                 && peer.system()
                         .flatMap(UpgradeRecord.in(view.cluster())::thatReplaced)

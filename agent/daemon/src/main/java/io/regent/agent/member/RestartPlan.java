@@ -1,10 +1,9 @@
 package io.regent.agent.member;
 
 import io.regent.restapi.ScheduledRestart;
-import io.regent.restapi.status.NodeDocument;
-import io.regent.restapi.status.Timestamps;
+import io.regent.restapi.status.PublishedValues;
+import io.regent.transport.json.JsonBinding;
 import java.time.OffsetDateTime;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,8 +16,6 @@ public record RestartPlan(ScheduledRestart restart, Optional<OffsetDateTime> pos
 
     /** As the member's record shows it. */
     Map<String, Object> record() {
-        var record = new LinkedHashMap<>(NodeDocument.scheduled(restart));
-        postmasterStart.ifPresent(start -> record.put("postmaster_start_time", Timestamps.spaced(start)));
-        return record;
+        return JsonBinding.plain(PublishedValues.schedule(restart, postmasterStart));
     }
 }

@@ -18,8 +18,7 @@ import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
-import io.regent.restapi.client.RestAnswer;
-import io.regent.transport.json.Json;
+import io.regent.restapi.client.MemberStatus;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -221,14 +220,12 @@ public final class PrimaryProbe implements AutoCloseable {
         return member.isRunning() && member.role().equals(Optional.of(MemberRole.PRIMARY));
     }
 
-    /** The answer has state, role and cause under the same names as a member key. */
     private Optional<Member> askAgent(Member leader) {
         return leader.apiUrl()
                 .map(url -> MemberRequest.to(MemberRequest.Method.GET, url, "health"))
                 .map(request -> members.get().send(request, REST_TIMEOUT, REST_TIMEOUT))
-                .flatMap(answer ->
-                        answer instanceof RestAnswer.Replied reply ? Json.parseObject(reply.body()) : Optional.empty())
-                .map(document -> new Member(leader.name(), document));
+                .flatMap(MemberStatus::in)
+                .map(reported -> new Member(leader.name(), reported.asMemberData()));
     }
 
     private RemoteState askServer(Member member) {

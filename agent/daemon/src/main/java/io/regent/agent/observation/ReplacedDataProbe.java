@@ -11,10 +11,9 @@ import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
-import io.regent.transport.json.Json;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -88,14 +87,14 @@ public final class ReplacedDataProbe implements AutoCloseable {
 
     /** The address may belong to another cluster by now. */
     static Optional<String> systemIn(RestAnswer answer, String scope, MemberName member) {
-        if (!(answer instanceof RestAnswer.Replied(int code, String body, var _)) || code != OK) {
+        if (!(answer instanceof RestAnswer.Replied reply) || reply.status() != OK) {
             return Optional.empty();
         }
-        return Json.parseObject(body)
-                .filter(document -> document.get("patroni") instanceof Map<?, ?> agent
-                        && scope.equals(agent.get("scope"))
-                        && member.value().equals(agent.get("name")))
-                .map(document -> document.get("database_system_identifier"))
-                .map(Object::toString);
+        return MemberStatus.in(reply)
+                .filter(status ->
+                        status.patroni().flatMap(MemberStatus.Agent::scope).equals(Optional.of(scope)))
+                .filter(status ->
+                        status.patroni().flatMap(MemberStatus.Agent::name).equals(Optional.of(member.value())))
+                .flatMap(MemberStatus::databaseSystemIdentifier);
     }
 }

@@ -10,7 +10,6 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.Versioned;
 import io.regent.settings.values.ListenAddress;
-import io.regent.transport.json.Json;
 import io.regent.transport.json.JsonBinding;
 import java.time.Duration;
 import java.util.Collections;
@@ -64,10 +63,7 @@ record PauseNote(Map<HostPort, Integer> poolers, Duration atMost, Map<HostPort, 
 
     /** Reads the text of the key; {@link #NONE} when it is no note. */
     static PauseNote read(String text) {
-        return Json.parseObject(text)
-                .flatMap(json -> JsonBinding.lenient(json, Stored.class))
-                .flatMap(Stored::note)
-                .orElse(NONE);
+        return JsonBinding.lenient(text, Stored.class).flatMap(Stored::note).orElse(NONE);
     }
 
     /** Leaves only these poolers in the key, or deletes it. A note that was written since the one seen is somebody else's, and stays. */
@@ -98,10 +94,10 @@ record PauseNote(Map<HostPort, Integer> poolers, Duration atMost, Map<HostPort, 
         if (all().values().stream().anyMatch(count -> count > 1)) {
             all().forEach((pooler, count) -> processes.put(pooler.text(), count));
         }
-        return Json.compact(JsonBinding.plain(new Stored(
+        return JsonBinding.compact(new Stored(
                 poolers.keySet().stream().map(HostPort::text).toList(),
                 Optional.of(atMost.toSeconds()),
                 unconfirmed.keySet().stream().map(HostPort::text).toList(),
-                processes)));
+                processes));
     }
 }

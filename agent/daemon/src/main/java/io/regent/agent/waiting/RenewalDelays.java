@@ -44,7 +44,7 @@ public final class RenewalDelays {
                 Duration.ofNanos(now - due.nanos()),
                 (one, other) -> Collections.max(List.of(one, other)));
         longestByHour.headMap(watched.minus(KEPT).toHours()).clear();
-        known = new RenewalDelay(Collections.max(longestByHour.values()), Collections.min(List.of(watched, KEPT)));
+        known = RenewalDelay.of(Collections.max(longestByHour.values()), Collections.min(List.of(watched, KEPT)));
     }
 
     /** The longest delay in the last 24 hours. */

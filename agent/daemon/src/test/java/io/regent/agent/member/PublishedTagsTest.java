@@ -69,7 +69,7 @@ class PublishedTagsTest {
             node.initialized().publishes(Samples.standby(1));
 
             assertThat(NodeDocument.of(node.board.snapshot(), node.clock.nanos())
-                            .get("tags"))
+                            .tags())
                     .isEqualTo(Map.of(
                             "zone", "b", "rack", 7, "canary", false, "nofailover", false, "failover_priority", 2));
             assertThat(List.of("tag_zone=b", "tag_rack=7", "tag_canary=false"))

@@ -29,7 +29,7 @@ class RenewalDelaysTest {
 
         turn(Duration.ofHours(26), 5);
 
-        assertThat(delays.known()).isEqualTo(new RenewalDelay(Duration.ofMillis(40), Duration.ofDays(1)));
+        assertThat(delays.known()).isEqualTo(RenewalDelay.of(Duration.ofMillis(40), Duration.ofDays(1)));
     }
 
     private void turn(Duration due, int lateMillis) {

@@ -10,6 +10,7 @@ import io.regent.operation.model.OrderJson;
 import io.regent.operation.model.Submission;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.MemberRequest.Method;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.transport.json.Json;
 import java.time.Duration;
@@ -71,9 +72,7 @@ record OtherCluster(SwitchRecord state, Function<String, Move<SwitchRecord>> oth
         }
         RemoteMember member = members.getFirst();
         return new Move.Call<>(MemberRequest.status(member.apiUrl()), TIMEOUT, answer -> {
-            Optional<Status> status = answer instanceof RestAnswer.Replied reply
-                    ? Json.parseObject(reply.body()).map(Status::of)
-                    : Optional.empty();
+            Optional<Status> status = MemberStatus.in(answer).map(Status::of);
             if (status.filter(wanted).isEmpty()) {
                 return new Move.Wait<>(
                         "%s of the other cluster %s"

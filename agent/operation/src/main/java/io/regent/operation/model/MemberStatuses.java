@@ -5,6 +5,8 @@ import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
+import io.regent.postgres.wal.Lsn;
+import io.regent.restapi.client.MemberStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,27 +41,16 @@ public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Lo
             long replayed,
             int majorVersion) {
 
-        public static Status of(Map<String, Object> json) {
-            Map<?, ?> wal = json.get("xlog") instanceof Map<?, ?> map ? map : Map.of();
+        public static Status of(MemberStatus status) {
             return new Status(
-                    text(json, "state").orElse("unknown"),
-                    text(json, "stuck"),
-                    text(json, "problem"),
-                    text(json, "replication_state"),
-                    number(json, "timeline"),
-                    Math.max(
-                            number(wal, "location"),
-                            Math.max(number(wal, "received_location"), number(wal, "replayed_location"))),
-                    number(wal, "replayed_location"),
-                    (int) (number(json, "server_version") / 10_000));
-        }
-
-        private static Optional<String> text(Map<?, ?> json, String field) {
-            return Optional.ofNullable(json.get(field)).map(String::valueOf);
-        }
-
-        private static long number(Map<?, ?> json, String field) {
-            return json.get(field) instanceof Number number ? number.longValue() : 0;
+                    status.state().orElse("unknown"),
+                    status.stuck(),
+                    status.problem(),
+                    status.replicationState(),
+                    status.timelineId().orElse(0),
+                    status.furthest().position(),
+                    status.replayed().orElse(Lsn.NONE).position(),
+                    status.majorVersion().orElse(0));
         }
 
         public boolean isStandby() {

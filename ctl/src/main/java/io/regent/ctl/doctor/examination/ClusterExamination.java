@@ -30,8 +30,8 @@ import io.regent.postgres.Upstream;
 import io.regent.postgres.sql.survey.ParameterFiles;
 import io.regent.postgres.sql.survey.Survey;
 import io.regent.postgres.sql.survey.SurveyAnswer;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
-import io.regent.transport.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -108,7 +108,7 @@ public final class ClusterExamination {
             LocalDate today,
             Sight<Cluster> cluster,
             Optional<String> silence,
-            SortedMap<MemberName, Sight<Document>> members,
+            SortedMap<MemberName, Sight<MemberStatus>> members,
             SortedMap<MemberName, Sight<Survey>> servers,
             Map<MemberName, ParameterFiles> parameterFiles) {
         boolean isAnswering = cluster.seen().isPresent() && silence.isEmpty();
@@ -178,12 +178,12 @@ public final class ClusterExamination {
         }
     }
 
-    private static Sight<Document> status(MemberApis client, Member member) {
+    private static Sight<MemberStatus> status(MemberApis client, Member member) {
         return switch (client.status(member)) {
-            case RestAnswer.Replied(int status, String body, var _) ->
-                Json.parseObject(body)
-                        .<Sight<Document>>map(document -> new Seen<>(new Document(document)))
-                        .orElseGet(() -> new Silent<>("status code=" + status));
+            case RestAnswer.Replied reply ->
+                MemberStatus.in(reply)
+                        .<Sight<MemberStatus>>map(Seen::new)
+                        .orElseGet(() -> new Silent<>("status code=" + reply.status()));
             case RestAnswer.Unreachable(String cause) -> new Silent<>(cause);
             case RestAnswer.Unanswered(String cause) -> new Silent<>(cause);
         };

@@ -3,7 +3,6 @@ package io.regent.ctl.doctor.observation;
 import io.regent.dcs.BooleanText;
 import io.regent.dcs.Secrets;
 import io.regent.settings.Maps;
-import io.regent.settings.values.Quantity;
 import io.regent.settings.values.ScalarText;
 import java.util.Arrays;
 import java.util.Collections;
@@ -48,20 +47,6 @@ public record Document(Map<String, Object> values) {
     /** Whether a switch is on. */
     public boolean flag(String path, boolean otherwise) {
         return value(path).flatMap(BooleanText::parse).orElse(otherwise);
-    }
-
-    /** A time in seconds. */
-    public long seconds(String path, long otherwise) {
-        return value(path)
-                .map(value -> Quantity.integer(value, "s").orElse(otherwise))
-                .orElse(otherwise);
-    }
-
-    /** A size in bytes. */
-    public long bytes(String path, long otherwise) {
-        return value(path)
-                .map(value -> Quantity.integer(value, "B").orElse(otherwise))
-                .orElse(otherwise);
     }
 
     /** A list, or one text with commas between its entries. */

@@ -5,6 +5,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.raft.RaftStatus;
 import io.regent.postgres.sql.survey.ParameterFiles;
 import io.regent.postgres.sql.survey.Survey;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.settings.ClusterSettings;
 import java.time.LocalDate;
 import java.util.Collections;
@@ -34,7 +35,7 @@ public record Observations(
         Optional<String> silence,
         boolean storeIsOpen,
         Optional<RaftStatus> embedded,
-        SortedMap<MemberName, Sight<Document>> members,
+        SortedMap<MemberName, Sight<MemberStatus>> members,
         SortedMap<MemberName, Sight<Survey>> servers,
         Map<MemberName, ParameterFiles> parameterFiles,
         HostView host) {

@@ -127,7 +127,7 @@ final class MemberLink implements MemberApi {
                                         api.clock().nanos()))
                                 ? 200
                                 : 503,
-                        Json.compact(NodeDocument.of(
+                        JsonBinding.compact(NodeDocument.of(
                                 api.status().snapshot(), api.clock().nanos()))));
         process.sleep(reached ? Duration.ofMillis(3) : timeout);
         return answer.orElseGet(() -> new RestAnswer.Unreachable(reached ? "connection refused" : "timed out"));
@@ -135,7 +135,7 @@ final class MemberLink implements MemberApi {
 
     @Override
     public ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout) {
-        String body = Json.compact(JsonBinding.plain(caller));
+        String body = JsonBinding.compact(caller);
         SimulatedNode peer = world.node(new MemberName(URI.create(apiUrl).getHost()));
         Deadline end = Deadline.after(world.now(), timeout);
         Reply reply = exchange(
@@ -151,8 +151,8 @@ final class MemberLink implements MemberApi {
     }
 
     private static Reply status(SimulatedAgent.Api api) {
-        String body =
-                Json.compact(NodeDocument.of(api.status().present(), api.clock().nanos()));
+        String body = JsonBinding.compact(
+                NodeDocument.of(api.status().present(), api.clock().nanos()));
         return new Reply(new RestAnswer.Replied(200, body), Map.of());
     }
 

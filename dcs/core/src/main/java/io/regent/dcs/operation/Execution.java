@@ -1,6 +1,14 @@
 package io.regent.dcs.operation;
 
+import static java.util.Optional.empty;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.MemberName;
+import io.regent.transport.json.JsonBinding;
+import io.regent.transport.json.OrEmpty;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -8,12 +16,37 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
-/** How the last order of an operation is carried out: which runner owns it, within which limits, and what that runner has reported. */
-public record Execution(StoredFields fields) {
+/**
+ * How the last order of an operation is carried out: which runner owns it, within which limits, and what that runner has reported.
+ *
+ * @param order stays the same when another agent takes over
+ * @param driver the fencing token: a runner takes a step only while the journal has its token
+ * @param stepBegan in milliseconds since the epoch
+ * @param messages the latest, the oldest first
+ * @param activity what a slow step waits for, or how far it is
+ * @param failure why the runner has stopped
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record Execution(
+        @OrEmpty String order,
+        @OrEmpty String driver,
+        Optional<MemberName> owner,
+        @JsonProperty("timeout") long timeoutSeconds,
+        @JsonProperty("zone") Optional<String> zoneId,
+        @JsonProperty("members") Optional<List<MemberName>> storedMembers,
+        long stepBegan,
+        List<Message> messages,
+        int takeovers,
+        Optional<String> activity,
+        Optional<String> failure,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
 
     static final String FIELD = "execution";
+
+    static final Execution NONE = of("", empty(), 0, empty(), empty());
 
     /** Every agent reads the journal in every HA cycle, so it stays small. */
     private static final int KEPT_MESSAGES = 50;
@@ -21,7 +54,16 @@ public record Execution(StoredFields fields) {
     private static final int LONGEST_TEXT = 4_000;
 
     /** One line or paragraph for the operator. Numbers start at 1 with each order. */
-    public record Message(int number, String text, boolean warning) {}
+    public record Message(
+            int number,
+            @OrEmpty String text,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean warning,
+            @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {}
+
+    public Execution {
+        activity = activity.filter(text -> !text.isBlank());
+        failure = failure.filter(text -> !text.isBlank());
+    }
 
     /**
      * The execution of a new order.
@@ -33,93 +75,56 @@ public record Execution(StoredFields fields) {
      */
     public static Execution begin(
             String order, Optional<MemberName> owner, Duration timeout, ZoneId zone, List<MemberName> members) {
-        return new Execution(StoredFields.EMPTY
-                .with("order", order)
-                .with("driver", order)
-                .withOptional("owner", owner)
-                .with("timeout", timeout.toSeconds())
-                .with("zone", zone.getId())
-                .with("members", members));
+        return of(order, owner, timeout.toSeconds(), Optional.of(zone.getId()), Optional.of(members));
+    }
+
+    private static Execution of(
+            String order,
+            Optional<MemberName> owner,
+            long timeout,
+            Optional<String> zone,
+            Optional<List<MemberName>> members) {
+        return new Execution(order, order, owner, timeout, zone, members, 0, List.of(), 0, empty(), empty(), Map.of());
     }
 
     /** An older {@code regentctl} takes an operation over by changing {@code driver} alone, which makes the stored execution obsolete. */
-    static Execution in(StoredFields record) {
-        String driver = record.text("driver");
-        var stored = new Execution(record.object(FIELD));
-        return stored.driver().equals(driver)
-                ? stored
-                : new Execution(StoredFields.EMPTY.with("order", driver).with("driver", driver));
+    static Execution current(String driver, Optional<Execution> stored) {
+        return stored.filter(execution -> execution.driver.equals(driver))
+                .orElseGet(() -> of(driver, empty(), 0, empty(), empty()));
     }
 
-    StoredFields into(StoredFields record) {
-        return record.with("driver", driver()).with(FIELD, fields);
-    }
-
-    /** Stays the same when another agent takes over. */
-    public String order() {
-        return fields.text("order");
-    }
-
-    /** The fencing token: a runner takes a step only while the journal has its token. */
-    public String driver() {
-        return fields.text("driver");
-    }
-
-    public Optional<MemberName> owner() {
-        return fields.optional("owner").map(MemberName::new);
-    }
-
-    public int takeovers() {
-        return fields.number("takeovers").intValue();
+    <S extends Record> S into(S state) {
+        return JsonBinding.with(JsonBinding.with(state, "driver", driver), FIELD, this);
     }
 
     public Execution takenOverBy(MemberName member) {
         int count = takeovers() + 1;
-        return new Execution(
-                fields.with("takeovers", count).with("owner", member).with("driver", order() + "/" + count));
+        return with("takeovers", count).with("owner", member).with("driver", order() + "/" + count);
     }
 
     /** How long one step may make no progress. */
     public Duration timeout() {
-        return Duration.ofSeconds(fields.number("timeout").longValue());
+        return Duration.ofSeconds(timeoutSeconds);
     }
 
     public ZoneId zone() {
-        return fields.optional("zone").map(ZoneId::of).orElse(ZoneOffset.UTC);
+        return zoneId.map(ZoneId::of).orElse(ZoneOffset.UTC);
     }
 
     public List<MemberName> members() {
-        return fields.members("members");
+        return storedMembers.orElse(List.of());
     }
 
     public Execution withMembers(List<MemberName> members) {
-        return new Execution(fields.with("members", members));
-    }
-
-    /** Why the runner has stopped. */
-    public Optional<String> failure() {
-        return fields.optional("failure");
+        return with("members", members);
     }
 
     public Execution failed(String reason) {
-        return new Execution(fields.with("failure", shortened(reason)).without("activity"));
-    }
-
-    /** What a slow step waits for, or how far it is. */
-    public Optional<String> activity() {
-        return fields.optional("activity");
+        return with("failure", shortened(reason)).without("activity");
     }
 
     public Execution busyWith(String activity) {
-        return new Execution(fields.with("activity", shortened(activity)));
-    }
-
-    /** The latest messages, the oldest first. */
-    public List<Message> messages() {
-        return fields.objects("messages").stream()
-                .map(message ->
-                        new Message(message.number("number").intValue(), message.text("text"), message.flag("warning")))
-                .toList();
+        return with("activity", shortened(activity));
     }
 
     /** How many messages there were, including those that are not kept. */
@@ -128,35 +133,42 @@ public record Execution(StoredFields fields) {
     }
 
     public Execution say(String text) {
-        return add(StoredFields.EMPTY, text);
+        return add(new Message(messageCount() + 1, shortened(text), false, Map.of()));
     }
 
     public Execution warn(String text) {
-        return add(StoredFields.EMPTY.with("warning", true), text);
+        return add(new Message(messageCount() + 1, shortened(text), true, Map.of()));
     }
 
     /** Announces a step, and notes the time for {@link #stepDone}. */
     public Execution stepBegun(String title, Instant now) {
-        return new Execution(fields.with("step_began", now.toEpochMilli())).say(title);
+        return with("step_began", now.toEpochMilli()).say(title);
     }
 
     /** The clock of an agent that has taken over may be behind. */
     public double stepSeconds(Instant now) {
-        return Math.max(0, now.toEpochMilli() - fields.number("step_began").longValue()) / 1_000.0;
+        return Math.max(0, now.toEpochMilli() - stepBegan) / 1_000.0;
     }
 
     public Execution stepDone(Instant now) {
         return say(String.format(Locale.ROOT, "     Done after %.1f s", stepSeconds(now)));
     }
 
-    private Execution add(StoredFields message, String text) {
-        var all = new ArrayList<>(fields.objects("messages"));
-        all.add(message.with("number", messageCount() + 1).with("text", shortened(text)));
-        return new Execution(fields.without("activity")
-                .with("messages", all.subList(Math.max(0, all.size() - KEPT_MESSAGES), all.size())));
+    private Execution add(Message message) {
+        var all = new ArrayList<>(messages);
+        all.add(message);
+        return without("activity").with("messages", all.subList(Math.max(0, all.size() - KEPT_MESSAGES), all.size()));
     }
 
     static String shortened(String text) {
         return text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) + " ..." : text.stripTrailing();
+    }
+
+    private Execution with(String field, Object value) {
+        return JsonBinding.with(this, field, value);
+    }
+
+    private Execution without(String... fields) {
+        return JsonBinding.without(this, fields);
     }
 }

@@ -2,7 +2,9 @@ package io.regent.dcs.operation;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
+import io.regent.transport.json.JsonBinding;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The long operations. Each has a key of its own, because older agents read it there. */
@@ -13,7 +15,7 @@ public enum OperationKind {
     UPGRADE;
 
     public String word() {
-        return StoredFields.word(this);
+        return EnumWords.word(this);
     }
 
     public ClusterKey key() {
@@ -33,6 +35,12 @@ public enum OperationKind {
             case ROLLOUT -> RolloutRun.in(cluster);
             case UPGRADE -> UpgradeRecord.in(cluster);
         };
+    }
+
+    /** Empty without the key, so that {@code regentctl} spends no time on binding a record that the cluster does not have. */
+    <T> Optional<T> read(Cluster cluster, Class<T> type) {
+        return Optional.ofNullable(cluster.others().get(key()))
+                .flatMap(stored -> JsonBinding.lenient(stored.value(), type));
     }
 
     /** A sentence for each open operation. */

@@ -2,6 +2,8 @@ package io.regent.dcs.operation;
 
 import io.regent.dcs.Cluster;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
+import io.regent.transport.json.OrEmpty;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +21,9 @@ public record OperationStatus(State state, String by, Optional<String> summary, 
         /** None is open. */
         IDLE
     }
+
+    /** The fields that the answer has beside those of the execution. */
+    private record Overview(State state, @OrEmpty String by, Optional<String> summary) {}
 
     public static OperationStatus of(OperationRecord<?> record) {
         return new OperationStatus(state(record), record.lastBy(), record.underWay(), record.execution());
@@ -57,28 +62,26 @@ public record OperationStatus(State state, String by, Optional<String> summary, 
 
     /** The summary of an operation that has stopped can include the failure. */
     private OperationStatus withoutTexts() {
-        StoredFields kept = StoredFields.EMPTY
-                .withOptional("order", execution.fields().optional("order"))
-                .withOptional("owner", execution.owner());
-        return new OperationStatus(state, by, summary.filter(_ -> state == State.RUNNING), new Execution(kept));
+        Execution kept = JsonBinding.with(
+                JsonBinding.with(Execution.NONE, "order", execution.order()), "owner", execution.owner());
+        return new OperationStatus(state, by, summary.filter(_ -> state == State.RUNNING), kept);
     }
 
     /** Reads that answer; empty when it is something else. */
     public static Optional<OperationStatus> parse(String document, OperationKind kind) {
-        StoredFields fields =
-                StoredFields.of(Json.parseObject(document).orElse(Map.of())).object(kind.word());
-        return fields.constant("state", State.class)
-                .map(state -> new OperationStatus(
-                        state, fields.text("by"), fields.optional("summary"), new Execution(fields)));
+        String json = Json.compact(
+                Json.parseObject(document).map(all -> all.get(kind.word())).orElse(Map.of()));
+        return JsonBinding.lenient(json, Overview.class)
+                .map(overview -> new OperationStatus(
+                        overview.state,
+                        overview.by,
+                        overview.summary,
+                        JsonBinding.lenient(json, Execution.class).orElse(Execution.NONE)));
     }
 
     private Map<String, Object> json() {
-        return execution
-                .fields()
-                .without("driver", "step_began")
-                .with("state", state)
-                .with("by", by)
-                .withOptional("summary", summary)
-                .json();
+        var json = new LinkedHashMap<>(JsonBinding.plain(JsonBinding.without(execution, "driver", "step_began")));
+        json.putAll(JsonBinding.plain(new Overview(state, by, summary)));
+        return json;
     }
 }

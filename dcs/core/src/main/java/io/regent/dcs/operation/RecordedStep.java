@@ -1,11 +1,33 @@
 package io.regent.dcs.operation;
 
+import static java.util.Optional.empty;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.MemberName;
+import io.regent.transport.json.OrEmpty;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** One step of a rolling restart in the journal. */
-public record RecordedStep(StoredFields fields) {
+/**
+ * One step of a rolling restart in the journal.
+ *
+ * @param seconds empty until it has ended
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record RecordedStep(
+        @OrEmpty String name,
+        @OrEmpty String what,
+        @JsonProperty("state") @OrEmpty String stateWord,
+        @JsonProperty("action") @OrEmpty String actionWord,
+        Optional<List<MemberName>> members,
+        @OrEmpty String began,
+        Optional<Integer> synchronous,
+        Optional<Double> seconds,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
 
     /** What is done. */
     public enum Action {
@@ -34,60 +56,54 @@ public record RecordedStep(StoredFields fields) {
      * @param members on whom it acts; for a switchover the leader, then the candidate
      */
     public static RecordedStep planned(String name, String what, Action action, List<MemberName> members) {
-        return new RecordedStep(StoredFields.EMPTY
-                .with("name", name)
-                .with("what", what)
-                .with("state", State.WAITING)
-                .with("action", action)
-                .with("members", members));
-    }
-
-    public String name() {
-        return fields.text("name");
-    }
-
-    public String what() {
-        return fields.text("what");
+        return new RecordedStep(
+                name,
+                what,
+                EnumWords.word(State.WAITING),
+                EnumWords.word(action),
+                Optional.of(members),
+                "",
+                empty(),
+                empty(),
+                Map.of());
     }
 
     /** Only of a step that this version has planned; every resume plans again. */
     public Action action() {
-        return fields.constant("action", Action.class).orElseThrow();
+        return EnumWords.constant(actionWord, Action.values()).orElseThrow();
     }
 
     public MemberName member() {
-        return fields.members("members").getFirst();
+        return members.orElseThrow().getFirst();
     }
 
     public MemberName candidate() {
-        return fields.members("members").getLast();
-    }
-
-    public String stateWord() {
-        return fields.text("state");
+        return members.orElseThrow().getLast();
     }
 
     public boolean is(State state) {
-        return stateWord().equals(StoredFields.word(state));
-    }
-
-    /** Empty until it has ended. */
-    public Optional<Double> seconds() {
-        return fields.has("seconds") ? Optional.of(fields.number("seconds").doubleValue()) : Optional.empty();
+        return stateWord().equals(EnumWords.word(state));
     }
 
     /** How many synchronous standbys there were when it began. */
     public int synchronousBefore() {
-        return fields.number("synchronous").intValue();
+        return synchronous.orElse(0);
     }
 
     RecordedStep begun(String time, int synchronous) {
         return new RecordedStep(
-                fields.with("state", State.RUNNING).with("began", time).with("synchronous", synchronous));
+                name,
+                what,
+                EnumWords.word(State.RUNNING),
+                actionWord,
+                members,
+                time,
+                Optional.of(synchronous),
+                seconds,
+                unknown);
     }
 
     RecordedStep ended(State how, Optional<Double> seconds) {
-        return new RecordedStep(
-                fields.with("state", how).withOptional("seconds", seconds).without("action", "members", "synchronous"));
+        return new RecordedStep(name, what, EnumWords.word(how), "", empty(), began, empty(), seconds, unknown);
     }
 }

@@ -3,7 +3,8 @@ package io.regent.dcs.operation;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.Tags;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
+import io.regent.transport.json.OrEmpty;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,23 +21,36 @@ public record RemoteCluster(List<RemoteMember> members) {
         }
     }
 
+    private record Document(List<Entry> members) {}
+
+    private record Entry(
+            @OrEmpty String name,
+            @OrEmpty String role,
+            @OrEmpty String state,
+            @OrEmpty String apiUrl,
+            String host,
+            int port,
+            Optional<String> site,
+            Map<String, Object> tags) {
+
+        RemoteMember member() {
+            return new RemoteMember(
+                    name,
+                    role,
+                    state,
+                    apiUrl,
+                    new HostPort(host, port),
+                    site.filter(text -> !text.isBlank()),
+                    new Tags(tags));
+        }
+    }
+
     /** Empty for any other document, and for a cluster without members. */
     public static Optional<RemoteCluster> parse(String document) {
-        List<RemoteMember> members =
-                StoredFields.of(Json.parseObject(document).orElse(Map.of())).objects("members").stream()
-                        .filter(member -> member.has("host"))
-                        .map(member -> new RemoteMember(
-                                member.text("name"),
-                                member.text("role"),
-                                member.text("state"),
-                                member.text("api_url"),
-                                new HostPort(
-                                        member.text("host"),
-                                        member.number("port").intValue()),
-                                member.optional("site"),
-                                new Tags(member.object("tags").json())))
-                        .toList();
-        return members.isEmpty() ? Optional.empty() : Optional.of(new RemoteCluster(members));
+        return JsonBinding.lenient(document, Document.class)
+                .filter(shown -> !shown.members.isEmpty())
+                .map(shown -> new RemoteCluster(
+                        shown.members.stream().map(Entry::member).toList()));
     }
 
     /** The leader, unless it is a standby cluster. Its promotion may still be under way. */

@@ -1,23 +1,68 @@
 package io.regent.dcs.operation;
 
+import static java.util.Optional.empty;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
+import io.regent.transport.json.OrEmpty;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The last restore of a cluster, as the key {@code restore} has it. A step is recorded before it begins, and members carry out only the order that this
  * record asks for.
+ *
+ * @param by who has begun it
+ * @param stepWord the step as it is stored, also one of a later version
+ * @param target the recovery target in the form that members read
+ * @param hasCopy whether there is more to it than a check: a copy, or the beginning of one
+ * @param task the task of this step that has begun
+ * @param hasPaused whether the pause of the cluster is this restore's
+ * @param sealedTimeline the timeline that the copy begins; empty before the seal, and in the records of older releases
+ * @param removal the restore whose old data are being deleted; the empty text for none
  */
-public record RestoreRecord(StoredFields fields) implements OperationRecord<RestoreRecord> {
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record RestoreRecord(
+        int version,
+        @OrEmpty String id,
+        @JsonProperty("member") Optional<MemberName> restoringMember,
+        @OrEmpty String by,
+        Optional<Boolean> led,
+        @JsonProperty("step") @OrEmpty String stepWord,
+        Optional<Boolean> started,
+        @OrEmpty String target,
+        @JsonProperty("timeline") Optional<Integer> timelineNumber,
+        Optional<Timeline> earlierTimeline,
+        Optional<Boolean> beside,
+        Optional<Check> check,
+        @OrEmpty String lastBy,
+        @OrEmpty String driver,
+        @JsonProperty("execution") Optional<Execution> storedExecution,
+        @JsonProperty("copy") boolean hasCopy,
+        Optional<String> task,
+        List<String> tasksDone,
+        @JsonProperty("paused") boolean hasPaused,
+        Optional<Timeline> sealedTimeline,
+        @JsonProperty("old_end") Optional<String> oldEndText,
+        Optional<MemberName> lastLeader,
+        @JsonProperty("remove") @OrEmpty String removal,
+        Optional<List<MemberName>> removeOn,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown)
+        implements OperationRecord<RestoreRecord> {
 
     /** A cluster that was never restored. */
-    public static final RestoreRecord NONE = new RestoreRecord(StoredFields.EMPTY);
+    public static final RestoreRecord NONE = new RestoreRecord(
+            0, "", empty(), "", empty(), "", empty(), "", empty(), empty(), empty(), empty(), "", "", empty(), false,
+            empty(), List.of(), false, empty(), empty(), empty(), "", empty(), Map.of());
 
     /** What is in progress, in the order in which it happens. */
     public enum Step {
@@ -48,7 +93,7 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
 
         /** As it is written. */
         public String word() {
-            return StoredFields.word(this);
+            return EnumWords.word(this);
         }
 
         /** Whether the operator has said that the copy is right, and it is not in its place yet. */
@@ -64,14 +109,24 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
             return switch (this) {
                 case CHECKING, RESTORING, WAITING, SEALING, ABORTING -> Optional.of(ABORTING);
                 case SETTING_ASIDE, SWAPPING, STARTING, PUTTING_BACK -> Optional.of(PUTTING_BACK);
-                case FINISHING, DONE, ABORTED, CHECKED -> Optional.empty();
+                case FINISHING, DONE, ABORTED, CHECKED -> empty();
             };
         }
     }
 
+    /** The check of a recovery target, as {@link #checking} begins it. */
+    public record Check(
+            boolean proceeds,
+            @OrEmpty String capacity,
+            Optional<RestoreRecord> previous,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean passed,
+            @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
+        private static final Check NONE = new Check(false, "", empty(), false, Map.of());
+    }
+
     /** What was recorded when the cluster was read. */
     public static RestoreRecord in(Cluster cluster) {
-        return new RestoreRecord(StoredFields.in(cluster, ClusterKey.RESTORE));
+        return OperationKind.RESTORE.read(cluster, RestoreRecord.class).orElse(NONE);
     }
 
     /**
@@ -92,7 +147,7 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
 
     /** The text for the key. */
     public String text() {
-        return Json.compact(fields.json());
+        return JsonBinding.compact(this);
     }
 
     @Override
@@ -102,16 +157,12 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
 
     @Override
     public Execution execution() {
-        return Execution.in(fields);
+        return Execution.current(driver, storedExecution);
     }
 
     @Override
     public RestoreRecord with(Execution execution) {
-        return new RestoreRecord(execution.into(fields));
-    }
-
-    private RestoreRecord with(String name, Object value) {
-        return new RestoreRecord(fields.with(name, value));
+        return execution.into(this);
     }
 
     /** The same under a new order, which ends a removal and repeats the step. */
@@ -119,37 +170,18 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
         return removalEnded().with("last_by", by).with(execution);
     }
 
-    public String id() {
-        return fields.text("id");
-    }
-
-    /** Who has begun it. */
-    public String by() {
-        return fields.text("by");
-    }
-
-    @Override
-    public String lastBy() {
-        return fields.text("last_by");
-    }
-
     /** Who restores. */
     public MemberName member() {
-        return new MemberName(fields.text("member"));
+        return restoringMember.orElseThrow();
     }
 
     public boolean isOn(MemberName member) {
-        return fields.text("member").equals(member.value());
+        return restoringMember.equals(Optional.of(member));
     }
 
     /** Empty when there was no restore, or a later version has written it. */
     public Optional<Step> step() {
-        return fields.constant("step", Step.class);
-    }
-
-    /** The step as it is stored, also one of a later version. */
-    public String stepWord() {
-        return fields.text("step");
+        return EnumWords.constant(stepWord, Step.values());
     }
 
     public boolean isAt(Step step) {
@@ -162,7 +194,7 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
 
     @Override
     public boolean isOpen() {
-        return fields.has("step") && !isAt(Step.DONE) && !isAt(Step.ABORTED) && !isAt(Step.CHECKED);
+        return !stepWord.isEmpty() && !isAt(Step.DONE) && !isAt(Step.ABORTED) && !isAt(Step.CHECKED);
     }
 
     @Override
@@ -181,13 +213,8 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
         return step().filter(step -> step.compareTo(Step.FINISHING) < 0).isPresent();
     }
 
-    /** The task of this step that has begun. */
-    public Optional<String> task() {
-        return fields.optional("task");
-    }
-
     public boolean hasDone(String task) {
-        return fields.texts("tasks_done").contains(task);
+        return tasksDone.contains(task);
     }
 
     public RestoreRecord taskBegun(String task) {
@@ -195,32 +222,20 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
     }
 
     public RestoreRecord taskDone() {
-        return new RestoreRecord(fields.without("task")
+        return without("task")
                 .with(
                         "tasks_done",
-                        Stream.concat(fields.texts("tasks_done").stream(), task().stream())
-                                .toList()));
+                        Stream.concat(tasksDone.stream(), task().stream()).toList());
     }
 
     /** The same with all tasks of its step still to do. */
     public RestoreRecord stepRepeated() {
-        return new RestoreRecord(fields.without("task", "tasks_done"));
-    }
-
-    /** The recovery target in the form that members read. */
-    public String target() {
-        return fields.text("target");
+        return without("task", "tasks_done");
     }
 
     /** Whose history is followed; empty for the cluster's. */
     public Optional<Timeline> timeline() {
-        return timelineIn("timeline");
-    }
-
-    private Optional<Timeline> timelineIn(String field) {
-        return Optional.of(fields.number(field).intValue())
-                .filter(number -> number > 0)
-                .map(Timeline::new);
+        return timelineNumber.filter(number -> number > 0).map(Timeline::new);
     }
 
     public RestoreRecord aimingAt(String target, Optional<Timeline> timeline) {
@@ -236,50 +251,40 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
      * @param previous the record that returns when the check is dismissed
      */
     public RestoreRecord checking(boolean beside, boolean proceeds, String capacity, RestoreRecord previous) {
-        StoredFields check = StoredFields.EMPTY
-                .with("proceeds", proceeds)
-                .with("capacity", capacity)
-                .with("previous", previous.fields.without("check"));
-        return new RestoreRecord(fields.withOptional(
-                        "earlier_timeline", previous.restoredTimeline().map(Timeline::number)))
+        return with("earlier_timeline", previous.restoredTimeline())
                 .with("beside", beside)
-                .with("check", check)
+                .with("check", new Check(proceeds, capacity, Optional.of(previous.without("check")), false, Map.of()))
                 .at(Step.CHECKING);
     }
 
     public boolean proceedsAfterCheck() {
-        return fields.object("check").flag("proceeds");
+        return check.orElse(Check.NONE).proceeds;
     }
 
     public String capacity() {
-        return fields.object("check").text("capacity");
+        return check.orElse(Check.NONE).capacity;
     }
 
     public RestoreRecord beforeCheck() {
-        return new RestoreRecord(fields.object("check").object("previous"));
+        return check.flatMap(Check::previous).orElse(NONE);
     }
 
     /** Whether the target can be reached, and the operator has yet to say whether to restore. */
     public boolean hasPassedCheck() {
-        return isAt(Step.CHECKING) && fields.object("check").flag("passed");
+        return isAt(Step.CHECKING) && check.orElse(Check.NONE).passed;
     }
 
     public RestoreRecord checkPassed() {
-        return with("check", fields.object("check").with("passed", true));
+        return with("check", JsonBinding.with(check.orElse(Check.NONE), "passed", true));
     }
 
     /** Whether the old cluster accepts writes until the confirmation. */
     public boolean isBeside() {
-        return fields.flag("beside");
-    }
-
-    /** Whether there is more to it than a check: a copy, or the beginning of one. */
-    public boolean hasCopy() {
-        return fields.flag("copy");
+        return beside.orElse(false);
     }
 
     public RestoreRecord restoring() {
-        return new RestoreRecord(fields.without("check")).with("copy", true).at(Step.RESTORING);
+        return without("check").with("copy", true).at(Step.RESTORING);
     }
 
     public RestoreRecord confirmed() {
@@ -290,16 +295,11 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
         return with("sealed_timeline", timeline.number());
     }
 
-    /** The timeline that the copy begins. Empty before the seal, and in the records of older releases. */
-    public Optional<Timeline> sealedTimeline() {
-        return timelineIn("sealed_timeline");
-    }
-
     /** The timeline of the newest restore whose data may have served: this one, or an earlier one. */
     private Optional<Timeline> restoredTimeline() {
         return sealedTimeline()
                 .filter(_ -> mayHaveStarted() && !isAt(Step.ABORTING) && !isAt(Step.ABORTED))
-                .or(() -> timelineIn("earlier_timeline"));
+                .or(() -> earlierTimeline);
     }
 
     /**
@@ -314,11 +314,6 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
                 .orElse(Timeline.FIRST);
     }
 
-    /** Whether the pause of the cluster is this restore's. */
-    public boolean hasPaused() {
-        return fields.flag("paused");
-    }
-
     /** Whether the cluster is paused for it, and nobody else should end that. */
     public boolean ownsPause() {
         return isOpen() && hasPaused();
@@ -331,35 +326,25 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
 
     /** Notes where the WAL of the old data ends, and who was their last leader. */
     public RestoreRecord oldDataEnded(Lsn end, Optional<MemberName> leader) {
-        return new RestoreRecord(
-                fields.with("old_end", end.toString()).withOptional("last_leader", leader.or(this::lastLeader)));
+        return with("old_end", end.toString()).with("last_leader", leader.or(this::lastLeader));
     }
 
     public Lsn oldEnd() {
-        return fields.optional("old_end").map(Lsn::parse).orElse(Lsn.NONE);
-    }
-
-    public Optional<MemberName> lastLeader() {
-        return fields.optional("last_leader").map(MemberName::new);
+        return oldEndText.map(Lsn::parse).orElse(Lsn.NONE);
     }
 
     /** Whether the start of the restored server was ever asked for. */
     public boolean mayHaveStarted() {
-        return fields.flag("started");
+        return started.orElse(false);
     }
 
     /** Whether the cluster had a leader when it began, and so is expected to have one after an abort. */
     public boolean hadLeader() {
-        return fields.flag("led");
-    }
-
-    /** The restore whose old data are being deleted; the empty text for none. */
-    public String removal() {
-        return fields.text("remove");
+        return led.orElse(false);
     }
 
     public List<MemberName> removalMembers() {
-        return fields.members("remove_on");
+        return removeOn.orElse(List.of());
     }
 
     public RestoreRecord removing(String id, List<MemberName> members) {
@@ -367,13 +352,13 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
     }
 
     public RestoreRecord removalEnded() {
-        return new RestoreRecord(fields.without("remove", "remove_on")).stepRepeated();
+        return without("remove", "remove_on").stepRepeated();
     }
 
     @Override
     public Optional<String> underWay() {
         if (!isExclusive()) {
-            return Optional.empty();
+            return empty();
         }
         String verb = execution().failure().isPresent() ? "has stopped while " : "is ";
         return Optional.of("A restore to %s, begun by %s, %s on %s%s."
@@ -385,5 +370,13 @@ public record RestoreRecord(StoredFields fields) implements OperationRecord<Rest
                                 : verb + stepWord().replace('-', ' '),
                         member(),
                         keepsWritersOut() ? ": clients cannot write" : ""));
+    }
+
+    private RestoreRecord with(String field, Object value) {
+        return JsonBinding.with(this, field, value);
+    }
+
+    private RestoreRecord without(String... fields) {
+        return JsonBinding.without(this, fields);
     }
 }

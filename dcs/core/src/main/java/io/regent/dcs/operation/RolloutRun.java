@@ -1,20 +1,58 @@
 package io.regent.dcs.operation;
 
+import static java.util.Optional.empty;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.Wire;
+import io.regent.transport.json.JsonBinding;
+import io.regent.transport.json.OrEmpty;
 import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** One rolling restart in the journal. */
-public record RolloutRun(StoredFields fields) implements OperationRecord<RolloutRun> {
+/**
+ * One rolling restart in the journal.
+ *
+ * @param changed whether the parameters are changed
+ * @param reason why it has stopped, or who has aborted it
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record RolloutRun(
+        long number,
+        @OrEmpty String by,
+        @OrEmpty String began,
+        @OrEmpty String what,
+        @JsonProperty("state") @OrEmpty String stateWord,
+        List<String> parameters,
+        @JsonProperty("way_back") Optional<String> revertCommand,
+        Optional<String> agents,
+        Optional<MemberName> home,
+        @OrEmpty String driver,
+        @JsonProperty("execution") Optional<Execution> storedExecution,
+        @JsonProperty("restart_parameters") Optional<List<String>> storedRestartParameters,
+        @JsonProperty("steps") Optional<List<RecordedStep>> storedSteps,
+        @JsonProperty("stage") @OrEmpty String stageWord,
+        boolean changed,
+        @JsonProperty("synchronous_node_count") Optional<RaisedCount> raisedCount,
+        @JsonProperty("ended") Optional<String> endedAt,
+        @OrEmpty String reason,
+        Optional<String> resumedBy,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown)
+        implements OperationRecord<RolloutRun> {
 
-    private static final String COUNT = "synchronous_node_count";
+    private static final RolloutRun NONE = new RolloutRun(
+            0, "", "", "", "", List.of(), empty(), empty(), empty(), "", empty(), empty(), empty(), "", false, empty(),
+            empty(), "", empty(), Map.of());
 
     /** How far it is. */
     public enum State {
@@ -48,11 +86,18 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
     public record Goal(List<String> parameters, Optional<String> agents, Optional<MemberName> home) {}
 
     /** A temporary {@code synchronous_node_count}, and the value that it replaces. */
-    public record RaisedCount(int meanwhile, Optional<Object> before) {}
+    public record RaisedCount(
+            int meanwhile,
+            Optional<Object> before,
+            @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
+        public RaisedCount(int meanwhile, Optional<Object> before) {
+            this(meanwhile, before, Map.of());
+        }
+    }
 
     /** The last one. Where there was none, one with the number 0 that is not open. */
     public static RolloutRun in(Cluster cluster) {
-        return Rollouts.in(cluster).last().orElse(new RolloutRun(StoredFields.EMPTY));
+        return Rollouts.in(cluster).last().orElse(NONE);
     }
 
     /**
@@ -62,18 +107,16 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
      * @param wayBack the command that reverts the parameters
      */
     public RolloutRun followedBy(Goal goal, String what, Optional<String> wayBack, String by, OffsetDateTime at) {
-        return new RolloutRun(StoredFields.EMPTY
-                        .with("number", number() + 1)
-                        .with("by", by)
-                        .with("began", time(at))
-                        .with("what", what)
-                        .with("state", State.RUNNING)
-                        .withOptional(
-                                "parameters", Optional.of(goal.parameters()).filter(given -> !given.isEmpty()))
-                        .withOptional("way_back", wayBack)
-                        .withOptional("agents", goal.agents())
-                        .withOptional("home", goal.home()))
-                .withRaisedCount(raisedCount());
+        return NONE.with("number", number + 1)
+                .with("by", by)
+                .with("began", time(at))
+                .with("what", what)
+                .with("state", State.RUNNING)
+                .with("parameters", goal.parameters())
+                .with("way_back", wayBack)
+                .with("agents", goal.agents())
+                .with("home", goal.home())
+                .withRaisedCount(raisedCount);
     }
 
     @Override
@@ -83,25 +126,13 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
 
     @Override
     public Execution execution() {
-        Execution execution = Execution.in(fields);
+        Execution execution = Execution.current(driver, storedExecution);
         return is(State.STOPPED) ? execution.failed(reason()) : execution;
     }
 
     @Override
     public RolloutRun with(Execution execution) {
-        return new RolloutRun(execution.into(fields));
-    }
-
-    public long number() {
-        return fields.number("number").longValue();
-    }
-
-    public String by() {
-        return fields.text("by");
-    }
-
-    public Optional<String> resumedBy() {
-        return fields.optional("resumed_by");
+        return execution.into(this);
     }
 
     @Override
@@ -109,29 +140,8 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
         return resumedBy().orElse(by());
     }
 
-    public String what() {
-        return fields.text("what");
-    }
-
-    public String began() {
-        return fields.text("began");
-    }
-
-    public Optional<String> endedAt() {
-        return fields.optional("ended");
-    }
-
-    /** Why it has stopped, or who has aborted it. */
-    public String reason() {
-        return fields.text("reason");
-    }
-
-    public String stateWord() {
-        return fields.text("state");
-    }
-
     public boolean is(State state) {
-        return stateWord().equals(StoredFields.word(state));
+        return stateWord().equals(EnumWords.word(state));
     }
 
     @Override
@@ -152,7 +162,7 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
     @Override
     public Optional<String> underWay() {
         if (!isOpen()) {
-            return Optional.empty();
+            return empty();
         }
         return Optional.of(
                 is(State.RUNNING)
@@ -162,54 +172,38 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
 
     /** What is left of the goal. Parameters are changed once only, because an operator may have reverted them for a reason. */
     public Goal goal() {
-        return new Goal(
-                fields.flag("changed") ? List.of() : fields.texts("parameters"),
-                fields.optional("agents"),
-                fields.optional("home").map(MemberName::new));
+        return new Goal(changed ? List.of() : parameters, agents, home);
     }
 
     public RolloutRun parametersChanged() {
-        return new RolloutRun(fields.with("changed", true));
+        return with("changed", true);
     }
 
     /** The command that reverts the parameters, once they are changed. */
     public Optional<String> wayBack() {
-        return fields.optional("way_back").filter(_ -> fields.flag("changed"));
+        return revertCommand.filter(_ -> changed);
     }
 
     /** The parameters of the goal that members are expected to report as a pending restart. */
     public List<String> restartParameters() {
-        return fields.texts("restart_parameters");
-    }
-
-    public Optional<RaisedCount> raisedCount() {
-        StoredFields note = fields.object(COUNT);
-        return note.has("meanwhile")
-                ? Optional.of(new RaisedCount(
-                        note.number("meanwhile").intValue(),
-                        Optional.ofNullable(note.json().get("before"))))
-                : Optional.empty();
+        return storedRestartParameters.orElse(List.of());
     }
 
     public RolloutRun withRaisedCount(Optional<RaisedCount> count) {
-        return new RolloutRun(fields.withOptional(
-                COUNT,
-                count.map(raised -> StoredFields.EMPTY
-                        .with("meanwhile", raised.meanwhile())
-                        .withOptional("before", raised.before()))));
+        return with("synchronous_node_count", count);
     }
 
     public Stage stage() {
-        return fields.constant("stage", Stage.class).orElse(Stage.PLAN);
+        return EnumWords.constant(stageWord, Stage.values()).orElse(Stage.PLAN);
     }
 
     public RolloutRun at(Stage stage) {
-        return new RolloutRun(fields.with("stage", stage));
+        return with("stage", stage);
     }
 
     /** The steps, done or not, in their order. */
     public List<RecordedStep> steps() {
-        return fields.objects("steps").stream().map(RecordedStep::new).toList();
+        return storedSteps.orElse(List.of());
     }
 
     public Optional<RecordedStep> first(RecordedStep.State state) {
@@ -222,15 +216,14 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
     }
 
     public RolloutRun resumed(String by) {
-        return new RolloutRun(
-                fields.with("state", State.RUNNING).without("reason", "ended").with("resumed_by", by));
+        return with("state", State.RUNNING).without("reason", "ended").with("resumed_by", by);
     }
 
     /** The same with other steps in place of those that wait. */
     public RolloutRun planned(List<RecordedStep> plan, List<String> restartParameters) {
-        Stream<RecordedStep> past = stepEnded(RecordedStep.State.LEFT, Optional.empty()).steps().stream()
+        Stream<RecordedStep> past = stepEnded(RecordedStep.State.LEFT, empty()).steps().stream()
                 .filter(step -> !step.is(RecordedStep.State.WAITING));
-        return new RolloutRun(fields.with("restart_parameters", restartParameters))
+        return with("restart_parameters", restartParameters)
                 .withSteps(Stream.concat(past, plan.stream()).toList());
     }
 
@@ -244,10 +237,7 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
     }
 
     public RolloutRun ended(State how, Optional<String> reason, OffsetDateTime at) {
-        return new RolloutRun(fields.with("state", how)
-                .with("ended", time(at))
-                .withOptional("reason", reason)
-                .without("stage", "restart_parameters"));
+        return with("state", how).with("ended", time(at)).with("reason", reason).without("stage", "restart_parameters");
     }
 
     private RolloutRun withFirst(RecordedStep.State state, UnaryOperator<RecordedStep> change) {
@@ -257,11 +247,18 @@ public record RolloutRun(StoredFields fields) implements OperationRecord<Rollout
     }
 
     private RolloutRun withSteps(List<RecordedStep> steps) {
-        return new RolloutRun(
-                fields.with("steps", steps.stream().map(RecordedStep::fields).toList()));
+        return with("steps", steps);
     }
 
     private static String time(OffsetDateTime at) {
         return Wire.timestamp(at.truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private RolloutRun with(String field, Object value) {
+        return JsonBinding.with(this, field, value);
+    }
+
+    private RolloutRun without(String... fields) {
+        return JsonBinding.without(this, fields);
     }
 }

@@ -1,27 +1,31 @@
 package io.regent.dcs.operation;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/** The last rolling restarts of a cluster, as the key {@code rollout} has them. */
-public record Rollouts(StoredFields fields) {
+/**
+ * The last rolling restarts of a cluster, as the key {@code rollout} has them.
+ *
+ * @param runs the oldest first
+ */
+public record Rollouts(
+        Optional<Integer> version,
+        @JsonProperty("rollouts") List<RolloutRun> runs,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
 
     private static final int KEPT = 10;
-    private static final String RUNS = "rollouts";
+    private static final Rollouts NONE = new Rollouts(Optional.empty(), List.of(), Map.of());
 
     public static Rollouts in(Cluster cluster) {
-        return new Rollouts(StoredFields.in(cluster, ClusterKey.ROLLOUT));
-    }
-
-    /** The oldest first. */
-    public List<RolloutRun> runs() {
-        return fields.objects(RUNS).stream().map(RolloutRun::new).toList();
+        return OperationKind.ROLLOUT.read(cluster, Rollouts.class).orElse(NONE);
     }
 
     public Optional<RolloutRun> last() {
@@ -30,7 +34,7 @@ public record Rollouts(StoredFields fields) {
 
     /** All fields for a program to read, also when there is no rolling restart. */
     public Map<String, Object> listed() {
-        return fields.has(RUNS) ? fields.json() : Map.of(RUNS, List.of());
+        return JsonBinding.plain(this);
     }
 
     /** The steps that were completed, the oldest first. */
@@ -65,14 +69,12 @@ public record Rollouts(StoredFields fields) {
 
     /** The value of the key with this run as the last one. Earlier ones lose their messages. */
     String textWith(RolloutRun last) {
-        var runs = new ArrayList<StoredFields>();
-        runs().stream()
+        var all = new ArrayList<RolloutRun>();
+        runs.stream()
                 .filter(run -> run.number() != last.number())
-                .forEach(run -> runs.add(run.fields().without(Execution.FIELD)));
-        runs.add(last.fields());
-        StoredFields versioned = fields.has("version") ? fields : fields.with("version", 1);
-        return Json.compact(versioned
-                .with(RUNS, runs.subList(Math.max(0, runs.size() - KEPT), runs.size()))
-                .json());
+                .forEach(run -> all.add(JsonBinding.without(run, Execution.FIELD)));
+        all.add(last);
+        return JsonBinding.compact(new Rollouts(
+                Optional.of(version.orElse(1)), all.subList(Math.max(0, all.size() - KEPT), all.size()), unknown));
     }
 }

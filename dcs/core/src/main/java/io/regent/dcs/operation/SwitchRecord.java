@@ -1,14 +1,42 @@
 package io.regent.dcs.operation;
 
+import static java.util.Optional.empty;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
+import io.regent.transport.json.OrEmpty;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The key {@code switch}: the progress of a cluster switch between this cluster and its standby cluster. Each of the two has its own record. */
-public record SwitchRecord(StoredFields fields) implements OperationRecord<SwitchRecord> {
+/**
+ * The key {@code switch}: the progress of a cluster switch between this cluster and its standby cluster. Each of the two has its own record.
+ *
+ * @param id the same across a resume, so that the other cluster recognizes a repeated request
+ * @param urls the REST APIs of the other cluster's members
+ * @param section this cluster's future {@code standby_cluster}
+ * @param isHandedOver whether the other cluster has taken the writes over, so that this one's poolers lead there while it is a standby cluster
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record SwitchRecord(
+        @OrEmpty String id,
+        List<String> urls,
+        @JsonProperty("phase") @OrEmpty String phaseWord,
+        @JsonProperty("by") @OrEmpty String lastBy,
+        @OrEmpty String driver,
+        @JsonProperty("execution") Optional<Execution> storedExecution,
+        @JsonProperty("standby_cluster") Map<String, Object> section,
+        @JsonProperty("slots") Optional<Map<String, Object>> storedSlots,
+        @JsonProperty("handed_over") boolean isHandedOver,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown)
+        implements OperationRecord<SwitchRecord> {
+
+    private static final SwitchRecord NONE =
+            new SwitchRecord("", List.of(), "", "", "", empty(), Map.of(), empty(), false, Map.of());
 
     /** The next step. */
     public enum Phase {
@@ -26,63 +54,42 @@ public record SwitchRecord(StoredFields fields) implements OperationRecord<Switc
     }
 
     public static SwitchRecord in(Cluster cluster) {
-        return new SwitchRecord(StoredFields.in(cluster, ClusterKey.SWITCH));
+        return OperationKind.SWITCH.read(cluster, SwitchRecord.class).orElse(NONE);
     }
 
     /** A new switch to the cluster that has a member at this URL. */
     public static SwitchRecord to(String url, String id) {
-        return new SwitchRecord(StoredFields.EMPTY.with("id", id).with("urls", List.of(url))).at(Phase.CHECK);
+        return NONE.with("id", id).with("urls", List.of(url)).at(Phase.CHECK);
     }
 
     /** The promotion of this cluster, with the permanent slots that it gets. */
     public static SwitchRecord takeOver(Map<String, Object> slots) {
-        return new SwitchRecord(StoredFields.EMPTY.with("slots", slots)).at(Phase.TAKE_OVER);
-    }
-
-    /** The same across a resume, so that the other cluster recognizes a repeated request. */
-    public String id() {
-        return fields.text("id");
+        return NONE.with("slots", slots).at(Phase.TAKE_OVER);
     }
 
     public Phase phase() {
-        return fields.constant("phase", Phase.class).orElse(Phase.ENDED);
+        return EnumWords.constant(phaseWord, Phase.values()).orElse(Phase.ENDED);
     }
 
     public SwitchRecord at(Phase phase) {
-        return new SwitchRecord(fields.with("phase", phase));
+        return with("phase", phase);
     }
 
     public SwitchRecord orderedBy(String user, Execution execution) {
-        return new SwitchRecord(fields.with("by", user)).with(execution);
-    }
-
-    /** The REST APIs of the other cluster's members. */
-    public List<String> urls() {
-        return fields.texts("urls");
-    }
-
-    /** This cluster's future {@code standby_cluster}. */
-    public Map<String, Object> section() {
-        return fields.object("standby_cluster").json();
+        return with("by", user).with(execution);
     }
 
     /** The permanent slots of the promoted cluster. */
     public Map<String, Object> slots() {
-        return fields.object("slots").json();
+        return storedSlots.orElse(Map.of());
     }
 
     public SwitchRecord planned(List<String> urls, Map<String, Object> section, Map<String, Object> slots) {
-        return new SwitchRecord(
-                fields.with("urls", urls).with("standby_cluster", section).with("slots", slots));
-    }
-
-    /** Whether the other cluster has taken the writes over, so that this one's poolers lead there while it is a standby cluster. */
-    public boolean isHandedOver() {
-        return fields.flag("handed_over");
+        return with("urls", urls).with("standby_cluster", section).with("slots", slots);
     }
 
     public SwitchRecord handedOver() {
-        return new SwitchRecord(fields.with("handed_over", true));
+        return with("handed_over", true);
     }
 
     public SwitchRecord say(String text) {
@@ -91,12 +98,12 @@ public record SwitchRecord(StoredFields fields) implements OperationRecord<Switc
 
     @Override
     public Execution execution() {
-        return Execution.in(fields);
+        return Execution.current(driver, storedExecution);
     }
 
     @Override
     public SwitchRecord with(Execution execution) {
-        return new SwitchRecord(execution.into(fields));
+        return execution.into(this);
     }
 
     @Override
@@ -115,16 +122,11 @@ public record SwitchRecord(StoredFields fields) implements OperationRecord<Switc
     }
 
     @Override
-    public String lastBy() {
-        return fields.text("by");
-    }
-
-    @Override
     public Optional<String> underWay() {
         return Optional.of("A cluster switch by %s is at the step %s%s"
                         .formatted(
                                 lastBy(),
-                                StoredFields.word(phase()),
+                                EnumWords.word(phase()),
                                 execution()
                                         .failure()
                                         .map(", and has stopped: %s. See regentctl operation status"::formatted)
@@ -134,6 +136,10 @@ public record SwitchRecord(StoredFields fields) implements OperationRecord<Switc
 
     @Override
     public String stored(Cluster cluster) {
-        return Json.compact(fields.json());
+        return JsonBinding.compact(this);
+    }
+
+    private SwitchRecord with(String field, Object value) {
+        return JsonBinding.with(this, field, value);
     }
 }

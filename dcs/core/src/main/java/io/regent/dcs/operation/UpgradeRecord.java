@@ -1,16 +1,23 @@
 package io.regent.dcs.operation;
 
+import static java.util.Optional.empty;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
+import io.regent.transport.json.OrEmpty;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -18,11 +25,47 @@ import java.util.stream.Stream;
 /**
  * The last major upgrade of a cluster, as the key {@code upgrade} has it. It outlasts the upgrade and keeps the outcome of earlier ones, because a
  * member that was away finds out from it what to do with its data.
+ *
+ * @param reported the members that have done their part of this step
+ * @param isReverted whether the cluster has changed back to the old version
+ * @param reason why it was aborted
  */
-public record UpgradeRecord(StoredFields fields) implements OperationRecord<UpgradeRecord> {
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record UpgradeRecord(
+        int version,
+        @OrEmpty String id,
+        int from,
+        int to,
+        @OrEmpty String mode,
+        Optional<String> binDir,
+        Optional<MemberName> primary,
+        @JsonProperty("kept") Optional<MemberName> keptStandby,
+        Optional<List<MemberName>> essential,
+        @JsonProperty("old_system") @OrEmpty String oldSystemText,
+        Optional<List<UpgradeRecord>> earlier,
+        @JsonProperty("step") @OrEmpty String stepWord,
+        Optional<Boolean> prepared,
+        @OrEmpty String lastBy,
+        @OrEmpty String driver,
+        @JsonProperty("execution") Optional<Execution> storedExecution,
+        List<MemberName> reported,
+        @JsonProperty("checkpoint") @OrEmpty String checkpointText,
+        int timeline,
+        @JsonProperty("stopped_at") long stoppedSecond,
+        @JsonProperty("new_system") @OrEmpty String newSystemText,
+        @JsonProperty("first_lsn") @OrEmpty String firstLsnText,
+        @JsonProperty("failures") List<String> failureWords,
+        Optional<MemberName> rollbackOn,
+        @JsonProperty("before_rollback") @OrEmpty String beforeRollbackWord,
+        @JsonProperty("reverted") boolean isReverted,
+        @OrEmpty String reason,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown)
+        implements OperationRecord<UpgradeRecord> {
 
     /** A cluster that was never upgraded. */
-    public static final UpgradeRecord NONE = new UpgradeRecord(StoredFields.EMPTY);
+    public static final UpgradeRecord NONE = new UpgradeRecord(
+            0, "", 0, 0, "", empty(), empty(), empty(), empty(), "", empty(), "", empty(), "", "", empty(), List.of(),
+            "", 0, 0, "", "", List.of(), empty(), "", false, "", Map.of());
 
     private static final int KEPT_ATTEMPTS = 8;
 
@@ -82,75 +125,57 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
     public record Roles(MemberName primary, Optional<MemberName> kept, List<MemberName> essential) {}
 
     public static UpgradeRecord in(Cluster cluster) {
-        return new UpgradeRecord(StoredFields.in(cluster, ClusterKey.UPGRADE));
+        return OperationKind.UPGRADE.read(cluster, UpgradeRecord.class).orElse(NONE);
     }
 
     /** The upgrade that follows this one. */
     public UpgradeRecord followedBy(String id, Goal goal, Roles roles, SystemIdentifier system) {
-        List<StoredFields> earlier = attempts().stream()
-                .filter(attempt -> attempt.fields.has("checkpoint"))
+        List<UpgradeRecord> attempts = attempts().stream()
+                .filter(attempt -> !attempt.checkpointText.isEmpty())
                 .limit(KEPT_ATTEMPTS)
-                .map(attempt -> attempt.fields.without("earlier", "driver", Execution.FIELD, "reason", "failures"))
+                .map(attempt -> attempt.without("earlier", "driver", Execution.FIELD, "reason", "failures"))
                 .toList();
-        return new UpgradeRecord(StoredFields.EMPTY
-                .with("version", 1)
+        return NONE.with("version", 1)
                 .with("id", id)
                 .with("from", goal.from())
                 .with("to", goal.to())
                 .with("mode", goal.mode())
-                .withOptional("bin_dir", goal.binDir())
+                .with("bin_dir", goal.binDir())
                 .with("primary", roles.primary())
-                .withOptional("kept", roles.kept())
+                .with("kept", roles.kept())
                 .with("essential", roles.essential())
                 .with("old_system", system.digits())
-                .with("earlier", earlier));
+                .with("earlier", attempts);
     }
 
     /** This upgrade and the earlier ones that have touched data, the newest first. */
     public List<UpgradeRecord> attempts() {
         return exists()
-                ? Stream.concat(
-                                Stream.of(this),
-                                fields.objects("earlier").stream().map(UpgradeRecord::new))
+                ? Stream.concat(Stream.of(this), earlier.orElse(List.of()).stream())
                         .toList()
                 : List.of();
     }
 
     public boolean exists() {
-        return fields.has("step");
-    }
-
-    public String id() {
-        return fields.text("id");
+        return !stepWord.isEmpty();
     }
 
     public Goal goal() {
-        return new Goal(
-                fields.number("from").intValue(),
-                fields.number("to").intValue(),
-                fields.text("mode"),
-                fields.optional("bin_dir"));
+        return new Goal(from, to, mode, binDir);
     }
 
     public Roles roles() {
-        return new Roles(
-                new MemberName(fields.text("primary")),
-                fields.optional("kept").map(MemberName::new),
-                fields.members("essential"));
+        return new Roles(primary.orElseThrow(), keptStandby, essential.orElse(List.of()));
     }
 
     /** Whether pg_upgrade runs on this member. */
     public boolean isOn(MemberName member) {
-        return fields.text("primary").equals(member.value());
+        return primary.equals(Optional.of(member));
     }
 
     /** Empty when there was no upgrade, or a later release has written it. */
     public Optional<Step> step() {
-        return exists() ? fields.constant("step", Step.class) : Optional.empty();
-    }
-
-    public String stepWord() {
-        return fields.text("step");
+        return EnumWords.constant(stepWord, Step.values());
     }
 
     public boolean isAt(Step... steps) {
@@ -158,20 +183,13 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
     }
 
     public UpgradeRecord at(Step step) {
-        return new UpgradeRecord(fields.without("reported")
-                .with("step", step)
-                .with("prepared", hasPrepared() || step == Step.PREPARING));
+        return without("reported").with("step", step).with("prepared", hasPrepared() || step == Step.PREPARING);
     }
 
     /** Identifies the result of a member's work for this step of this order. */
     public String ticket(UpgradeWork work) {
         String name = String.join(" ", id(), execution().order(), stepWord(), work.word());
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
-    }
-
-    /** The members that have done their part of this step. */
-    public List<MemberName> reported() {
-        return fields.members("reported");
     }
 
     public UpgradeRecord reportedBy(MemberName member) {
@@ -193,13 +211,12 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
 
     /** The shutdown checkpoint of the old primary. Known from {@link Step#UPGRADING} on. */
     public WalPosition checkpoint() {
-        return new WalPosition(
-                new Timeline(fields.number("timeline").intValue()), Lsn.parse(fields.text("checkpoint")));
+        return new WalPosition(new Timeline(timeline), Lsn.parse(checkpointText));
     }
 
     /** The old data have no commit after this time. */
     public Instant stoppedAt() {
-        return Instant.ofEpochSecond(fields.number("stopped_at").longValue());
+        return Instant.ofEpochSecond(stoppedSecond);
     }
 
     /** The point of no return for an abort. */
@@ -209,7 +226,7 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
 
     /** Where the WAL of the new version begins. */
     public Lsn firstLsn() {
-        return Lsn.parse(fields.text("first_lsn"));
+        return Lsn.parse(firstLsnText);
     }
 
     /** The latest upgrade that was neither aborted nor rolled back. */
@@ -220,17 +237,12 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
     }
 
     public SystemIdentifier oldSystem() {
-        return new SystemIdentifier(fields.text("old_system"));
+        return new SystemIdentifier(oldSystemText);
     }
 
     /** Whether the cluster has changed to the new version, even if it was rolled back later. */
     public boolean hasSwitched() {
-        return fields.has("new_system");
-    }
-
-    /** Whether the cluster has changed back to the old version. */
-    public boolean isReverted() {
-        return fields.flag("reverted");
+        return !newSystemText.isEmpty();
     }
 
     public UpgradeRecord reverted() {
@@ -239,22 +251,21 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
 
     /** The system identifier of the data that count. */
     public SystemIdentifier validSystem() {
-        return hasSwitched() && !isReverted() ? new SystemIdentifier(fields.text("new_system")) : oldSystem();
+        return hasSwitched() && !isReverted() ? new SystemIdentifier(newSystemText) : oldSystem();
     }
 
     /** The upgrade or rollback that has replaced these data. They must never serve again. */
     public Optional<UpgradeRecord> thatReplaced(SystemIdentifier system) {
         return attempts().stream()
                 .filter(attempt -> attempt.hasSwitched() && !system.equals(validSystem()))
-                .filter(attempt -> attempt.fields
-                        .text(attempt.isReverted() ? "new_system" : "old_system")
-                        .equals(system.digits()))
+                .filter(attempt ->
+                        (attempt.isReverted ? attempt.newSystemText : attempt.oldSystemText).equals(system.digits()))
                 .findFirst();
     }
 
     /** The standby that stays on the old version now, stopped and untouched. */
     public Optional<MemberName> kept() {
-        return hasSwitched() && !isReverted() && !isAt(Step.FINISHING, Step.DONE) ? roles().kept() : Optional.empty();
+        return hasSwitched() && !isReverted() && !isAt(Step.FINISHING, Step.DONE) ? keptStandby : empty();
     }
 
     public boolean keeps(MemberName member) {
@@ -286,7 +297,7 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
 
     /** Whether it has come beyond the checks, so that the primary may have files of it. */
     public boolean hasPrepared() {
-        return fields.flag("prepared");
+        return prepared.orElse(false);
     }
 
     public boolean followsUp() {
@@ -299,17 +310,12 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
 
     /** The member that a rollback promotes. */
     public MemberName rollbackMember() {
-        return new MemberName(fields.text("rollback_on"));
+        return rollbackOn.orElseThrow();
     }
 
     /** Where the upgrade continues when the rollback does not take place. */
     public Step beforeRollback() {
-        return fields.constant("before_rollback", Step.class).orElse(Step.STARTING);
-    }
-
-    /** Why it was aborted. */
-    public String reason() {
-        return fields.text("reason");
+        return EnumWords.constant(beforeRollbackWord, Step.values()).orElse(Step.STARTING);
     }
 
     public UpgradeRecord abortedBecause(String reason) {
@@ -319,17 +325,19 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
     /** The steps that follow up and have failed. They do not hold up the others. */
     public List<Step> failures() {
         return Stream.of(Step.values())
-                .filter(step -> fields.texts("failures").contains(StoredFields.word(step)))
+                .filter(step -> failureWords.contains(EnumWords.word(step)))
                 .toList();
     }
 
     public UpgradeRecord stepFailed() {
         return with(
-                "failures", Stream.concat(failures().stream(), step().stream()).toList());
+                "failures",
+                Stream.concat(failureWords.stream(), step().map(EnumWords::word).stream())
+                        .toList());
     }
 
     public UpgradeRecord withoutFailures() {
-        return new UpgradeRecord(fields.without("failures"));
+        return without("failures");
     }
 
     public UpgradeRecord ordered(String by, Execution execution) {
@@ -338,16 +346,12 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
 
     @Override
     public Execution execution() {
-        return Execution.in(fields);
+        return Execution.current(driver, storedExecution);
     }
 
     @Override
     public UpgradeRecord with(Execution execution) {
-        return new UpgradeRecord(execution.into(fields));
-    }
-
-    private UpgradeRecord with(String name, Object value) {
-        return new UpgradeRecord(fields.with(name, value));
+        return execution.into(this);
     }
 
     @Override
@@ -369,14 +373,9 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
     }
 
     @Override
-    public String lastBy() {
-        return fields.text("last_by");
-    }
-
-    @Override
     public Optional<String> underWay() {
         if (!isOpen()) {
-            return Optional.empty();
+            return empty();
         }
         String verb = execution().failure().isPresent() ? "has stopped" : "is in progress";
         return Optional.of("The %supgrade from PostgreSQL %d to %d %s%s.%s"
@@ -394,6 +393,14 @@ public record UpgradeRecord(StoredFields fields) implements OperationRecord<Upgr
 
     @Override
     public String stored(Cluster cluster) {
-        return Json.compact(fields.json());
+        return JsonBinding.compact(this);
+    }
+
+    private UpgradeRecord with(String field, Object value) {
+        return JsonBinding.with(this, field, value);
+    }
+
+    private UpgradeRecord without(String... fields) {
+        return JsonBinding.without(this, fields);
     }
 }

@@ -23,7 +23,7 @@ public enum UpgradeWork {
     CLEAN_UP;
 
     public String word() {
-        return StoredFields.word(this);
+        return EnumWords.word(this);
     }
 
     /** Whether it changes the data directory, so that PostgreSQL must stay stopped until it is done. */

@@ -2,7 +2,6 @@ package io.regent.pki;
 
 import io.regent.dcs.HostPort;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -30,14 +29,6 @@ public record Applicant(String name, boolean witness, List<String> addresses) {
                         .formatted(address));
             }
         }
-    }
-
-    static Applicant of(JsonFields json) {
-        return new Applicant(json.text("name"), json.flag("witness"), json.texts("addresses"));
-    }
-
-    Map<String, Object> json() {
-        return Map.of("name", name, "witness", witness, "addresses", addresses);
     }
 
     Applicant with(List<String> more) {

@@ -1,36 +1,30 @@
 package io.regent.pki;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterPath;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * Where a witness finds its cluster. With an expired certificate it cannot read that from the DCS.
  *
+ * @param group of a Citus cluster; -1 for none
  * @param members the last known REST API URL of each member, by name
  */
-public record Contacts(ClusterPath path, Map<String, String> members) {
-    static Contacts of(JsonFields json) {
-        JsonFields members = json.object("members");
-        var whole = new ClusterPath(json.text("namespace"), json.text("scope"));
-        int group = (int) json.number("group");
-        return new Contacts(
-                group < 0 ? whole : whole.group(group),
-                members.values().keySet().stream().collect(Collectors.toMap(name -> name, members::text)));
+public record Contacts(
+        String namespace,
+        String scope,
+        int group,
+        @JsonSetter(contentNulls = Nulls.FAIL) Map<String, String> members) {
+    Contacts(ClusterPath path, Map<String, String> members) {
+        this(path.namespace(), path.scope(), path.group().orElse(-1), members);
     }
 
-    Map<String, Object> json() {
-        return Map.of(
-                "namespace",
-                path.namespace(),
-                "scope",
-                path.scope(),
-                "group",
-                path.group().orElse(-1),
-                "members",
-                members);
+    public ClusterPath path() {
+        var whole = new ClusterPath(namespace, scope);
+        return group < 0 ? whole : whole.group(group);
     }
 
     /** Keeps members that are down, and drops those that were removed. */
@@ -40,6 +34,6 @@ public record Contacts(ClusterPath path, Map<String, String> members) {
                 .forEach(member ->
                         member.apiUrl().ifPresent(url -> known.put(member.name().value(), url)));
         known.keySet().removeIf(name -> state.host(name).isEmpty());
-        return new Contacts(path, known);
+        return new Contacts(namespace, scope, group, known);
     }
 }

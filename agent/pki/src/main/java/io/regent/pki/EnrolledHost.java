@@ -1,8 +1,8 @@
 package io.regent.pki;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.transport.tls.RevokedKeys;
 import java.time.Instant;
-import java.util.Map;
 
 /**
  * A member or witness that has a certificate, and what it last reported.
@@ -11,28 +11,18 @@ import java.util.Map;
  * @param epoch the {@link Trust#epoch} that all services of the host have loaded
  * @param failure why renewal fails; empty when it works
  */
-public record EnrolledHost(Applicant applicant, String publicKey, long epoch, Instant expires, String failure) {
-    static EnrolledHost of(JsonFields json) {
-        return new EnrolledHost(
-                Applicant.of(json.object("host")),
-                json.text("key"),
-                json.number("epoch"),
-                json.time("expires"),
-                json.text("failure"));
+public record EnrolledHost(
+        @JsonProperty("host") Applicant applicant,
+        @JsonProperty("key") String publicKey,
+        long epoch,
+        @JsonProperty("expires") long expirySecond,
+        String failure) {
+    EnrolledHost(Applicant applicant, String publicKey, long epoch, Instant expires, String failure) {
+        this(applicant, publicKey, epoch, expires.getEpochSecond(), failure);
     }
 
-    Map<String, Object> json() {
-        return Map.of(
-                "host",
-                applicant.json(),
-                "key",
-                publicKey,
-                "epoch",
-                epoch,
-                "expires",
-                expires.getEpochSecond(),
-                "failure",
-                failure);
+    public Instant expires() {
+        return Instant.ofEpochSecond(expirySecond);
     }
 
     public String name() {

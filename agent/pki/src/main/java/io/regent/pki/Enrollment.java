@@ -3,6 +3,16 @@ package io.regent.pki;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.MemberName;
+import io.regent.pki.EnrollmentMessages.Join;
+import io.regent.pki.EnrollmentMessages.Joined;
+import io.regent.pki.EnrollmentMessages.Order;
+import io.regent.pki.EnrollmentMessages.Preview;
+import io.regent.pki.EnrollmentMessages.Previewed;
+import io.regent.pki.EnrollmentMessages.Renew;
+import io.regent.pki.EnrollmentMessages.Renewed;
+import io.regent.pki.EnrollmentMessages.Withdraw;
+import io.regent.pki.EnrollmentMessages.Withdrawn;
+import io.regent.transport.json.JsonBinding;
 import io.regent.transport.tls.RevokedKeys;
 import java.time.InstantSource;
 import java.util.List;
@@ -17,36 +27,37 @@ public record Enrollment(
      * @throws PkiFailure when it is refused
      */
     public Map<String, Object> answer(Map<String, Object> body) {
-        var request = new JsonFields("the request", body);
-        return switch (request.text("order")) {
-            case "preview" -> preview(request);
-            case "join" -> join(request);
-            case "withdraw" -> withdraw(request);
-            case "renew" -> renew(request);
-            default -> throw new PkiFailure("order must be preview, join, withdraw or renew");
-        };
+        return JsonBinding.plain(
+                switch (read(body, Order.class).order()) {
+                    case "preview" -> preview(read(body, Preview.class), read(body, Applicant.class));
+                    case "join" -> join(read(body, Join.class), read(body, Applicant.class));
+                    case "withdraw" -> withdraw(read(body, Withdraw.class));
+                    case "renew" -> renew(read(body, Renew.class));
+                    default -> throw new PkiFailure("order must be preview, join, withdraw or renew");
+                });
     }
 
-    private Map<String, Object> preview(JsonFields request) {
+    private static <T> T read(Map<String, Object> body, Class<T> type) {
+        return PkiJson.read("the request", body, type);
+    }
+
+    private Previewed preview(Preview request, Applicant host) {
         PkiState state = key.read();
-        StoredToken token = token(state, request);
-        Applicant host = Applicant.of(request);
+        StoredToken token = token(state, request.token());
         // A preview has no key. The host that repeats an interrupted join proves its key in the next request.
         admit(state, key.cluster(), token, host, token.usedWith());
-        return Map.of("document", documents.of(host, request.object("details").values(), true));
+        return new Previewed(documents.of(host, request.details(), true));
     }
 
-    private Map<String, Object> join(JsonFields request) {
+    private Joined join(Join request, Applicant host) {
         PkiState before = key.read();
-        StoredToken token = token(before, request);
-        Applicant host = Applicant.of(request);
-        String publicKey = X509Builder.requestedKey(request.text("csr"));
+        StoredToken token = token(before, request.token());
+        String publicKey = X509Builder.requestedKey(request.csr());
         Cluster cluster = key.cluster();
         admit(before, cluster, token, host, publicKey);
-        Map<String, Object> document =
-                documents.of(host, request.object("details").values(), false);
+        Map<String, Object> document = documents.of(host, request.details(), false);
         PkiState after = key.update(state -> {
-            StoredToken current = token(state, request);
+            StoredToken current = token(state, request.token());
             admit(state, cluster, current, host, publicKey);
             var enrolled = new EnrolledHost(
                     host, publicKey, state.trust().epoch(), time.instant().plus(state.lifetime()), "");
@@ -55,14 +66,10 @@ public record Enrollment(
                     .with(enrolled)
                     .with(state.trust().map(authority -> authority.sharedWith(enrolled, self, directory.privateKey())));
         });
-        return Map.of(
-                "certificate",
+        return new Joined(
                 issue(after, after.requiredOwner(publicKey)),
-                "state",
-                after.withTokens(List.of()).json(),
-                "contacts",
-                new Contacts(path, Map.of()).updated(cluster, after).json(),
-                "document",
+                after.withTokens(List.of()),
+                new Contacts(path, Map.of()).updated(cluster, after),
                 document);
     }
 
@@ -95,28 +102,28 @@ public record Enrollment(
         }
     }
 
-    private Map<String, Object> withdraw(JsonFields request) {
+    private Withdrawn withdraw(Withdraw request) {
         key.update(state -> {
-            StoredToken token = token(state, request);
-            return state.owner(X509Builder.requestedKey(request.text("csr")))
+            StoredToken token = token(state, request.token());
+            return state.owner(X509Builder.requestedKey(request.csr()))
                     .filter(host -> host.publicKey().equals(token.usedWith()))
                     .map(host -> Revocation.without(state, host))
                     .orElse(state);
         });
-        return Map.of();
+        return new Withdrawn();
     }
 
     /** Uses the local copy: without the witness the DCS may have no quorum. The certificate is useless without the witness's private key. */
-    private Map<String, Object> renew(JsonFields request) {
+    private Renewed renew(Renew request) {
         PkiState state = directory.state();
-        return Map.of("certificate", issue(state, state.requiredOwner(request.text("key"))));
+        return new Renewed(issue(state, state.requiredOwner(request.key())));
     }
 
     private String issue(PkiState state, EnrolledHost host) {
         return directory.authority(state).issue(host.applicant(), host.publicKey(), time.instant(), state.lifetime());
     }
 
-    private StoredToken token(PkiState state, JsonFields request) {
-        return Tokens.verified(state, JoinToken.parse(request.text("token")), time.instant());
+    private StoredToken token(PkiState state, String text) {
+        return Tokens.verified(state, JoinToken.parse(text), time.instant());
     }
 }

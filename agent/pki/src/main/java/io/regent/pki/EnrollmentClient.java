@@ -1,39 +1,44 @@
 package io.regent.pki;
 
 import io.regent.dcs.HostPort;
+import io.regent.pki.EnrollmentMessages.Join;
+import io.regent.pki.EnrollmentMessages.Joined;
+import io.regent.pki.EnrollmentMessages.Order;
+import io.regent.pki.EnrollmentMessages.Preview;
+import io.regent.pki.EnrollmentMessages.Previewed;
+import io.regent.pki.EnrollmentMessages.Withdraw;
+import io.regent.pki.EnrollmentMessages.Withdrawn;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The joining host's side of {@link Enrollment}. Its private key is created here and never sent. */
 public record EnrollmentClient(HostPort member, JoinToken token, Applicant host) {
     /** Checks the CA, the token and the name, and returns the join document without secrets. Changes nothing. */
     public Map<String, Object> preview(Map<String, Object> details) {
-        return send("preview", Map.of("details", details)).object("document").values();
+        return route().send(Previewed.class, new Order("preview"), host, new Preview(token.text(), details))
+                .document();
     }
 
     /** Spends the token, writes the files, and returns the join document. It can be repeated while the directory keeps its key. */
     public Map<String, Object> enroll(PkiDirectory directory, Map<String, Object> details) {
         directory.createKey();
-        JsonFields response = send("join", Map.of("details", details, "csr", directory.signingRequest(host.name())));
-        directory.saveCertificate(response.text("certificate"));
+        var join = new Join(token.text(), details, directory.signingRequest(host.name()));
+        Joined response = route().send(Joined.class, new Order("join"), host, join);
+        directory.saveCertificate(response.certificate());
         if (host.witness()) {
-            directory.save(Contacts.of(response.object("contacts")));
+            directory.save(response.contacts());
         }
-        directory.save(PkiState.of(response.object("state")));
-        return response.object("document").values();
+        directory.save(response.state());
+        return response.document();
     }
 
     /** Undoes {@link #enroll}, if it took effect: frees the name and revokes the certificate. The token stays spent. */
     public void withdraw(PkiDirectory directory) {
-        send("withdraw", Map.of("csr", directory.signingRequest(host.name())));
+        var withdraw = new Withdraw(token.text(), directory.signingRequest(host.name()));
+        route().send(Withdrawn.class, new Order("withdraw"), host, withdraw);
     }
 
-    private JsonFields send(String order, Map<String, Object> fields) {
-        var request = new TreeMap<>(host.json());
-        request.putAll(fields);
-        request.put("order", order);
-        request.put("token", token.text());
-        return new EnrollmentRoute(member, List.of(token.pin())).send(request);
+    private EnrollmentRoute route() {
+        return new EnrollmentRoute(member, List.of(token.pin()));
     }
 }

@@ -7,6 +7,7 @@ import io.regent.transport.http.HttpClient;
 import io.regent.transport.http.HttpFailure;
 import io.regent.transport.http.HttpResponse;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import io.regent.transport.tls.Authorities;
 import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
@@ -15,8 +16,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -32,7 +33,10 @@ record EnrollmentRoute(HostPort member, List<String> pins) {
             new HttpClient.Timeouts(Duration.ofSeconds(20), Duration.ofSeconds(20), Duration.ofSeconds(60));
     private static final int OK = 200;
 
-    JsonFields send(Map<String, Object> request) {
+    /** The request has the fields of all its parts. */
+    <T> T send(Class<T> responseType, Record... parts) {
+        var request = new TreeMap<String, Object>();
+        Stream.of(parts).map(JsonBinding::plain).forEach(request::putAll);
         SSLContext context = context();
         try (var http = HttpClient.withoutKeepAlive(() -> Optional.of(context))) {
             HttpResponse response =
@@ -41,7 +45,7 @@ record EnrollmentRoute(HostPort member, List<String> pins) {
                 throw new PkiFailure("%s refused the request: %s"
                         .formatted(member, response.body().strip()));
             }
-            return JsonFields.parse("the response of " + member, response.body());
+            return PkiJson.read("the response of " + member, response.body(), responseType);
         } catch (HttpFailure e) {
             throw new PkiFailure("The request to the REST API at %s failed: %s. %s"
                     .formatted(

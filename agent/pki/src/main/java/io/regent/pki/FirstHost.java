@@ -27,7 +27,7 @@ public final class FirstHost {
         directory.save(new PkiState(
                 Keys.randomHex(8),
                 1,
-                lifetime,
+                lifetime.toSeconds(),
                 new Trust(1, List.of(SealedAuthority.of(authority, hosts)), false),
                 hosts,
                 List.of(),

@@ -2,6 +2,7 @@ package io.regent.pki;
 
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.transport.json.ChecksummedJson;
+import io.regent.transport.json.JsonBinding;
 import io.regent.transport.pem.PemBlock;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
@@ -138,7 +139,7 @@ public record PkiDirectory(Path path) {
     }
 
     PkiState state() {
-        return PkiState.of(readJson(stateFile()));
+        return read(stateFile(), PkiState.class);
     }
 
     /** The copy has no tokens: restoring it to the DCS must not revive a used one. */
@@ -152,22 +153,23 @@ public record PkiDirectory(Path path) {
                         .map(SealedAuthority::certificate)
                         .toList()));
         write(caBundle(), state.trust().bundle());
-        write(stateFile(), ChecksummedJson.write(state.withTokens(List.of()).json()));
+        write(stateFile(), ChecksummedJson.write(JsonBinding.plain(state.withTokens(List.of()))));
     }
 
     void save(Contacts contacts) {
-        write(contactsFile(), ChecksummedJson.write(contacts.json()));
+        write(contactsFile(), ChecksummedJson.write(JsonBinding.plain(contacts)));
     }
 
     /** Exists on a witness only. */
     public Contacts contacts() {
-        return Contacts.of(readJson(contactsFile()));
+        return read(contactsFile(), Contacts.class);
     }
 
-    private static JsonFields readJson(Path file) {
-        return new JsonFields(
+    private static <T> T read(Path file, Class<T> type) {
+        return PkiJson.read(
                 file.toString(),
-                ChecksummedJson.read(bytes(file)).orElseThrow(() -> new PkiFailure(file + " is damaged")));
+                ChecksummedJson.read(bytes(file)).orElseThrow(() -> new PkiFailure(file + " is damaged")),
+                type);
     }
 
     private static String read(Path file) {

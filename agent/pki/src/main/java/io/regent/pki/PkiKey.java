@@ -7,7 +7,7 @@ import io.regent.dcs.Precondition;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
-import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -83,7 +83,7 @@ public final class PkiKey {
     private boolean write(PkiState state, Cluster read) {
         Versioned<String> key = read.others().get(ClusterKey.PKI);
         return switch (writer.apply(
-                Json.compact(state.json()),
+                JsonBinding.compact(state),
                 key == null ? new Precondition.Absent() : new Precondition.Unchanged(key.revision()))) {
             case WriteAnswer.Done _ -> true;
             case WriteAnswer.Conflict _ -> false;

@@ -1,12 +1,12 @@
 package io.regent.pki;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  *
  * @param id random; distinguishes clusters that have had the same name
  * @param generation grows with each write, and survives the loss of the DCS
- * @param lifetime of host certificates
+ * @param lifetimeSeconds of host certificates
  * @param revoked fingerprints of the public keys of removed hosts
  */
 public record PkiState(
         String id,
         long generation,
-        Duration lifetime,
+        @JsonProperty("lifetime") long lifetimeSeconds,
         Trust trust,
         List<EnrolledHost> hosts,
         List<StoredToken> tokens,
@@ -29,36 +29,11 @@ public record PkiState(
     /** Empty for a cluster without managed certificates. */
     public static Optional<PkiState> in(Cluster cluster) {
         return Optional.ofNullable(cluster.others().get(ClusterKey.PKI))
-                .map(key -> of(JsonFields.parse("the DCS key pki", key.value())));
+                .map(key -> PkiJson.read("the DCS key pki", key.value(), PkiState.class));
     }
 
-    static PkiState of(JsonFields json) {
-        return new PkiState(
-                json.text("id"),
-                json.number("generation"),
-                Duration.ofSeconds(json.number("lifetime")),
-                Trust.of(json.object("trust")),
-                json.objects("hosts", EnrolledHost::of),
-                json.objects("tokens", StoredToken::of),
-                json.texts("revoked"));
-    }
-
-    Map<String, Object> json() {
-        return Map.of(
-                "id",
-                id,
-                "generation",
-                generation,
-                "lifetime",
-                lifetime.toSeconds(),
-                "trust",
-                trust.json(),
-                "hosts",
-                hosts.stream().map(EnrolledHost::json).toList(),
-                "tokens",
-                tokens.stream().map(StoredToken::json).toList(),
-                "revoked",
-                revoked);
+    public Duration lifetime() {
+        return Duration.ofSeconds(lifetimeSeconds);
     }
 
     public Optional<EnrolledHost> host(String name) {
@@ -85,14 +60,14 @@ public record PkiState(
     }
 
     PkiState with(Trust other) {
-        return new PkiState(id, generation, lifetime, other, hosts, tokens, revoked);
+        return new PkiState(id, generation, lifetimeSeconds, other, hosts, tokens, revoked);
     }
 
     PkiState with(EnrolledHost host) {
         return new PkiState(
                 id,
                 generation,
-                lifetime,
+                lifetimeSeconds,
                 trust,
                 Stream.concat(others(host), Stream.of(host))
                         .sorted(Comparator.comparing(EnrolledHost::name))
@@ -102,11 +77,11 @@ public record PkiState(
     }
 
     PkiState withTokens(List<StoredToken> other) {
-        return new PkiState(id, generation, lifetime, trust, hosts, other, revoked);
+        return new PkiState(id, generation, lifetimeSeconds, trust, hosts, other, revoked);
     }
 
     PkiState nextGeneration() {
-        return new PkiState(id, generation + 1, lifetime, trust, hosts, tokens, revoked);
+        return new PkiState(id, generation + 1, lifetimeSeconds, trust, hosts, tokens, revoked);
     }
 
     PkiState revoking(List<String> fingerprints) {
@@ -122,7 +97,7 @@ public record PkiState(
         return new PkiState(
                 id,
                 generation,
-                lifetime,
+                lifetimeSeconds,
                 left,
                 List.copyOf(kept),
                 tokens,

@@ -1,6 +1,9 @@
 package io.regent.pki;
 
 import io.regent.dcs.HostPort;
+import io.regent.pki.EnrollmentMessages.Order;
+import io.regent.pki.EnrollmentMessages.Renew;
+import io.regent.pki.EnrollmentMessages.Renewed;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -10,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -91,8 +93,8 @@ public record Renewal(PkiDirectory directory, Supplier<List<String>> moreNames, 
         for (HostPort member : members) {
             try {
                 return new EnrollmentRoute(member, pins)
-                        .send(Map.of("order", "renew", "key", self.publicKey()))
-                        .text("certificate");
+                        .send(Renewed.class, new Order("renew"), new Renew(self.publicKey()))
+                        .certificate();
             } catch (PkiFailure e) {
                 failures.add(String.valueOf(e.getMessage()));
             }

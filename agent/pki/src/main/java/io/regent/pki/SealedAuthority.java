@@ -1,5 +1,8 @@
 package io.regent.pki;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -9,7 +12,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.KEM;
@@ -24,7 +26,11 @@ import javax.crypto.spec.SecretKeySpec;
  * @param grants the wrapped AES key, by member name
  * @param knownTo removed members that had a grant
  */
-public record SealedAuthority(String chain, String wrappedKey, Map<String, String> grants, List<String> knownTo) {
+public record SealedAuthority(
+        String chain,
+        @JsonProperty("key") String wrappedKey,
+        @JsonSetter(contentNulls = Nulls.FAIL) Map<String, String> grants,
+        List<String> knownTo) {
     private static final int AES_BYTES = 32;
 
     static SealedAuthority of(Authority authority, List<EnrolledHost> hosts) {
@@ -41,19 +47,6 @@ public record SealedAuthority(String chain, String wrappedKey, Map<String, Strin
         } catch (GeneralSecurityException e) {
             throw new PkiFailure("Cannot encrypt the CA key", e);
         }
-    }
-
-    static SealedAuthority of(JsonFields json) {
-        JsonFields grants = json.object("grants");
-        return new SealedAuthority(
-                json.text("chain"),
-                json.text("key"),
-                grants.values().keySet().stream().collect(Collectors.toMap(name -> name, grants::text)),
-                json.texts("known_to"));
-    }
-
-    Map<String, Object> json() {
-        return Map.of("chain", chain, "key", wrappedKey, "grants", grants, "known_to", knownTo);
     }
 
     public String subject() {

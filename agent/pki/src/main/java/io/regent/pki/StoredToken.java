@@ -1,7 +1,7 @@
 package io.regent.pki;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
-import java.util.Map;
 
 /**
  * A token as the DCS has it.
@@ -10,34 +10,15 @@ import java.util.Map;
  * @param usedWith that host's public key, with which it may repeat its request
  */
 public record StoredToken(
-        String id, String hash, Instant expires, boolean witnessOnly, boolean revoked, String usedBy, String usedWith) {
-    static StoredToken of(JsonFields json) {
-        return new StoredToken(
-                json.text("id"),
-                json.text("hash"),
-                json.time("expires"),
-                json.flag("witness"),
-                json.flag("revoked"),
-                json.text("used_by"),
-                json.text("used_with"));
-    }
-
-    Map<String, Object> json() {
-        return Map.of(
-                "id",
-                id,
-                "hash",
-                hash,
-                "expires",
-                expires.getEpochSecond(),
-                "witness",
-                witnessOnly,
-                "revoked",
-                revoked,
-                "used_by",
-                usedBy,
-                "used_with",
-                usedWith);
+        String id,
+        String hash,
+        @JsonProperty("expires") long expirySecond,
+        @JsonProperty("witness") boolean witnessOnly,
+        boolean revoked,
+        String usedBy,
+        String usedWith) {
+    public Instant expires() {
+        return Instant.ofEpochSecond(expirySecond);
     }
 
     public boolean isUsed() {
@@ -45,7 +26,7 @@ public record StoredToken(
     }
 
     boolean isOpen(Instant now) {
-        return !isUsed() && !revoked && now.isBefore(expires);
+        return !isUsed() && !revoked && now.isBefore(expires());
     }
 
     public String status(Instant now) {
@@ -59,10 +40,10 @@ public record StoredToken(
     }
 
     StoredToken asUsed(EnrolledHost host) {
-        return new StoredToken(id, hash, expires, witnessOnly, revoked, host.name(), host.publicKey());
+        return new StoredToken(id, hash, expirySecond, witnessOnly, revoked, host.name(), host.publicKey());
     }
 
     StoredToken asRevoked() {
-        return new StoredToken(id, hash, expires, witnessOnly, true, usedBy, usedWith);
+        return new StoredToken(id, hash, expirySecond, witnessOnly, true, usedBy, usedWith);
     }
 }

@@ -2,7 +2,6 @@ package io.regent.pki;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,8 +17,8 @@ public record Tokens(PkiKey key) {
 
     public JoinToken create(Duration ttl, boolean witnessOnly, Instant now) {
         JoinToken token = JoinToken.generate(key.read().trust().issuer());
-        var stored = new StoredToken(
-                token.id(), token.hash(), now.plus(ttl).truncatedTo(ChronoUnit.SECONDS), witnessOnly, false, "", "");
+        var stored =
+                new StoredToken(token.id(), token.hash(), now.plus(ttl).getEpochSecond(), witnessOnly, false, "", "");
         key.update(state -> {
             List<StoredToken> closed =
                     state.tokens().stream().filter(other -> !other.isOpen(now)).toList();

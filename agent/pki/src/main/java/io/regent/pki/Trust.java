@@ -1,7 +1,7 @@
 package io.regent.pki;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -11,26 +11,12 @@ import java.util.stream.Collectors;
  * @param epoch grows with each stage of a rotation
  * @param switched whether the new CA issues the certificates
  */
-public record Trust(long epoch, List<SealedAuthority> authorities, boolean switched) {
+public record Trust(long epoch, @JsonProperty("cas") List<SealedAuthority> authorities, boolean switched) {
     public Trust {
         authorities = List.copyOf(authorities);
         if (authorities.isEmpty()) {
             throw new PkiFailure("The certificate state holds no CA");
         }
-    }
-
-    static Trust of(JsonFields json) {
-        return new Trust(json.number("epoch"), json.objects("cas", SealedAuthority::of), json.flag("switched"));
-    }
-
-    Map<String, Object> json() {
-        return Map.of(
-                "epoch",
-                epoch,
-                "cas",
-                authorities.stream().map(SealedAuthority::json).toList(),
-                "switched",
-                switched);
     }
 
     public boolean isRotating() {

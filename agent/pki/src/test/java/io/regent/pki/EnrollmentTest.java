@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
+import io.regent.transport.json.JsonBinding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,7 +121,7 @@ class EnrollmentTest {
     void of_two_hosts_that_use_a_token_at_once_one_joins() {
         JoinToken token = hosts.token();
         hosts.directory("slow").createKey();
-        var request = new HashMap<>(TestHosts.applicant("slow").json());
+        var request = new HashMap<>(JsonBinding.plain(TestHosts.applicant("slow")));
         request.putAll(Map.of(
                 "order",
                 "join",

@@ -19,7 +19,7 @@ import io.regent.operation.MemberCalls;
 import io.regent.operation.NewMessages;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Order;
-import io.regent.operation.model.OrderJson;
+import io.regent.operation.model.OrderBody;
 import io.regent.operation.model.Submission;
 import io.regent.operation.restore.OrderReply;
 import io.regent.restapi.client.MemberRequest;
@@ -109,7 +109,7 @@ final class OperationClient {
         terminal.onInterrupt("%s may have accepted the request. See regentctl operation status %s"
                 .formatted(agent, host.clusterName()));
         RestAnswer answer =
-                new MemberCalls(host).post(cluster, agent, "operation", OrderJson.of(submission), ORDER_TIMEOUT);
+                new MemberCalls(host).post(cluster, agent, "operation", OrderBody.of(submission), ORDER_TIMEOUT);
         terminal.onInterrupt("");
         int status = answer instanceof RestAnswer.Replied replied ? replied.status() : 503;
         if (status == 400 || status == 403 || status == 409) {
@@ -216,7 +216,7 @@ final class OperationClient {
 
     private boolean canRun(MemberName agent, Cluster cluster) {
         var calls = new MemberCalls(host);
-        return calls.post(cluster, agent, "operation", Map.of("order", OrderJson.PROBE), PROBE_TIMEOUT)
+        return calls.post(cluster, agent, "operation", Map.of("order", OrderBody.PROBE), PROBE_TIMEOUT)
                         instanceof RestAnswer.Replied replied
                 && Json.parseObject(replied.body()).orElse(Map.of()).get("accessible") instanceof List<?> names
                 && (names.size() == cluster.members().size()

@@ -12,7 +12,7 @@ import io.regent.operation.MemberCalls;
 import io.regent.operation.NewMessages;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Order;
-import io.regent.operation.model.OrderJson;
+import io.regent.operation.model.OrderBody;
 import io.regent.operation.model.Submission;
 import io.regent.operation.rollout.RolloutPreview;
 import io.regent.restapi.OperationAnswer;
@@ -51,13 +51,13 @@ public final class HostedOperations implements AutoCloseable {
     /** Answers {@code POST /operation}. */
     OperationAnswer give(Map<String, Object> body) {
         try {
-            if (OrderJson.PROBE.equals(body.get("order"))) {
+            if (OrderBody.PROBE.equals(body.get("order"))) {
                 return new OperationAnswer.Accessible(new MemberCalls(host)
                         .accessible(host.read()).stream().map(MemberName::value).toList());
             }
             MemberName me = host.member().orElseThrow();
-            Submission submission = OrderJson.parse(body, me + "-" + host.nanos(), "api@" + me);
-            if (OrderJson.PLAN.equals(body.get("order")) && submission.order() instanceof Order.StartRollout order) {
+            Submission submission = OrderBody.parse(body, me + "-" + host.nanos(), "api@" + me);
+            if (OrderBody.PLAN.equals(body.get("order")) && submission.order() instanceof Order.StartRollout order) {
                 RolloutPreview plan = engine.preview(order, host.read());
                 return new OperationAnswer.Plan(
                         plan.stepNames(),

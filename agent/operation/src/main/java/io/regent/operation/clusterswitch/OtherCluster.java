@@ -6,7 +6,7 @@ import io.regent.dcs.operation.SwitchRecord;
 import io.regent.operation.model.MemberStatuses.Status;
 import io.regent.operation.model.Move;
 import io.regent.operation.model.Order;
-import io.regent.operation.model.OrderJson;
+import io.regent.operation.model.OrderBody;
 import io.regent.operation.model.Submission;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.MemberRequest.Method;
@@ -56,7 +56,7 @@ record OtherCluster(SwitchRecord state, Function<String, Move<SwitchRecord>> oth
                 state.execution().zone());
         return ask(
                 state.urls(),
-                url -> MemberRequest.to(Method.POST, url, "operation").with(OrderJson.of(submission)),
+                url -> MemberRequest.to(Method.POST, url, "operation").with(OrderBody.of(submission)),
                 _ -> Optional.of(then.get()));
     }
 

@@ -1,26 +1,44 @@
 package io.regent.operation.model;
 
+import static io.regent.operation.model.Allowed.Values.AFTER_CHECK;
+import static io.regent.operation.model.Allowed.Values.FLAG;
+import static io.regent.operation.model.Allowed.Values.LINE;
+import static io.regent.operation.model.Allowed.Values.MODE;
+import static io.regent.operation.model.Allowed.Values.OBJECT;
+import static io.regent.operation.model.Allowed.Values.PATH;
+import static io.regent.operation.model.Allowed.Values.POSITIVE;
+import static io.regent.operation.model.Allowed.Values.TARGET;
+import static io.regent.operation.model.Allowed.Values.TEXTS;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.OperationKind;
+import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
+import io.regent.transport.json.OrEmpty;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What an operator wants of an operation. */
+/** What an operator wants of an operation. The annotations describe the body of {@code POST /operation}. */
 public sealed interface Order {
 
     /** Orders for a cluster switch. */
+    @JsonTypeName("switch")
     sealed interface ForSwitch extends Order {}
 
     /** Orders for a restore. */
+    @JsonTypeName("restore")
     sealed interface ForRestore extends Order {}
 
     /** Orders for a rolling restart. */
+    @JsonTypeName("rollout")
     sealed interface ForRollout extends Order {}
 
     /** Orders for a major upgrade. */
+    @JsonTypeName("upgrade")
     sealed interface ForUpgrade extends Order {}
 
     /** What follows a successful check of a recovery target. */
@@ -37,7 +55,13 @@ public sealed interface Order {
      *
      * @param url the REST API of one of that cluster's members
      */
-    record StartSwitch(String url, boolean recreateLogicalSlots) implements ForSwitch {
+    @JsonTypeName("start")
+    record StartSwitch(
+            @JsonProperty("to") @Allowed(value = LINE, hint = "a URL like https://10.1.0.11:8008")
+            String url,
+
+            @Allowed(FLAG) boolean recreateLogicalSlots)
+            implements ForSwitch {
         public StartSwitch {
             if (!url.matches("https?://[\\w.:\\[\\]-]+(/\\w*)?")) {
                 throw OperationFailure.invalid(
@@ -48,10 +72,14 @@ public sealed interface Order {
     }
 
     /** From the primary cluster, before it demotes itself: refused unless this one could take over from that system identifier. */
-    record AnnounceSwitch(String system) implements ForSwitch {}
+    @JsonTypeName("announce")
+    record AnnounceSwitch(
+            @Allowed(value = LINE, hint = "a system identifier")
+            String system) implements ForSwitch {}
 
     /** From the demoted cluster: this one has all WAL, and is to be promoted with these permanent slots. */
-    record TakeOver(Map<String, Object> slots) implements ForSwitch {}
+    @JsonTypeName("promote")
+    record TakeOver(@Allowed(OBJECT) Map<String, Object> slots) implements ForSwitch {}
 
     /** Decisions about the open cluster switch. */
     enum OnSwitch implements ForSwitch {
@@ -60,16 +88,33 @@ public sealed interface Order {
     }
 
     /** Begins a restore, or gives the open one another recovery target. */
+    @JsonTypeName("start")
     record StartRestore(
-            RestoreTarget target,
-            Optional<Timeline> timeline,
-            Optional<MemberName> member,
-            boolean beside,
-            AfterCheck then)
-            implements ForRestore {}
+            @JsonProperty("target") @Allowed(TARGET) String targetText,
+            @Allowed(POSITIVE) Optional<Timeline> timeline,
+            @Allowed(LINE) Optional<MemberName> member,
+            @Allowed(FLAG) boolean beside,
+            @Allowed(AFTER_CHECK) AfterCheck then)
+            implements ForRestore {
+        public StartRestore(
+                RestoreTarget target,
+                Optional<Timeline> timeline,
+                Optional<MemberName> member,
+                boolean beside,
+                AfterCheck then) {
+            this(target.text(), timeline, member, beside, then);
+        }
+
+        public RestoreTarget target() {
+            return RestoreTarget.parse(targetText).orElseThrow();
+        }
+    }
 
     /** Deletes the old data that members keep of a restore. */
-    record RemoveOldData(String restore) implements ForRestore {}
+    @JsonTypeName("remove")
+    record RemoveOldData(
+            @Allowed(value = LINE, hint = "a name like 20270103-140500")
+            String restore) implements ForRestore {}
 
     /** Decisions about the open restore. */
     enum OnRestore implements ForRestore {
@@ -89,8 +134,12 @@ public sealed interface Order {
      * @param agents the version that all agents are to have
      * @param steps the names of the steps that the operator has approved; any other plan is refused
      */
+    @JsonTypeName("start")
     record StartRollout(
-            List<String> parameters, Optional<String> agents, boolean switchBack, Optional<List<String>> steps)
+            @Allowed(TEXTS) List<String> parameters,
+            @Allowed(LINE) Optional<String> agents,
+            @Allowed(FLAG) boolean switchBack,
+            @Allowed(TEXTS) Optional<List<String>> steps)
             implements ForRollout {}
 
     /** Decisions about the open rolling restart. */
@@ -104,12 +153,25 @@ public sealed interface Order {
      *
      * @param keep the standby that stays on the old version, or {@link #KEEP_NONE}; empty to have one chosen
      */
-    record StartUpgrade(int to, String mode, Optional<String> binDir, Optional<String> keep) implements ForUpgrade {
+    @JsonTypeName("start")
+    record StartUpgrade(
+            @JsonProperty(required = true) @Allowed(value = POSITIVE, hint = "a major version like 18")
+            int to,
+
+            @OrEmpty @Allowed(MODE) String mode,
+            @Allowed(PATH) Optional<String> binDir,
+            @Allowed(LINE) Optional<String> keep)
+            implements ForUpgrade {
         public static final String KEEP_NONE = "none";
+
+        public StartUpgrade {
+            mode = mode.isEmpty() ? UpgradeRecord.Goal.MODES.getFirst() : mode;
+        }
     }
 
     /** Returns to the old version by promoting this member, or else the kept standby. */
-    record RollBackUpgrade(Optional<MemberName> member) implements ForUpgrade {}
+    @JsonTypeName("rollback")
+    record RollBackUpgrade(@Allowed(LINE) Optional<MemberName> member) implements ForUpgrade {}
 
     /** Decisions about the open upgrade. */
     enum OnUpgrade implements ForUpgrade {

@@ -17,7 +17,7 @@ import io.regent.dcs.operation.RemoteCluster;
 import io.regent.dcs.operation.SwitchRecord;
 import io.regent.operation.model.Facts;
 import io.regent.operation.model.Order;
-import io.regent.operation.model.OrderJson;
+import io.regent.operation.model.OrderBody;
 import io.regent.operation.model.Submission;
 import io.regent.postgres.wal.SystemIdentifier;
 import java.net.URL;
@@ -68,7 +68,7 @@ class SwitchAdmissionTest {
 
     @Test
     void a_promotion_must_name_its_announcement() {
-        assertThatThrownBy(() -> OrderJson.parse(Map.of("operation", "switch", "order", "promote"), "id", "user"))
+        assertThatThrownBy(() -> OrderBody.parse(Map.of("operation", "switch", "order", "promote"), "id", "user"))
                 .hasMessageStartingWith("after: is missing");
     }
 

@@ -4,7 +4,7 @@ import io.regent.agent.simulation.engine.Chance;
 import io.regent.dcs.operation.OperationRecord;
 import io.regent.dcs.operation.SwitchRecord;
 import io.regent.operation.model.Order;
-import io.regent.operation.model.OrderJson;
+import io.regent.operation.model.OrderBody;
 import io.regent.operation.model.Submission;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -61,7 +61,7 @@ public final class OperatorTerminal {
         world.chronicle().note(name, submission.id() + ": " + order);
         busyUntil = world.now() + ANSWER_TIMEOUT.toNanos();
         var _ = chance.oneOf(reachable)
-                .post("operation", OrderJson.of(submission))
+                .post("operation", OrderBody.of(submission))
                 .thenAccept(answer -> {
                     world.chronicle().note(name, () -> "%s: %.200s".formatted(submission.id(), answer));
                     busyUntil = world.now() + AFTER_ANSWER.toNanos();

@@ -114,9 +114,9 @@ public final class PrimaryProbe implements AutoCloseable {
 
     private void check() {
         Optional<Member> leader = leader();
-        Optional<Member> answer = leader.flatMap(this::askAgent);
+        Optional<MemberStatus> answer = leader.flatMap(this::askAgent);
         checkWrites(leader, answer);
-        checkPort(leader.filter(_ -> answer.filter(PrimaryProbe::isPrimary).isPresent()));
+        checkPort(leader.filter(_ -> answer.filter(PrimaryProbe::reportsPrimary).isPresent()));
     }
 
     /** @param primary the leader, if its agent has just reported a running primary */
@@ -159,7 +159,7 @@ public final class PrimaryProbe implements AutoCloseable {
         };
     }
 
-    private void checkWrites(Optional<Member> asked, Optional<Member> answer) {
+    private void checkWrites(Optional<Member> asked, Optional<MemberStatus> answer) {
         Optional<LeaderFault> before = fault;
         fault = asked.flatMap(leader -> blockedWrites(leader, answer).map(blocked -> new LeaderFault(leader, blocked)))
                 .filter(LeaderFault::isMissingFromMemberKey);
@@ -191,11 +191,11 @@ public final class PrimaryProbe implements AutoCloseable {
                         && !leader.name().equals(known.node().name()));
     }
 
-    private Optional<WritesBlocked> blockedWrites(Member leader, Optional<Member> answer) {
+    private Optional<WritesBlocked> blockedWrites(Member leader, Optional<MemberStatus> answer) {
         // An agent that has lost the lease reports on the cluster, not on itself.
-        Optional<WritesBlocked> reported = answer.flatMap(Member::writesBlocked)
+        Optional<WritesBlocked> reported = answer.flatMap(MemberStatus::writesBlocked)
                 .filter(blocked -> blocked.cause() != Cause.NO_LEADER && blocked.cause() != Cause.PRIMARY_UNREACHABLE);
-        if (reported.isPresent() || answer.filter(PrimaryProbe::isPrimary).isPresent()) {
+        if (reported.isPresent() || answer.filter(PrimaryProbe::reportsPrimary).isPresent()) {
             return reported;
         }
         return switch (askServer(leader)) {
@@ -220,12 +220,15 @@ public final class PrimaryProbe implements AutoCloseable {
         return member.isRunning() && member.role().equals(Optional.of(MemberRole.PRIMARY));
     }
 
-    private Optional<Member> askAgent(Member leader) {
+    private static boolean reportsPrimary(MemberStatus reported) {
+        return reported.isRunning() && reported.role().flatMap(MemberRole::of).equals(Optional.of(MemberRole.PRIMARY));
+    }
+
+    private Optional<MemberStatus> askAgent(Member leader) {
         return leader.apiUrl()
                 .map(url -> MemberRequest.to(MemberRequest.Method.GET, url, "health"))
                 .map(request -> members.get().send(request, REST_TIMEOUT, REST_TIMEOUT))
-                .flatMap(MemberStatus::in)
-                .map(reported -> new Member(leader.name(), reported.asMemberData()));
+                .flatMap(MemberStatus::in);
     }
 
     private RemoteState askServer(Member member) {

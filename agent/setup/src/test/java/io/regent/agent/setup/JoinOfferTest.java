@@ -1,10 +1,13 @@
 package io.regent.agent.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.regent.pki.Applicant;
+import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.AgentSettings;
+import io.regent.transport.json.Json;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,5 +44,30 @@ class JoinOfferTest {
         assertThat(cluster.api().settings(Path.of("/s")))
                 .hasToString(
                         "{users={al={role=read, password_file=/s/user.1}, zoe={role=admin, password_file=/s/user.2}}, anonymous_read=false}");
+    }
+
+    /** What released agents send. */
+    private static final String PREVIEW = """
+            {"scope":"demo","namespace":"/service","dcs":"etcd3","dcs_settings":{"hosts":["a:2379"],"port":2379},\
+            "users":{"superuser":"postgres"},"api_roles":{"al":"read"},"anonymous_read":false,"verify_client":true,\
+            "sslmode":"prefer","secrets":{},"not_copied":["vip"],"major_version":17,"port":5432,"locales":["C"],"tablespaces":[]}""";
+
+    @Test
+    void the_document_is_read_and_written_as_in_released_versions() {
+        Map<String, Object> json = Json.parseObject(PREVIEW).orElseThrow();
+
+        JoinDocument document = JoinDocument.read(json);
+
+        assertThat(document.requirements()).contains(new StandbyRequirements(17, 5432, List.of("C"), List.of()));
+        assertThat(document.cluster().api()).isEqualTo(new ApiAccess(Map.of("al", "read"), false, true));
+        assertThat(document.write()).isEqualTo(json);
+    }
+
+    @Test
+    void a_missing_flag_is_not_taken_for_false() {
+        Map<String, Object> json =
+                Json.parseObject(PREVIEW.replace("verify_client", "other")).orElseThrow();
+
+        assertThatThrownBy(() -> JoinDocument.read(json)).hasMessageContaining("lacks 'verify_client'");
     }
 }

@@ -27,6 +27,10 @@ final class TrainingCluster {
                 "status",
                 "{\"optime\":67109000,\"slots\":{\"pg_1\":67109000,\"pg_2\":67109000},\"retain_slots\":[\"pg_1\",\"pg_2\"]}");
         KEYS.put("history", "[[1,25623960,\"no recovery target specified\"]]");
+        KEYS.put("rollout", """
+            {"version":1,"rollouts":[{"number":1,"state":"done","steps":[{"name":"pg-2","state":"done","seconds":2.5}],\
+            "driver":"1","execution":{"order":"1","driver":"1","owner":"pg-1","messages":[{"number":1,"text":"Done"}]}}]}\
+            """);
     }
 
     public static void main(String[] arguments) throws Exception {

@@ -92,6 +92,8 @@ launch_tool() {
     flags="$flags -XX:UserThreadWaitAttemptsAtExit=0"
     # Started by root, a tool works as the configuration's owner, who must not be able to attach to it. JNA needs no list of libraries.
     flags="$flags -XX:+DisableAttachMechanism -Djna.platform.library.path="
+    # Reflection would generate classes for each constructor that binds a record, which takes longer than all its calls.
+    flags="$flags -Djdk.reflect.useNativeAccessorOnly=true"
     tool_jars=$2 tool=$3
     shift 3
     launch regentctl "$tool_jars" "$tool" "$flags" "$@"

@@ -1,5 +1,6 @@
 # Alerts for Regent clusters. They also cover Patroni members, where Patroni has the metrics. In prometheus.yml: rule_files: [alerts.yml]
 # `manual` names each alert's runbook in /usr/share/doc/regent. Adjust the commented thresholds for your disks.
+# Rules on regent_findings report what `regentctl list` and the console do. Their label `name` is the member that the finding is about.
 
 groups:
   - name: regent
@@ -53,7 +54,9 @@ groups:
           manual: troubleshooting.md#postgresql-does-not-start
 
       - alert: RegentStandbyStuck
-        expr: regent_stuck == 1 or (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1)
+        expr: >-
+          max by (scope, name) (label_replace(regent_findings{id="member-stuck"}, "name", "$1", "subject", "(.*)"))
+          or max by (scope, name) (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1)
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -81,11 +84,11 @@ groups:
           manual: troubleshooting.md#commits-hang
 
       - alert: RegentConnectionsExhausted
-        expr: regent_connections >= regent_connections_limit
+        expr: max by (scope, name) (label_replace(regent_findings{id="connections-exhausted"}, "name", "$1", "subject", "(.*)"))
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.name }} of {{ $labels.scope }} refuses new connections: {{ $value }} slots of max_connections are in use"
+          summary: "{{ $labels.name }} of {{ $labels.scope }} refuses new connections: max_connections is reached"
           description: "Open sessions still work. Find them in pg_stat_activity, and end idle ones or shrink the applications' pools."
           manual: troubleshooting.md#clients-cannot-connect
 
@@ -100,16 +103,12 @@ groups:
           manual: troubleshooting.md#disk-full
 
       - alert: RegentDiskSpaceLow
-        # under 5 % of the bytes or inodes free, or under 25 % and full within 4 hours
-        expr: >-
-          regent_volume_free_bytes / regent_volume_size_bytes < 0.05
-          or (regent_volume_free_bytes / regent_volume_size_bytes < 0.25 and regent_volume_full_in_seconds < 4 * 3600)
-          or regent_volume_free_inodes / regent_volume_inodes < 0.05
+        expr: max by (scope, name) (label_replace(regent_findings{id=~"disk-space-low|disk-full"}, "name", "$1", "subject", "(.*)"))
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The {{ $labels.volume }} volume of {{ $labels.name }} of {{ $labels.scope }} has {{ $value | humanizePercentage }} free"
-          description: "Add or free space or inodes, but never delete files in pg_wal. `regentctl doctor` shows the time left and what retains WAL."
+          summary: "A volume of {{ $labels.name }} of {{ $labels.scope }} is full or nearly full"
+          description: "Add or free space or inodes, but never delete files in pg_wal. `regentctl doctor` shows the volume, the time left and what retains WAL."
           manual: troubleshooting.md#disk-full
 
       - alert: RegentArchiveFails
@@ -122,7 +121,7 @@ groups:
           manual: troubleshooting.md#wal-archiving-fails
 
       - alert: RegentRestoreImpossible
-        expr: max by (scope) (regent_backup_restore_impossible) == 1
+        expr: max by (scope) (regent_findings{id="restore-impossible"})
         for: 30m
         labels: {severity: critical}
         annotations:
@@ -131,7 +130,7 @@ groups:
           manual: troubleshooting.md#no-recent-base-backup
 
       - alert: RegentBackupsBehind
-        expr: max by (scope) (regent_backup_too_old + regent_backup_failing) > 0
+        expr: max by (scope) (regent_findings{id=~"backup-old|backup-failed|backups-unknown"})
         for: 30m
         labels: {severity: warning}
         annotations:
@@ -176,7 +175,7 @@ groups:
           manual: sites.md#when-the-goal-is-not-met
 
       - alert: RegentPgBouncerProblem
-        expr: regent_pgbouncer_problem == 1
+        expr: max by (scope, name) (label_replace(regent_findings{id="pgbouncer-problem"}, "name", "$1", "subject", "(.*)"))
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -185,7 +184,7 @@ groups:
           manual: troubleshooting.md#clients-cannot-connect
 
       - alert: RegentVipProblem
-        expr: regent_vip_problem == 1
+        expr: max by (scope, name) (label_replace(regent_findings{id="vip-problem"}, "name", "$1", "subject", "(.*)"))
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -1,10 +1,17 @@
-// Rates the cluster and its members: the status line, the tiles, and a status for each member. No DOM access.
+// Words for the state of the cluster and its members: the status line, the tiles, and a label for each member. No DOM access.
+// Every warning and critical tone is the severity of a finding, except where this page's own data are out of date.
 import { bytes, clock, count, span, STATUS_WORDS } from './view.js';
 
 const TONES = ['critical', 'warning', 'good', 'neutral'];
-const LAGGING_SECONDS = 60;
-/** The thresholds of the sample alert for disk space. */
-const DISK = { critical: 0.05, filling: 0.25, fullInSeconds: 4 * 3600 };
+
+/** The findings that colour each tile. */
+const FINDINGS = {
+  leader: ['split-brain', 'no-leader', 'writes-blocked', 'dcs-silent'],
+  writes: ['split-brain', 'no-leader', 'writes-blocked', 'commits-wait', 'read-only', 'disk-full', 'restore-open', 'upgrade-open'],
+  replication: ['no-candidate', 'standby-leader-stalled', 'member-missing', 'server-down', 'member-stuck', 'standby-not-streaming', 'standby-lagging'],
+  dcs: ['dcs-silent', 'dcs-voter-missing', 'dcs-voter-unknown'],
+  backups: ['restore-impossible', 'archive-stuck', 'archive-foreign-timeline', 'backup-old', 'backup-failed', 'backups-unknown'],
+};
 
 const BLOCKED = {
   no_leader: 'No member holds the leader lease',
@@ -20,10 +27,12 @@ const BLOCKED = {
   write_hold: 'Write hold for a restore',
 };
 
-const FAULTS = { 'standby-unfit': 'Unfit', 'member-drained': 'Drained' };
+const FAULTS = { 'standby-unfit': 'Unfit', 'member-drained': 'Drained', 'standby-lagging': 'Lagging' };
 
 const rated = (tone, text, ...details) => ({ tone, text, details: details.filter(Boolean) });
 const byTone = (one, other) => TONES.indexOf(one.tone) - TONES.indexOf(other.tone);
+/** The findings come worst first. */
+const toneOf = (cluster, ids, otherwise = 'neutral') => cluster.troubles.find(({ id }) => ids.includes(id))?.severity ?? otherwise;
 const leaderOf = cluster => cluster.members.find(member => member.name === cluster.leader);
 const leaderTitle = cluster => cluster.other_site ? 'Standby leader' : 'Primary';
 
@@ -33,36 +42,30 @@ export const isLeaderUnreachable = cluster => (leaderOf(cluster)?.state ?? 'unre
 /** Actions need the DCS, and must not be chosen from an outdated picture. */
 export const isActionable = cluster => !cluster.staleSince && cluster.dcs.reachable;
 
-/** The label says what the member is doing. How bad that is, the findings say where they name the member. */
+/** The label says what the member is doing, and the tone is that of its worst finding. */
 export function memberStatus(cluster, member) {
   if (cluster.staleSince) return rated('neutral', 'Stale');
-  const status = activity(cluster, member);
+  if (cluster.split_brain?.includes(member.name)) return rated(toneOf(cluster, ['split-brain']), 'Split brain');
+  const label = activity(cluster, member);
   const worst = cluster.troubles.find(({ subject }) => subject === member.name);
-  if (!worst) return status;
-  return rated(worst.severity, status.tone === 'good' ? FAULTS[worst.id] ?? STATUS_WORDS[worst.severity] : status.text);
+  if (worst) return rated(worst.severity, label ?? FAULTS[worst.id] ?? STATUS_WORDS[worst.severity]);
+  return label ? rated('neutral', label) : rated('good', 'Healthy');
 }
 
+/** Undefined for a member that does what its role is for. */
 function activity(cluster, member) {
   const { state } = member;
-  if (state === 'unreachable') return rated('critical', 'Unreachable');
-  if (state === 'missing') return rated('critical', 'Missing');
-  if (!state || state === 'unknown') return rated('neutral', 'Unknown');
-  if (/stopped|crashed|failed/.test(state)) return rated('warning', 'Down');
-  if (state === 'creating replica') return rated('warning', 'Cloning');
-  if (!['running', 'streaming', 'in archive recovery'].includes(state)) return rated('warning', 'Not ready');
-  if (member.stuck) return rated('warning', 'Stuck');
-  if (isLeader(member)) {
-    if (cluster.split_brain) return rated('critical', 'Split brain');
-    if (cluster.taking_over) return rated('warning', 'Promoting');
-    if (cluster.writes_blocked) return rated('critical', 'Blocked');
-  }
-  if (state === 'running' && member.role !== 'leader') return rated('warning', 'No stream');
-  return isLagging(cluster, member) ? rated('warning', 'Lagging') : rated('good', 'Healthy');
+  if (state === 'unreachable') return 'Unreachable';
+  if (state === 'missing') return 'Missing';
+  if (!state || state === 'unknown') return 'Unknown';
+  if (/stopped|crashed|failed/.test(state)) return 'Down';
+  if (state === 'creating replica') return 'Cloning';
+  if (!['running', 'streaming', 'in archive recovery'].includes(state)) return 'Not ready';
+  if (member.stuck) return 'Stuck';
+  if (isLeader(member) && cluster.taking_over) return 'Promoting';
+  if (isLeader(member) && cluster.writes_blocked) return 'Blocked';
+  return state === 'running' && member.role !== 'leader' ? 'No stream' : undefined;
 }
-
-/** Members publish their LSNs at different times, so on a busy cluster the bytes alone prove nothing. */
-const isLagging = (cluster, member) => member.replay_lag > cluster.lag_limit
-  && (member.seconds_behind ?? Infinity) >= (member.may_not_lead ? 2 * cluster.loop_wait : LAGGING_SECONDS);
 
 export function tiles(cluster, now) {
   return [
@@ -77,10 +80,11 @@ export function tiles(cluster, now) {
 
 function primary(cluster, now) {
   const { leader, last_leader: last, leader_since: since } = cluster;
-  if (cluster.split_brain) return rated('critical', cluster.split_brain.join(', '), 'More than one primary');
-  if (!leader) return rated('critical', cluster.dcs.reachable ? 'None' : 'None found', last && `Last leader: ${last}`);
-  if (isLeaderUnreachable(cluster)) return rated('critical', leader, 'Unreachable');
+  const alarm = toneOf(cluster, FINDINGS.leader);
+  if (cluster.split_brain) return rated(alarm, cluster.split_brain.join(', '), 'More than one primary');
+  if (!leader) return rated(alarm, cluster.dcs.reachable ? 'None' : 'None found', last && `Last leader: ${last}`);
   const member = leaderOf(cluster);
+  if (!member) return rated(alarm, leader, 'Unreachable');
   const { tone, text } = memberStatus(cluster, member);
   return rated(tone, leader, tone === 'good' ? since && `Promoted ${span((now - Date.parse(since)) / 1000)} ago` : text,
     member.timeline && `Timeline ${member.timeline}`);
@@ -88,66 +92,53 @@ function primary(cluster, now) {
 
 function writes(cluster) {
   const blocked = cluster.writes_blocked;
-  if (cluster.split_brain) return rated('critical', 'Unsafe', 'Commits may be lost');
-  if (blocked) return rated('critical', 'Blocked', BLOCKED[blocked.cause] ?? blocked.detail);
+  const alarm = toneOf(cluster, FINDINGS.writes);
+  if (cluster.split_brain) return rated(alarm, 'Unsafe', 'Commits may be lost');
+  if (blocked) return rated(alarm, 'Blocked', BLOCKED[blocked.cause] ?? blocked.detail);
   if (cluster.other_site) return rated('neutral', 'Read-only', 'Standby cluster');
-  if (leaderOf(cluster)?.state !== 'running') return rated('warning', 'Unknown', 'No primary is confirmed');
-  if (cluster.failsafe) return rated('warning', 'Accepted', 'Failsafe mode is active');
-  if (!cluster.dcs.reachable) return rated('warning', 'Accepted', 'The leader lease is not confirmed');
+  if (leaderOf(cluster)?.state !== 'running') return rated('neutral', 'Unknown', 'No primary is confirmed');
+  if (cluster.failsafe) return rated('neutral', 'Accepted', 'Failsafe mode is active');
+  if (!cluster.dcs.reachable) return rated('neutral', 'Accepted', 'The leader lease is not confirmed');
   return rated('good', 'Accepted', `Automatic failover is ${cluster.pause ? 'paused' : 'on'}`,
     `Survives the loss of ${count(cluster.tolerated_losses, 'host')}`);
 }
 
 function replication(cluster) {
   const standbys = [...cluster.members.filter(member => !isLeader(member)), ...cluster.missing];
-  if (!standbys.length) return rated('warning', 'No standby');
+  if (!standbys.length) return rated(toneOf(cluster, FINDINGS.replication), 'No standby');
   const streaming = standbys.filter(member => member.state === 'streaming' && !member.stuck);
   const lags = standbys.map(member => member.replay_lag).filter(Number.isFinite);
   // A standby reports "streaming" from a lost host until wal_receiver_timeout.
-  if (streaming.length && isLeaderUnreachable(cluster)) return rated('warning', 'Unknown', 'No leader is reachable');
-  const healthy = standbys.every(member => /streaming|archive/.test(member.state) && !member.stuck && !isLagging(cluster, member));
-  return rated(healthy ? 'good' : 'warning', `${streaming.length}/${standbys.length} streaming`,
+  if (streaming.length && isLeaderUnreachable(cluster)) return rated('neutral', 'Unknown', 'No leader is reachable');
+  return rated(toneOf(cluster, FINDINGS.replication, streaming.length === standbys.length ? 'good' : 'neutral'),
+    `${streaming.length}/${standbys.length} streaming`,
     !cluster.synchronous ? 'Asynchronous' : cluster.synchronous === 'quorum' ? 'Quorum commit' : 'Synchronous mode',
     lags.length && (Math.max(...lags) ? `Lag up to ${bytes(Math.max(...lags))}` : 'No lag'));
 }
 
-function dcs({ dcs: { reachable, voters, tolerated_failures: tolerated }, seen, loop_wait: loopWait }, now) {
+function dcs(cluster, now) {
+  const { dcs: { reachable, voters, tolerated_failures: tolerated }, seen, loop_wait: loopWait } = cluster;
+  const tone = toneOf(cluster, FINDINGS.dcs, 'good');
   const age = now / 1000 - seen;
   const details = voters?.map(({ address, up }) => `${address} ${up ? 'up' : 'down'}`) ?? [seen && `Last read ${span(age)} ago`];
-  if (tolerated < 0) return rated('critical', 'Quorum lost', ...details);
-  if (!reachable) return rated('critical', 'Unreachable', ...details);
-  // The agent trusts its last read for a whole ttl. Two missed HA cycles are worth showing earlier.
+  if (!reachable) return rated(tone, tolerated < 0 ? 'Quorum lost' : 'Unreachable', ...details);
+  // The agent trusts its last read for a whole ttl. After two missed HA cycles, the page says how old its data are.
   if (age > Math.max(10, 2 * loopWait + 3)) return rated('warning', 'Read overdue', ...details);
-  if (!voters) return rated('good', 'Reachable', ...details);
-  const up = voters.filter(voter => voter.up).length;
-  return rated(up === voters.length ? 'good' : 'warning', `${up}/${voters.length} voters up`, ...details);
+  return rated(tone, voters ? `${voters.filter(voter => voter.up).length}/${voters.length} voters up` : 'Reachable', ...details);
 }
 
-function backups({ backups: state, dcs: { reachable } }, now) {
-  if (!reachable) return rated('neutral', 'Unknown', 'Needs the DCS');
-  if (!state) return rated('neutral', 'Not managed', 'No backup section is configured');
-  const { newest, earliest, problems } = state;
-  return rated(problems.length || !newest ? 'warning' : 'good', newest ? `${span((now - Date.parse(newest)) / 1000)} ago` : 'None known',
+function backups(cluster, now) {
+  if (!cluster.dcs.reachable) return rated('neutral', 'Unknown', 'Needs the DCS');
+  if (!cluster.backups) return rated('neutral', 'Not managed', 'No backup section is configured');
+  const { newest, earliest, problems } = cluster.backups;
+  return rated(toneOf(cluster, FINDINGS.backups, newest ? 'good' : 'neutral'), newest ? `${span((now - Date.parse(newest)) / 1000)} ago` : 'None known',
     ...(problems.length ? problems : ['Last base backup', earliest && `PITR from ${clock(earliest, now)}`]));
 }
 
-/** The worst volume of the members that report theirs. */
-function disk({ members }) {
-  const volumes = members.flatMap(member => Object.entries(member.volumes ?? {})
-    .filter(([, space]) => space.size_bytes > 0)
-    .map(([name, space]) => volume(`${member.name}, ${name} volume`, space)));
-  return volumes.sort((one, other) => byTone(one, other) || one.free - other.free)[0] ?? rated('neutral', 'Unknown', 'No member reports its volumes');
-}
-
-function volume(name, space) {
-  const free = space.free_bytes / space.size_bytes;
-  const fewInodes = space.free_inodes / space.inodes < DISK.critical;
-  const filling = free < DISK.filling && space.full_in_seconds < DISK.fullInSeconds;
-  return {
-    free,
-    ...rated(free < DISK.critical || fewInodes ? 'critical' : filling ? 'warning' : 'good', `${Math.round(100 - free * 100)}% used`,
-      name, `${bytes(space.free_bytes)} free`, filling && `Full in ${span(space.full_in_seconds)}`, fewInodes && `${count(space.free_inodes, 'inode')} free`),
-  };
+function disk({ worst_volume: worst }) {
+  if (!worst) return rated('neutral', 'Unknown', 'No member reports its volumes');
+  const { member, volume, free_bytes: free, size_bytes: size, severity } = worst;
+  return rated(severity ?? 'good', `${Math.round(100 - free * 100 / size)}% used`, `${member}, ${volume} volume`, `${bytes(free)} free`);
 }
 
 /** As bad as the worst problem or tile. */

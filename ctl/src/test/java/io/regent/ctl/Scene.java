@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 public record Scene(String name, Consumer<Cli> change, List<String> findings) {
 
     private static final String STANDBY_CLUSTER = "'standby_cluster':{'host':'far'}";
+    private static final String TIME = "'2027-01-03T02:30:00Z'";
 
     public static final List<Scene> ALL = List.of(
             of("healthy", _ -> {}),
@@ -29,6 +30,18 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
             of("PgBouncer", standby("'pgbouncer_problem':'PgBouncer is paused'"), "pgbouncer-problem"),
             of("VIP of a standby", standby("'vip_problem':'no eth1','cannot_hold_vip':true"), "vip-problem"),
             of("stuck standby", standby("'stuck':'WAL is missing'"), "member-stuck"),
+            of("standby that receives no WAL", standby("'replication_state':null"), "standby-not-streaming"),
+            of("lagging standby", standby("'xlog_location':1,'failover_obstacles':['lag']"), "standby-lagging"),
+            of("no base backup", catalogue("'lack':'there is no base backup'"), "restore-impossible"),
+            of("old base backup", catalogue("'newest':" + TIME + ",'too_old':true"), "backup-old"),
+            of("failing backup tool", catalogue("'error':'no such stanza'"), "backups-unknown"),
+            of("gap in the archive", catalogue("'older_gap':'segment 7'"), "archive-gap"),
+            of("foreign timeline", catalogue("'foreign_timeline':26"), "archive-foreign-timeline"),
+            of("failed base backup", backup("'failure':{'at':" + TIME + ",'words':'disk full'}"), "backup-failed"),
+            of(
+                    "failing archive",
+                    backup("'archive':{'before':1,'stuck_since':" + TIME + ",'words':'cp: denied'}"),
+                    "archive-stuck"),
             of("unfit standby", standby("'unfit':{'disk':'its disk is nearly full'}"), "standby-unfit"),
             of("stopped voter of the quorum", standby("'state':'stopped'"), "no-candidate", "server-down"),
             of("no synchronous standby", patch("sync", "'quorum':0,'sync_standby':null"), "no-candidate"),
@@ -95,6 +108,14 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
     private static Consumer<Cli> standbyLeader(String replication) {
         return patch("config", STANDBY_CLUSTER)
                 .andThen(patch("members/pg-2", "'role':'standby_leader','replication_state':" + replication));
+    }
+
+    private static Consumer<Cli> catalogue(String fields) {
+        return backup("'claims':true,'catalogue':{'asked_at':%s,%s}".formatted(TIME, fields));
+    }
+
+    private static Consumer<Cli> backup(String fields) {
+        return patch("members/pg-2", "'backup':{%s}".formatted(fields));
     }
 
     private static Consumer<Cli> blocked(String cause) {

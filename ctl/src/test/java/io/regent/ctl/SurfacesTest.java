@@ -2,12 +2,17 @@ package io.regent.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cluster.finding.Check;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.operation.OperationKind;
+import io.regent.postgres.VolumeSpace;
 import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.TestNode;
+import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.history.ClusterHistory;
 import io.regent.restapi.metrics.AgentFacts;
 import io.regent.restapi.metrics.Metrics;
+import io.regent.restapi.status.ConsoleDoctor;
 import io.regent.restapi.status.ConsoleDocument;
 import io.regent.restapi.status.MemberReports;
 import io.regent.transport.json.Json;
@@ -20,18 +25,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What {@code list}, {@code doctor}, the console and the metrics report of each {@link Scene}. {@code ./test golden} rewrites the reviewed file. */
 class SurfacesTest {
 
     private static final Path REVIEWED = Path.of("src/test/resources/io/regent/ctl/surfaces.txt");
+    private static final Path FINDINGS = Path.of("../dcs/cluster/src/main/java/io/regent/cluster/finding");
 
     private final StubMembers apis = new StubMembers().answering("GET /patroni", 200, "{}");
 
@@ -64,6 +73,10 @@ class SurfacesTest {
                 .containsExactlyElementsOf(findings.stream()
                         .map(found -> summary(found, found.get("text")))
                         .toList());
+        assertThat(consoleDoctor(observer(scene), MemberReports.NONE))
+                .containsExactlyInAnyOrderElementsOf(findings.stream()
+                        .map(found -> summary(found, found.get("text")))
+                        .toList());
         assertThat(onScreen(scene).stream().filter(line -> !line.startsWith("  ")))
                 .containsExactlyElementsOf(findings.stream()
                         .map(found -> " %s: %s"
@@ -72,7 +85,7 @@ class SurfacesTest {
                                         found.get("text"))
                                 .replace("NOTICE: ", ""))
                         .toList());
-        assertThat(metrics(scene).lines().filter(line -> line.startsWith("regent_findings")))
+        assertThat(metrics(observer(scene)).lines().filter(line -> line.startsWith("regent_findings")))
                 .zipSatisfy(
                         findings,
                         (sample, found) -> assertThat(sample)
@@ -86,6 +99,96 @@ class SurfacesTest {
                 .allMatch(kind -> scenes().anyMatch(scene -> scene.findings().contains(kind.word() + "-open")));
     }
 
+    /** {@code DiagnosisTest} and the tests of {@code list} have these for {@code regentctl}, which has other ways to observe them. */
+    @ParameterizedTest
+    @MethodSource("beyondTheKeys")
+    void the_surfaces_of_an_agent_agree_on_what_the_keys_do_not_show(Observation seen) {
+        List<Map<?, ?>> findings = console(seen.agent(), seen.reports());
+        assertThat(findings)
+                .<Object>map(finding -> finding.get("id"))
+                .contains(seen.check().id());
+
+        assertThat(consoleDoctor(seen.agent(), seen.reports()))
+                .containsAll(findings.stream()
+                        .filter(found -> seen.check().id().equals(found.get("id")))
+                        .map(found -> summary(found, found.get("text")))
+                        .toList());
+        // A scrape queries no other member.
+        assertThat(metrics(seen.agent())
+                        .contains("id=\"%s\"".formatted(seen.check().id())))
+                .isEqualTo(seen.reports().equals(MemberReports.NONE));
+    }
+
+    /** The kinds that {@code Findings} can report are those that its classes name. {@code DiagnosisTest} demands a case for all others. */
+    @Test
+    void every_finding_has_a_scene() throws IOException {
+        var rules = new StringBuilder();
+        try (var sources = Files.newDirectoryStream(FINDINGS, "*.java")) {
+            for (Path source : sources) {
+                rules.append(source.endsWith("Check.java") ? "" : Files.readString(source));
+            }
+        }
+        Set<String> words =
+                Set.copyOf(Pattern.compile("\\W+").splitAsStream(rules).toList());
+
+        assertThat(reportedIds())
+                .hasSameElementsAs(Stream.of(Check.values())
+                        .filter(check -> words.contains(check.name()))
+                        .map(Check::id)
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            ../restapi/src/main/resources/console/health.js ; '([a-z]+(?:-[a-z]+)+)'
+            ../config-samples/prometheus/alerts.yml         ; (?:id=~?"|(?<=[a-z])[|])([a-z]+(?:-[a-z]+)+)
+            """)
+    void the_console_and_the_alerts_name_only_findings_that_exist(Path file, String id) throws IOException {
+        assertThat(Pattern.compile(id).matcher(Files.readString(file)).results().map(match -> match.group(1)))
+                .isNotEmpty()
+                .isSubsetOf(reportedIds().toList());
+    }
+
+    private static Stream<String> reportedIds() {
+        return Stream.concat(
+                scenes().flatMap(scene -> scene.findings().stream()),
+                beyondTheKeys().map(seen -> seen.check().id()));
+    }
+
+    /** What an agent knows, and the members have responded to it. */
+    record Observation(Check check, TestNode agent, MemberReports reports) {
+
+        Observation(Check check, TestNode agent) {
+            this(check, agent, MemberReports.NONE);
+        }
+
+        @Override
+        public String toString() {
+            return check.id();
+        }
+    }
+
+    static Stream<Observation> beyondTheKeys() {
+        var primary = MemberStatus.read(Map.of("state", "running", "role", "primary"));
+        return Stream.of(
+                new Observation(Check.DCS_SILENT, TestNode.replica().withoutView()),
+                new Observation(Check.DCS_VOTER_MISSING, TestNode.replica().withUnreachableVoters("c:2222")),
+                new Observation(
+                        Check.DCS_VOTER_UNKNOWN,
+                        TestNode.replica().withVoters(new Quorum.Absence.Unknown("timed out"), "c:2222")),
+                new Observation(
+                        Check.DISK_SPACE_LOW,
+                        TestNode.replica().storingOn(new VolumeSpace("wal", 3L << 30, 100L << 30))),
+                new Observation(
+                        Check.MEMBER_SILENT,
+                        TestNode.replica(),
+                        new MemberReports(Map.of(), Map.of(TestNode.OTHER, "timed out"))),
+                new Observation(
+                        Check.SPLIT_BRAIN,
+                        TestNode.leader().withoutView(),
+                        new MemberReports(Map.of(TestNode.OTHER, primary), Map.of())));
+    }
+
     static Stream<Scene> scenes() {
         return Scene.ALL.stream();
     }
@@ -94,9 +197,9 @@ class SurfacesTest {
         return "%s %s: %s".formatted(finding.get("severity"), finding.get("id"), cause);
     }
 
-    private String metrics(Scene scene) {
+    private static String metrics(TestNode observer) {
         var agent = new AgentFacts(0, Instant.EPOCH, Optional.empty(), new ClusterHistory(), Map.of());
-        return Metrics.of(observer(scene).snapshot(), DecisionTrail.EMPTY, agent, TestNode.NOW);
+        return Metrics.of(observer.snapshot(), DecisionTrail.EMPTY, agent, TestNode.NOW);
     }
 
     private String reports(Scene scene) {
@@ -129,9 +232,25 @@ class SurfacesTest {
                 Objects.requireNonNull(Json.parseObject(report).orElseThrow().get("findings")));
     }
 
+    private static List<String> consoleDoctor(TestNode observer, MemberReports reports) {
+        return ConsoleDoctor.report(observer.snapshot(), reports, new ClusterHistory(), TestNode.NOW)
+                .findings()
+                .stream()
+                .filter(found -> found.check() != Check.NOT_EXAMINED)
+                .map(found -> "%s %s: %s"
+                        .formatted(
+                                found.severity().word(),
+                                found.check().id(),
+                                found.evidence().getFirst()))
+                .toList();
+    }
+
     private List<Map<?, ?>> console(Scene scene) {
-        var document =
-                ConsoleDocument.of(observer(scene).snapshot(), MemberReports.NONE, new ClusterHistory(), TestNode.NOW);
+        return console(observer(scene), MemberReports.NONE);
+    }
+
+    private static List<Map<?, ?>> console(TestNode observer, MemberReports reports) {
+        var document = ConsoleDocument.of(observer.snapshot(), reports, new ClusterHistory(), TestNode.NOW);
         return Stream.of("troubles", "notices")
                 .flatMap(field -> objects(Objects.requireNonNull(document.get(field))).stream())
                 .toList();

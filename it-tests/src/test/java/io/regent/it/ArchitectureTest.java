@@ -114,7 +114,7 @@ class ArchitectureTest {
                         "io.regent.cluster..",
                         20,
                         "io.regent.dcs",
-                        "io.regent.dcs.operation",
+                        "io.regent.dcs.[backup|operation]",
                         "io.regent.postgres",
                         "io.regent.postgres.wal"),
                 arrow(

@@ -191,8 +191,12 @@ public final class TestNode {
 
     /** With an embedded DCS whose voters are a:2222, b:2222 and c:2222. */
     public TestNode withUnreachableVoters(String... addresses) {
+        return withVoters(new Quorum.Absence.Unreachable(), addresses);
+    }
+
+    public TestNode withVoters(Quorum.Absence absence, String... addresses) {
         var missing = new TreeMap<String, Quorum.Absence>();
-        List.of(addresses).forEach(address -> missing.put(address, new Quorum.Absence.Unreachable()));
+        List.of(addresses).forEach(address -> missing.put(address, absence));
         quorum = Optional.of(new Quorum(List.of("a:2222", "b:2222", "c:2222"), missing, Map.of()));
         return this;
     }

@@ -21,7 +21,6 @@ public final class Diagnosis {
                     RewindRules.RULES,
                     ServerRules.RULES,
                     ParameterRules.RULES,
-                    DiskRules.RULES,
                     BackupRules.RULES,
                     LoginRules.RULES,
                     HostRules.RULES,

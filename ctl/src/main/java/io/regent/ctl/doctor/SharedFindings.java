@@ -7,6 +7,7 @@ import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Advice;
 import io.regent.cluster.finding.DcsFindings;
+import io.regent.cluster.finding.DiskFindings;
 import io.regent.cluster.finding.Evidence;
 import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.Findings;
@@ -19,6 +20,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.raft.RaftStatus;
+import io.regent.postgres.VolumeSpace;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,9 +41,9 @@ record SharedFindings(Observations seen) {
         var advice = new Advice(program(), seen.site().path().scope(), Optional.empty());
         return seen.cluster()
                 .seen()
-                .map(cluster ->
-                        Findings.of(Evidence.of(cluster, seen.silence(), quorum).withUnreachable(unreachable()), advice)
-                                .stream())
+                .map(cluster -> Findings.of(
+                        Evidence.of(cluster, seen.silence(), quorum).withResponses(unreachable(), volumes()), advice)
+                        .stream())
                 .orElseGet(() -> Stream.concat(
                         seen.silence().map(cause -> DcsFindings.outage(new Evidence.Outage(cause, false))).stream(),
                         quorum.flatMap(known -> DcsFindings.voters(known, program())).stream()));
@@ -57,13 +59,21 @@ record SharedFindings(Observations seen) {
         return causes;
     }
 
+    private Map<MemberName, List<VolumeSpace>> volumes() {
+        var volumes = new HashMap<MemberName, List<VolumeSpace>>();
+        seen.members()
+                .forEach((member, status) ->
+                        status.seen().ifPresent(reported -> volumes.put(member, reported.spaces())));
+        return volumes;
+    }
+
     private List<RemedyStep> remedy(Finding finding) {
         Optional<Member> subject = finding.subject().flatMap(name -> cluster().member(name));
         return switch (finding.check()) {
             case DCS_SILENT -> List.of(checkDcs());
             case NO_CANDIDATE -> makeEligible();
             case READ_ONLY -> allowWrites();
-            case DISK_FULL -> List.of(DiskRules.FREE_SPACE);
+            case DISK_FULL -> List.of(RemedyStep.of(DiskFindings.FREE_SPACE));
             case STANDBY_UNFIT -> makeFit(subject.orElseThrow());
             case AGENT_LOGIN_REFUSED, AGENT_TLS_FAILS -> repairLogin(subject.orElseThrow());
             default -> List.of(RemedyStep.of(finding.remedy()));

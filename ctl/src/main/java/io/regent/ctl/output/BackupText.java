@@ -1,5 +1,6 @@
 package io.regent.ctl.output;
 
+import io.regent.cluster.finding.BackupFindings;
 import io.regent.dcs.BackupNote.Archiving;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
@@ -8,19 +9,13 @@ import io.regent.dcs.backup.ClusterBackups;
 import io.regent.dcs.operation.UpgradeRecord;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What the members say of the backups and the archive, each line ended; nothing where none has a section {@code backup}. */
 public final class BackupText {
-
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
 
     private BackupText() {}
 
@@ -101,16 +96,11 @@ public final class BackupText {
                 .orElse(isUntried ? "no WAL segment has been archived since the major upgrade" : "WAL archiving works");
     }
 
-    /** In UTC, as the schedule is. */
-    public static String time(Instant time) {
-        return TIME.format(time);
-    }
-
     private static String ago(Instant time, Instant now) {
         Duration age = time.isBefore(now) ? Duration.between(time, now) : Duration.ZERO;
         String words = age.toDays() > 1
                 ? age.toDays() + " days"
                 : age.toHours() > 1 ? age.toHours() + " hours" : age.toMinutes() + " min";
-        return "%s (%s ago)".formatted(time(time), words);
+        return "%s (%s ago)".formatted(BackupFindings.time(time), words);
     }
 }

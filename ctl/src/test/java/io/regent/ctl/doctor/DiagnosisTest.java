@@ -91,7 +91,7 @@ class DiagnosisTest {
                         "failover_priority: 1"),
                 new Ill(
                         Check.NO_CANDIDATE,
-                        ill -> ill.member(PG_2, "state", "starting").member(PG_3, "xlog_location", 1L << 29),
+                        ill -> ill.without(PG_2).member(PG_3, "xlog_location", 1L << 29),
                         "pg-3: 512 MB behind, limit 1 MB",
                         "explain pg-3"),
                 new Ill(
@@ -107,6 +107,11 @@ class DiagnosisTest {
                                         .withFullIn(Optional.of(Duration.ofMinutes(90)))),
                         "the wal volume of pg-2 has 20 GB of 100 GB free, and will be full in about 90 min",
                         "df -h"),
+                new Ill(
+                        Check.STANDBY_NOT_STREAMING,
+                        ill -> ill.member(PG_2, "state", "creating replica"),
+                        "pg-2 receives no WAL (creating replica)",
+                        "explain pg-2"),
                 new Ill(
                         Check.PGBOUNCER_PROBLEM,
                         ill -> ill.member(PG_2, "pgbouncer_problem", "PgBouncer at h:6432 is paused"),

@@ -133,6 +133,9 @@ final class Patient {
                         name.equals(PG_1) ? "primary" : "replica",
                         "xlog_location",
                         GIGABYTE)));
+        if (!name.equals(PG_1)) {
+            member(name, "replication_state", "streaming");
+        }
         statuses.put(name, new Sight.Seen<>(MemberStatus.read(Map.of())));
         settings.put(
                 name,
@@ -219,7 +222,7 @@ final class Patient {
 
     Patient synchronous(MemberName standby) {
         sync = Optional.of(new Versioned<>(new SyncState(PG_1, new TreeSet<>(List.of(standby)), 0), 1));
-        return member(standby, "replication_state", "streaming");
+        return this;
     }
 
     Patient without(MemberName... gone) {

@@ -20,7 +20,7 @@ public enum OwnObstacle {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    boolean isReportedBy(Member member) {
+    public boolean isReportedBy(Member member) {
         return member.failoverObstacles().orElse(List.of()).contains(word());
     }
 

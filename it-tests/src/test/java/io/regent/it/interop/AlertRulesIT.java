@@ -58,18 +58,10 @@ class AlertRulesIT {
                     "no connection slot is free",
                     "RegentConnectionsExhausted",
                     2,
-                    Map.of("regent_connections" + PG_1, "97" + LATER)),
-            new Fault(
-                    "a volume has few inodes left",
-                    "RegentDiskSpaceLow",
-                    7,
-                    Map.of(volume("free_inodes"), "4" + LATER, volume("inodes"), "100" + LATER)),
-            new Fault("a volume is nearly full", "RegentDiskSpaceLow", 7, Map.of(volume("free_bytes"), "4" + LATER)),
-            new Fault(
-                    "a volume fills quickly",
-                    "RegentDiskSpaceLow",
-                    7,
-                    Map.of(volume("full_in_seconds"), "3600" + LATER)),
+                    finding("connections-exhausted", "pg-1")),
+            new Fault("a volume is nearly full", "RegentDiskSpaceLow", 7, finding("disk-space-low", "pg-2")),
+            new Fault("a volume is full", "RegentDiskSpaceLow", 7, finding("disk-full", "pg-2")),
+            new Fault("a finding has no alert", NOBODY, 120, finding("member-drained", "pg-2")),
             new Fault("two lead", "RegentTwoLeaders", 2, Map.of("patroni_primary" + PG_2, "1" + LATER)),
             new Fault("an agent is silent", "RegentMemberSilent", 4, Map.of(up("pg-2"), "0" + LATER)),
             new Fault(
@@ -83,12 +75,21 @@ class AlertRulesIT {
                             "0" + LATER,
                             "regent_work_info{scope=\"demo\",name=\"pg-2\",work=\"clone\"}",
                             "1" + LATER)),
-            new Fault("a standby is stuck", "RegentStandbyStuck", 7, Map.of("regent_stuck" + PG_2, "1" + LATER)),
+            new Fault("a standby is stuck", "RegentStandbyStuck", 7, finding("member-stuck", "pg-2")),
+            new Fault(
+                    "a stuck standby does not stream either",
+                    "RegentStandbyStuck",
+                    7,
+                    Map.of(
+                            finding("pg-1", "member-stuck", "pg-2"),
+                            "1" + LATER,
+                            "patroni_postgres_streaming" + PG_2,
+                            "0" + LATER)),
             new Fault(
                     "a standby of Patroni does not stream",
                     "RegentStandbyStuck",
                     7,
-                    Map.of("patroni_postgres_streaming" + PG_2, "0" + LATER, "regent_stuck" + PG_2, "")),
+                    Map.of("patroni_postgres_streaming" + PG_2, "0" + LATER)),
             new Fault(
                     "a standby follows by the archive",
                     NOBODY,
@@ -110,16 +111,10 @@ class AlertRulesIT {
                     "RegentArchiveFails",
                     12,
                     Map.of("regent_archive_failing" + PG_1, "1" + LATER)),
-            new Fault(
-                    "the archive has a gap",
-                    "RegentRestoreImpossible",
-                    32,
-                    Map.of("regent_backup_restore_impossible" + PG_1, "1" + LATER)),
-            new Fault(
-                    "the newest backup is too old",
-                    "RegentBackupsBehind",
-                    32,
-                    Map.of("regent_backup_too_old" + PG_1, "1" + LATER)),
+            new Fault("the archive has a gap", "RegentRestoreImpossible", 32, finding("restore-impossible", "")),
+            new Fault("the newest backup is too old", "RegentBackupsBehind", 32, finding("backup-old", "")),
+            new Fault("a backup failed", "RegentBackupsBehind", 32, finding("backup-failed", "")),
+            new Fault("the backup tool fails", "RegentBackupsBehind", 32, finding("backups-unknown", "")),
             new Fault("a pause was forgotten", "RegentPaused", 62, Map.of("patroni_is_paused" + PG_1, "1" + LATER)),
             new Fault(
                     "the store is silent", "RegentStoreSilent", 5, Map.of("patroni_dcs_last_seen" + PG_2, "0" + LATER)),
@@ -135,16 +130,8 @@ class AlertRulesIT {
                     Map.of(
                             "regent_survival_goal_unmet{scope=\"demo\",name=\"pg-1\",cause=\"dcs_voters\"}",
                             "1" + LATER)),
-            new Fault(
-                    "a PgBouncer is unreachable",
-                    "RegentPgBouncerProblem",
-                    2,
-                    Map.of("regent_pgbouncer_problem" + PG_2, "1" + LATER)),
-            new Fault(
-                    "the virtual IP cannot be added",
-                    "RegentVipProblem",
-                    2,
-                    Map.of("regent_vip_problem" + PG_1, "1" + LATER)),
+            new Fault("a PgBouncer is unreachable", "RegentPgBouncerProblem", 2, finding("pgbouncer-problem", "pg-2")),
+            new Fault("the virtual IP cannot be added", "RegentVipProblem", 2, finding("vip-problem", "pg-1")),
             new Fault(
                     "the members consent",
                     "RegentFailsafe",
@@ -258,13 +245,9 @@ class AlertRulesIT {
                 "patroni_xlog_received_location",
                 "patroni_is_paused",
                 "patroni_failsafe_mode_is_active",
-                "regent_stuck",
                 "regent_waiting_commits",
                 "regent_waiting_commits_since",
                 "regent_archive_failing",
-                "regent_backup_restore_impossible",
-                "regent_backup_too_old",
-                "regent_backup_failing",
                 "regent_watchdog_missing")) {
             series.put(quiet + PG_1, "0" + LATER);
             series.put(quiet + PG_2, "0" + LATER);
@@ -282,10 +265,6 @@ class AlertRulesIT {
         series.put("patroni_xlog_received_location" + PG_2, "1000000+1000000" + LATER);
         series.put("regent_leader" + PG_1, "1" + LATER);
         series.put(blocked("pg-1", "disk_full"), "0" + LATER);
-        series.put("regent_connections" + PG_1, "96" + LATER);
-        series.put("regent_connections_limit" + PG_1, "97" + LATER);
-        series.put(volume("free_bytes"), "20" + LATER);
-        series.put(volume("size_bytes"), "100" + LATER);
         series.put(slot("pg-1"), "1000" + LATER);
         series.put(takeovers("failover"), "0" + LATER);
         series.put(up("pg-1"), "1" + LATER);
@@ -301,8 +280,14 @@ class AlertRulesIT {
         return "regent_writes_blocked{scope=\"demo\",name=\"%s\",cause=\"%s\"}".formatted(member, cause);
     }
 
-    private static String volume(String measure) {
-        return "regent_volume_%s{scope=\"demo\",name=\"pg-2\",volume=\"wal\"}".formatted(measure);
+    /** Both members report it, and that is one alert. */
+    private static Map<String, String> finding(String id, String subject) {
+        return Map.of(finding("pg-1", id, subject), "1" + LATER, finding("pg-2", id, subject), "1" + LATER);
+    }
+
+    private static String finding(String observer, String id, String subject) {
+        return "regent_findings{scope=\"demo\",name=\"%s\",id=\"%s\",severity=\"warning\",subject=\"%s\"}"
+                .formatted(observer, id, subject);
     }
 
     private static String slot(String member) {

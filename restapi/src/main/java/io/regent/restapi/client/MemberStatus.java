@@ -116,6 +116,12 @@ public record MemberStatus(
     public record Agent(
             Optional<String> version, Optional<String> regent, Optional<String> scope, Optional<String> name) {}
 
+    public List<VolumeSpace> spaces() {
+        return volumes.entrySet().stream()
+                .map(volume -> volume.getValue().space(volume.getKey()))
+                .toList();
+    }
+
     /** The JSON of a {@link VolumeSpace}. */
     public record Volume(
             Optional<Long> freeBytes,

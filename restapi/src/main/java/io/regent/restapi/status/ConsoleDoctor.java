@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class ConsoleDoctor {
 
     private static final List<String> NOT_CHECKED = List.of(
-            "The console does not check the configuration: authentication and TLS of the DCS and the REST API, certificates, passwords, the lease and failover settings.",
+            "The console does not check the configuration: authentication and TLS of the DCS and the REST API, certificates, passwords, the lease and failover settings, whether regentctl restore supports the cluster.",
             "The console does not check the hosts: file permissions, services, the watchdog, clocks.",
             "The console does not check what needs SQL: pg_hba.conf, PostgreSQL parameters, replication slots, pg_rewind.");
 

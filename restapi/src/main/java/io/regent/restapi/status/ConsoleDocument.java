@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,6 @@ public final class ConsoleDocument {
 
     private final StatusSnapshot status;
     private final ObservedCluster observed;
-    private final ClusterHistory history;
     private final long nowNanos;
     private final boolean dcsReachable;
 
@@ -49,7 +47,6 @@ public final class ConsoleDocument {
 
     private ConsoleDocument(StatusSnapshot status, MemberReports others, ClusterHistory history, long nowNanos) {
         this.status = status;
-        this.history = history;
         this.nowNanos = nowNanos;
         this.observed = ObservedCluster.of(status, others, history, nowNanos);
         this.dcsReachable = observed.evidence().isCurrent();
@@ -83,7 +80,10 @@ public final class ConsoleDocument {
         document.put("notices", findings(finding -> !finding.isProblem()));
         putLeader(document);
         putModes(document);
-        BackupSummary.of(cluster).ifPresent(backups -> document.put("backups", backups));
+        BackupSummary.of(cluster, status.node().scope())
+                .ifPresent(backups -> document.put("backups", JsonBinding.plain(backups)));
+        WorstVolume.of(observed.evidence())
+                .ifPresent(volume -> document.put("worst_volume", JsonBinding.plain(volume)));
         document.put("promotions", promotions());
         document.put("members", cluster.members().stream().map(this::row).toList());
         document.put(
@@ -235,10 +235,8 @@ public final class ConsoleDocument {
         }
         member.progress().ifPresent(progress -> document.put("progress", JsonBinding.plain(progress)));
         if (!cluster.isLedBy(member.name())) {
-            member.replayLsn()
-                    .map(reached -> history.secondsBehind(reached, status.dcs().lastContact()))
-                    .filter(OptionalLong::isPresent)
-                    .ifPresent(seconds -> document.put("seconds_behind", seconds.getAsLong()));
+            Optional.ofNullable(observed.evidence().timeLags().get(member.name()))
+                    .ifPresent(lag -> document.put("seconds_behind", lag.toSeconds()));
             follows(cluster, member).ifPresent(upstream -> document.put("follows", upstream.value()));
             inFailover
                     .named(member.name())

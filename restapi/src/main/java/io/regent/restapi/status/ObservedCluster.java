@@ -15,11 +15,15 @@ import io.regent.dcs.Quorum;
 import io.regent.dcs.RemovedMembers;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ServerFacts;
+import io.regent.postgres.VolumeSpace;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.client.RenewalDelay;
 import io.regent.restapi.history.ClusterHistory;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -62,12 +66,31 @@ public record ObservedCluster(Cluster lastRead, MemberReports reports, Evidence 
                 blocked,
                 missing,
                 unreachable,
+                volumes(status, others),
+                timeLags(cluster, history, status.dcs().lastContact()),
                 Optional.of(me));
         return new ObservedCluster(
                 lastRead,
                 reports,
                 evidence,
                 Findings.of(evidence, new Advice(status.node().scope(), Optional.empty())));
+    }
+
+    private static Map<MemberName, List<VolumeSpace>> volumes(StatusSnapshot status, MemberReports others) {
+        var volumes = new HashMap<MemberName, List<VolumeSpace>>();
+        others.statuses().forEach((member, reported) -> volumes.put(member, reported.spaces()));
+        volumes.put(status.node().name(), status.volumes());
+        return volumes;
+    }
+
+    private static Map<MemberName, Duration> timeLags(Cluster cluster, ClusterHistory history, Instant readAt) {
+        var lags = new HashMap<MemberName, Duration>();
+        for (Member member : cluster.members()) {
+            member.replayLsn()
+                    .ifPresent(replayed -> history.secondsBehind(replayed, readAt)
+                            .ifPresent(seconds -> lags.put(member.name(), Duration.ofSeconds(seconds))));
+        }
+        return lags;
     }
 
     /** Whether the member has not responded, or is the primary that no standby reaches. */

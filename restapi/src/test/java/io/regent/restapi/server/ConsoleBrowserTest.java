@@ -202,7 +202,7 @@ class ConsoleBrowserTest {
         browser.awaitText("Writes are blocked (not_promoted): pg-3 holds the leader lease, but is not promoted yet.");
         browser.awaitText("pg-3: promotion to leader");
         assertThat(browser.text())
-                .contains("pg-2 lost the leader lease at ", "; pg-3 is being promoted.", "1 more problem")
+                .contains("pg-2 lost the leader lease at ", "; pg-3 is being promoted.", "2 more problems")
                 .containsSubsequence("Critical No standby is eligible", "Warning Voter b:2222");
         pictures("failover");
     }
@@ -404,7 +404,8 @@ class ConsoleBrowserTest {
         browser.awaitText("97% used");
         browser.show(390, 664, false);
 
-        assertThat(browser.text()).contains("5 more problems", "pg-2, wal volume");
+        assertThat(browser.text()).contains("6 more problems", "pg-2, wal volume");
+        assertThat(texts("#tiles .warning h2")).isEqualTo("Disk");
         assertThat(browser.value("document.querySelector('#tiles').getBoundingClientRect().bottom <= innerHeight"))
                 .isEqualTo("true");
         pictures("warnings");
@@ -611,6 +612,8 @@ class ConsoleBrowserTest {
     private static Map<String, Object> backup() {
         Instant newest = Instant.now().minus(Duration.ofHours(5));
         return Map.of(
+                "offers",
+                true,
                 "catalogue",
                 Map.of(
                         "asked_at",

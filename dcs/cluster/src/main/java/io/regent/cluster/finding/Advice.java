@@ -45,9 +45,11 @@ public record Advice(String program, String scope, Optional<Integer> group) {
     }
 
     Remedy explain(MemberName member) {
-        return new Remedy(
-                "Fix the cause on that host. To see what its agent is doing:",
-                "%s explain %s --last --cluster %s".formatted(program, quoted(member.value()), quoted(scope)));
+        return new Remedy("Fix the cause on that host. To see what its agent is doing:", explainCommand(member));
+    }
+
+    String explainCommand(MemberName member) {
+        return "%s explain %s --last --cluster %s".formatted(program, quoted(member.value()), quoted(scope));
     }
 
     Remedy resume() {

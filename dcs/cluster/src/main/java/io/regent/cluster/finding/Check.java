@@ -43,6 +43,8 @@ public enum Check {
     MEMBER_MISSING(WARNING, "A member is missing from the DCS"),
     SERVER_DOWN(WARNING, "PostgreSQL is not running on a standby"),
     MEMBER_STUCK(WARNING, "Replication on a standby is stuck"),
+    STANDBY_NOT_STREAMING(WARNING, "A standby receives no WAL"),
+    STANDBY_LAGGING(WARNING, "A standby has too much replication lag"),
     MEMBER_PROBLEM(WARNING, "An agent reports a problem"),
     MEMBER_DRAINED(WARNING, "A member is drained"),
     MEMBER_SILENT(WARNING, "The REST API of a member is unreachable"),
@@ -127,8 +129,9 @@ public enum Check {
             case WRITES_BLOCKED, READ_ONLY, CONNECTIONS_EXHAUSTED -> "troubleshooting.md#clients-cannot-connect";
             case DISK_FULL, DISK_SPACE_LOW, SLOT_HOLDS_LOG, LOG_NOT_ROTATED -> "troubleshooting.md#disk-full";
             case ARCHIVE_STUCK -> "troubleshooting.md#wal-archiving-fails";
-            case REPLICATION_REFUSED, MEMBER_STUCK, STANDBY_LEADER_STALLED ->
+            case REPLICATION_REFUSED, MEMBER_STUCK, STANDBY_NOT_STREAMING, STANDBY_LEADER_STALLED ->
                 "troubleshooting.md#replica-does-not-stream";
+            case STANDBY_LAGGING -> "troubleshooting.md#replication-lag";
             case SPLIT_BRAIN, FOREIGN_STARTER -> "troubleshooting.md#split-brain";
             case RESTORE_OPEN, ROLLOUT_OPEN, SWITCH_OPEN -> "troubleshooting.md#operation-has-stopped";
             case UPGRADE_OPEN -> "upgrade.md#what-can-go-wrong";

@@ -6,6 +6,8 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.WritesBlocked;
+import io.regent.postgres.VolumeSpace;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,8 @@ import java.util.Optional;
  * @param blocked why clients cannot commit; an agent knows more of that than the DCS shows
  * @param missing members that the observer has seen before, and when it last did
  * @param unreachable why the observer got no response from a member's REST API
+ * @param volumes what members have reported over their REST APIs
+ * @param timeLags for how long each standby has not had all of the leader's WAL; only an agent knows that
  * @param observer the member that observes; empty for {@code regentctl}
  */
 public record Evidence(
@@ -31,6 +35,8 @@ public record Evidence(
         Optional<WritesBlocked> blocked,
         Map<String, Instant> missing,
         Map<MemberName, String> unreachable,
+        Map<MemberName, List<VolumeSpace>> volumes,
+        Map<MemberName, Duration> timeLags,
         Optional<MemberName> observer) {
 
     /**
@@ -55,12 +61,14 @@ public record Evidence(
                 outage.isEmpty() ? WritesBlocked.in(cluster) : reportedBlock(cluster),
                 Map.of(),
                 Map.of(),
+                Map.of(),
+                Map.of(),
                 Optional.empty());
     }
 
     /** The same after the members' REST APIs were asked. */
-    public Evidence withUnreachable(Map<MemberName, String> causes) {
-        return new Evidence(cluster, isCurrent, outage, quorum, blocked, missing, causes, observer);
+    public Evidence withResponses(Map<MemberName, String> causes, Map<MemberName, List<VolumeSpace>> reported) {
+        return new Evidence(cluster, isCurrent, outage, quorum, blocked, missing, causes, reported, timeLags, observer);
     }
 
     /** The members that report the primary role, if there are several. Member keys prove no split brain, because that of a failed primary outlives it. */

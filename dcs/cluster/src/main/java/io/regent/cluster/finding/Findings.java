@@ -19,6 +19,7 @@ public final class Findings {
                 : Stream.of(
                                 new LeaderFindings(evidence, advice).all(),
                                 new MemberFindings(evidence, advice).all(),
+                                new ReplicationFindings(evidence, advice).all(),
                                 new FailoverFindings(evidence, advice).all())
                         .flatMap(Function.identity());
         return Stream.of(
@@ -26,6 +27,8 @@ public final class Findings {
                         evidence.outage().map(DcsFindings::outage).stream(),
                         evidence.quorum().flatMap(quorum -> DcsFindings.voters(quorum, advice.program())).stream(),
                         ofServers,
+                        DiskFindings.of(evidence),
+                        new BackupFindings(cluster, advice).all(),
                         new OperationFindings(cluster, advice).all())
                 .flatMap(Function.identity())
                 .sorted(Comparator.comparing(Finding::severity))

@@ -54,6 +54,13 @@ public record MemberFindings(Evidence evidence, Advice advice) {
                 .reportedBy(member).stream().map(Finding::cause).toList();
     }
 
+    /** Whether a finding of this class says why the member does not replicate. */
+    static boolean explainsState(Member member) {
+        return member.isIn(DOWN)
+                || member.problem().isPresent()
+                || member.stuck().isPresent();
+    }
+
     private List<Finding> reportedBy(Member member) {
         MemberName name = member.name();
         return Stream.of(

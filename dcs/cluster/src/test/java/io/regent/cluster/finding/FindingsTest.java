@@ -3,8 +3,10 @@ package io.regent.cluster.finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cluster.Keys;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.Quorum.Absence;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +82,44 @@ class FindingsTest {
         assertThat(findings(archive, Optional.empty(), Map.of()))
                 .extracting(Finding::check)
                 .containsExactly(Check.SWITCH_OPEN);
+    }
+
+    @Test
+    void lag_counts_when_it_has_lasted_a_minute_unless_replay_is_delayed_on_purpose() {
+        Keys keys = Keys.withStandbys(2).member("b", "'replay_lsn':1");
+
+        assertThat(withTimeLagOfB(keys, 59)).isEmpty();
+        assertThat(withTimeLagOfB(keys, 60)).containsExactly(Check.STANDBY_LAGGING);
+        assertThat(withTimeLagOfB(keys.member("b", "'replay_delay':'1h'"), 60)).isEmpty();
+        assertThat(withTimeLagOfB(Keys.withStandbys(2).member("b", "'replay_lsn':83886000"), 60))
+                .isEmpty();
+    }
+
+    @Test
+    void a_patroni_standby_without_a_replication_state_may_be_streaming() {
+        Keys keys = Keys.withStandbys(2).member("b", "'replication_state':null");
+        assertThat(findings(keys, Optional.empty(), Map.of())).isEmpty();
+
+        assertThat(findings(keys.member("b", "'regent':'1'"), Optional.empty(), Map.of()))
+                .extracting(Finding::check)
+                .containsExactly(Check.STANDBY_NOT_STREAMING);
+    }
+
+    private static List<Check> withTimeLagOfB(Keys keys, int seconds) {
+        var evidence = new Evidence(
+                keys.read(),
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(new MemberName("b"), Duration.ofSeconds(seconds)),
+                Optional.empty());
+        return Findings.of(evidence, new Advice("demo", Optional.empty())).stream()
+                .map(Finding::check)
+                .toList();
     }
 
     private static String voters(Map<String, Absence> missing) {

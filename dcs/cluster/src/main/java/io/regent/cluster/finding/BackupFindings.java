@@ -1,0 +1,161 @@
+package io.regent.cluster.finding;
+
+import io.regent.dcs.Catalogue;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
+import io.regent.dcs.backup.ClusterBackups;
+import io.regent.postgres.wal.Timeline;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Whether the cluster could be restored, by what the members with a {@code backup} section have published. */
+public final class BackupFindings {
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    private static final String SHOW_ARCHIVE_COMMAND = "psql -c 'SHOW archive_command'";
+
+    private final Cluster cluster;
+    private final Advice advice;
+    private final ClusterBackups backups;
+
+    public BackupFindings(Cluster cluster, Advice advice) {
+        this.cluster = cluster;
+        this.advice = advice;
+        this.backups = ClusterBackups.of(cluster);
+    }
+
+    /** In UTC, as the schedule is. */
+    public static String time(Instant time) {
+        return TIME.format(time);
+    }
+
+    public Stream<Finding> all() {
+        if (backups.notes().isEmpty()) {
+            return Stream.empty();
+        }
+        Optional<Catalogue> catalogue = backups.catalogue();
+        return Stream.concat(
+                Stream.of(
+                                catalogue.flatMap(this::impossible),
+                                archivingFails(),
+                                catalogue.flatMap(this::foreignTimeline),
+                                catalogue.flatMap(this::old),
+                                catalogue.flatMap(BackupFindings::unlisted).or(this::unmanaged),
+                                catalogue.flatMap(this::gap))
+                        .flatMap(Optional::stream),
+                failures());
+    }
+
+    private Optional<Finding> impossible(Catalogue catalogue) {
+        return catalogue
+                .lack()
+                .map(lack -> new Finding(
+                        Check.RESTORE_IMPOSSIBLE,
+                        "A restore to the present is impossible: %s.".formatted(lack),
+                        takeOne()));
+    }
+
+    private Optional<Finding> archivingFails() {
+        return backups.archive()
+                .flatMap(archive -> archive.stuckSince()
+                        .map(since -> new Finding(
+                                Check.ARCHIVE_STUCK,
+                                "WAL archiving fails since %s: %s"
+                                        .formatted(time(since), archive.words().orElse("")),
+                                new Remedy(
+                                        "PostgreSQL retries automatically. On the primary, fix archive_command:",
+                                        SHOW_ARCHIVE_COMMAND))));
+    }
+
+    /** The archive may have been listed between a promotion and its publication. */
+    private Optional<Finding> foreignTimeline(Catalogue catalogue) {
+        Optional<Timeline> own = cluster.leaderMember().flatMap(Member::timeline);
+        return catalogue
+                .foreignTimeline()
+                .filter(foreign ->
+                        own.filter(timeline -> timeline.number() >= foreign).isEmpty())
+                .map(foreign -> new Finding(
+                        Check.ARCHIVE_FOREIGN_TIMELINE,
+                        "A clone, a test restore or a manually promoted standby has archived timeline %d. WAL archiving can fail when this cluster reaches the same timeline."
+                                .formatted(foreign),
+                        new Remedy(
+                                "Find that server and give it an archive of its own, then move the files %08X* out of this archive:"
+                                        .formatted(foreign),
+                                SHOW_ARCHIVE_COMMAND)));
+    }
+
+    private Optional<Finding> old(Catalogue catalogue) {
+        return catalogue
+                .newest()
+                .filter(_ -> catalogue.tooOld())
+                .map(finished -> new Finding(
+                        Check.BACKUP_OLD,
+                        "The newest base backup finished at %s, longer ago than backup.maximum_age."
+                                .formatted(time(finished)),
+                        takeOne()));
+    }
+
+    private Stream<Finding> failures() {
+        return backups.failures().entrySet().stream()
+                .map(failure -> new Finding(
+                        Check.BACKUP_FAILED,
+                        "The last base backup failed on %s at %s: %s"
+                                .formatted(
+                                        failure.getKey(),
+                                        time(failure.getValue().at()),
+                                        failure.getValue().words()),
+                        fixTool("the host of " + failure.getKey())));
+    }
+
+    private static Optional<Finding> unlisted(Catalogue catalogue) {
+        return catalogue
+                .error()
+                .map(error -> new Finding(
+                        Check.BACKUPS_UNKNOWN,
+                        "The base backups cannot be listed: " + error,
+                        fixTool("the member that manages backups")));
+    }
+
+    private Optional<Finding> unmanaged() {
+        return backups.leader()
+                .filter(_ -> backups.entitled().isEmpty())
+                .map(leader -> new Finding(
+                        Check.BACKUPS_UNKNOWN,
+                        "No standby manages backups, and the leader %s has no backup section.".formatted(leader),
+                        new Remedy(
+                                "Copy the backup section of the other members to %s, then run:".formatted(leader),
+                                advice.command("reload"))));
+    }
+
+    private Optional<Finding> gap(Catalogue catalogue) {
+        return catalogue
+                .olderGap()
+                .map(gap -> new Finding(
+                        Check.ARCHIVE_GAP,
+                        "Before the newest base backup, the WAL archive lacks %s.".formatted(gap),
+                        new Remedy(
+                                "Put the missing WAL back if you have a copy, then check the recovery window:",
+                                status())));
+    }
+
+    private Remedy takeOne() {
+        return new Remedy(
+                "Take a base backup with the backup tool, or wait for backup.schedule. Then check:", status());
+    }
+
+    private String status() {
+        return advice.command("list") + " -e";
+    }
+
+    private static Remedy fixTool(String where) {
+        return new Remedy(
+                "The agent retries automatically. On %s, fix the error that the backup tool reports:".formatted(where),
+                "journalctl -u regent | grep -i backup");
+    }
+}

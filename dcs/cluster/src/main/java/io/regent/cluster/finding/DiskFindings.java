@@ -1,0 +1,69 @@
+package io.regent.cluster.finding;
+
+import io.regent.dcs.MemberName;
+import io.regent.postgres.VolumeSpace;
+import io.regent.postgres.wal.ByteCount;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The free space that members report of their data, WAL and tablespace volumes. */
+public final class DiskFindings {
+
+    public static final Remedy FREE_SPACE = new Remedy(
+            "Free or add disk space, but never delete files in pg_wal; on that host, in the data directory:",
+            "df -h . pg_wal/ && df -i . pg_wal/ && du -sh -- *");
+
+    private static final double LOW = 0.05;
+    private static final double LOW_WHILE_FILLING = 0.25;
+    private static final Duration SOON = Duration.ofHours(4);
+
+    private DiskFindings() {}
+
+    static Stream<Finding> of(Evidence evidence) {
+        return new TreeMap<>(evidence.volumes())
+                .entrySet().stream()
+                        .flatMap(member ->
+                                member.getValue().stream().flatMap(space -> of(member.getKey(), space).stream()));
+    }
+
+    /** Empty if the volume has enough space. */
+    public static Optional<Finding> of(MemberName member, VolumeSpace space) {
+        if (!space.isFull() && !isLow(space)) {
+            return Optional.empty();
+        }
+        String volume = "the %s volume of %s has ".formatted(space.volume(), member);
+        String free = scarceInodes(space)
+                        .map(inodes -> "%d of %d inodes free, and ".formatted(inodes.free(), inodes.total()))
+                        .orElse("")
+                + freeBytes(space);
+        Finding finding = space.isFull()
+                ? new Finding(Check.DISK_FULL, "Disk full: %s%s.".formatted(volume, free), FREE_SPACE)
+                : new Finding(Check.DISK_SPACE_LOW, "Low disk space: %s%s.".formatted(volume, free), FREE_SPACE);
+        return Optional.of(finding.about(member));
+    }
+
+    private static boolean isLow(VolumeSpace space) {
+        boolean filling =
+                space.fullIn().filter(time -> time.compareTo(SOON) < 0).isPresent();
+        return space.freeBytes() < space.sizeBytes() * (filling ? LOW_WHILE_FILLING : LOW)
+                || scarceInodes(space).isPresent();
+    }
+
+    private static Optional<VolumeSpace.Inodes> scarceInodes(VolumeSpace space) {
+        return space.inodes().filter(inodes -> inodes.free() < inodes.total() * LOW);
+    }
+
+    private static String freeBytes(VolumeSpace space) {
+        return "%s of %s free%s"
+                .formatted(
+                        ByteCount.words(space.freeBytes()),
+                        ByteCount.words(space.sizeBytes()),
+                        space.fullIn()
+                                .filter(_ -> !space.isFull())
+                                .map(time ->
+                                        ", and will be full in about %d min".formatted(Math.max(1, time.toMinutes())))
+                                .orElse(""));
+    }
+}

@@ -1,0 +1,72 @@
+package io.regent.cluster.finding;
+
+import io.regent.cluster.FailoverPolicy;
+import io.regent.cluster.OwnObstacle;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberState;
+import io.regent.dcs.operation.UpgradeRecord;
+import io.regent.postgres.wal.ByteCount;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Standbys that fall behind a running leader, unless {@link MemberFindings} knows why. */
+record ReplicationFindings(Evidence evidence, Advice advice) {
+
+    /** Members publish their LSNs at different times, so on a busy cluster the bytes alone prove nothing. */
+    private static final Duration LAG_TIME = Duration.ofMinutes(1);
+
+    Stream<Finding> all() {
+        if (cluster().leaderMember().filter(Member::isRunning).isEmpty()) {
+            return Stream.empty();
+        }
+        return cluster().members().stream()
+                .filter(member -> !cluster().isLedBy(member.name())
+                        && !UpgradeRecord.in(cluster()).keeps(member.name()))
+                .filter(member -> member.isIn(MemberState.values()) && !MemberFindings.explainsState(member))
+                .flatMap(member ->
+                        notStreaming(member)
+                                .or(() -> lagging(member))
+                                .map(finding -> finding.about(member.name()))
+                                .stream());
+    }
+
+    /** Patroni publishes no replication state before 3.0.3. */
+    private Optional<Finding> notStreaming(Member member) {
+        boolean mayReceive = member.isRunning() && (member.replicationState().isPresent() || !member.isRegent());
+        return mayReceive
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        Check.STANDBY_NOT_STREAMING,
+                        "%s receives no WAL (%s)."
+                                .formatted(member.name(), member.state().orElseThrow()),
+                        new Remedy(
+                                "That is normal during a start or a clone. To see what its agent is doing:",
+                                advice.explainCommand(member.name()))));
+    }
+
+    /** A delayed or paused replay lags on purpose. */
+    private Optional<Finding> lagging(Member member) {
+        long limit = FailoverPolicy.of(cluster()).lagLimit();
+        boolean lasts = member.replayHold().isEmpty()
+                && evidence.timeLags()
+                                .getOrDefault(member.name(), Duration.ZERO)
+                                .compareTo(LAG_TIME)
+                        >= 0;
+        return member.replayLsn()
+                .or(member::walPosition)
+                .filter(_ -> evidence.isCurrent() && (lasts || OwnObstacle.LAG.isReportedBy(member)))
+                .map(replayed -> replayed.bytesBehind(cluster().status().optime()))
+                .filter(bytes -> bytes > limit)
+                .map(bytes -> new Finding(
+                        Check.STANDBY_LAGGING,
+                        "%s has a replay lag of %s, more than maximum_lag_on_failover (%s)."
+                                .formatted(member.name(), ByteCount.words(bytes), ByteCount.words(limit)),
+                        new Remedy("Check its network and disk, and whether a long query holds up its replay.")));
+    }
+
+    private Cluster cluster() {
+        return evidence.cluster();
+    }
+}

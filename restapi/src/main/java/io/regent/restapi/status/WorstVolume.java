@@ -1,0 +1,38 @@
+package io.regent.restapi.status;
+
+import io.regent.cluster.finding.DiskFindings;
+import io.regent.cluster.finding.Evidence;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.Severity;
+import io.regent.dcs.MemberName;
+import io.regent.postgres.VolumeSpace;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * The console's disk tile: the volume with the worst finding, or else the fullest one.
+ *
+ * @param severity of its finding
+ */
+record WorstVolume(String member, String volume, long freeBytes, long sizeBytes, Optional<Severity> severity) {
+
+    /** Empty if no member reports its volumes. */
+    static Optional<WorstVolume> of(Evidence evidence) {
+        return evidence.volumes().entrySet().stream()
+                .flatMap(member -> member.getValue().stream()
+                        .filter(space -> space.sizeBytes() > 0)
+                        .map(space -> of(member.getKey(), space)))
+                .min(Comparator.comparing((WorstVolume one) -> one.severity().orElse(Severity.NOTICE))
+                        .thenComparingDouble(one -> (double) one.freeBytes() / one.sizeBytes())
+                        .thenComparing(WorstVolume::member));
+    }
+
+    private static WorstVolume of(MemberName member, VolumeSpace space) {
+        return new WorstVolume(
+                member.value(),
+                space.volume(),
+                space.freeBytes(),
+                space.sizeBytes(),
+                DiskFindings.of(member, space).map(Finding::severity));
+    }
+}

@@ -1,11 +1,15 @@
 package io.regent.agent.trace;
 
+import io.regent.dcs.DynamicConfig;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +33,16 @@ final class AnyValue {
     }
 
     Object of(Type type) {
-        Class<?> raw = RecordShape.raw(type);
+        Class<?> raw = (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
+        if (raw == DynamicConfig.class) {
+            // any other is withheld
+            return DynamicConfig.EMPTY;
+        }
         if (raw.isRecord()) {
             return record(raw, type);
         }
         if (raw.isSealed()) {
-            List<Class<?>> leaves = RecordShape.leaves(raw).toList();
+            List<Class<?>> leaves = TraceForm.cases(raw).toList();
             Class<?> leaf = leaves.get(random.nextInt(leaves.size()));
             return record(leaf, leaf);
         }
@@ -46,12 +54,21 @@ final class AnyValue {
     }
 
     private Object record(Class<?> raw, Type type) {
-        RecordShape shape = RecordShape.of(raw);
-        var values = new ArrayList<>();
-        for (int i = 0; i < shape.size(); i++) {
-            values.add(of(shape.type(i, type)));
+        RecordComponent[] components = raw.getRecordComponents();
+        Object[] values = Arrays.stream(components)
+                .map(RecordComponent::getGenericType)
+                .map(part ->
+                        part instanceof TypeVariable<?> ? ((ParameterizedType) type).getActualTypeArguments()[0] : part)
+                .map(this::of)
+                .toArray();
+        try {
+            return raw.getDeclaredConstructor(Arrays.stream(components)
+                            .map(RecordComponent::getType)
+                            .toArray(Class<?>[]::new))
+                    .newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(raw + " cannot be built of " + Arrays.toString(values), e);
         }
-        return shape.build(values);
     }
 
     /** Texts that are good for names and for identifiers, numbers that are good for ports and for timelines. */

@@ -210,8 +210,8 @@ public final class JsonBinding {
         return builder;
     }
 
-    /** Jackson's module for {@code java.time} loads several times as many classes. */
-    private static SimpleModule times() {
+    /** Times as ISO 8601, also for a mapper of another format. Jackson's module for {@code java.time} loads several times as many classes. */
+    public static SimpleModule times() {
         var module = new SimpleModule();
         asText(module, Instant.class, Instant::parse);
         asText(module, OffsetDateTime.class, OffsetDateTime::parse);

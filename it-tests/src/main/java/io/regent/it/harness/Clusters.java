@@ -121,6 +121,14 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
         return processCluster;
     }
 
+    /** A cluster of that many members whose agents are those of another installation. */
+    public ProcessCluster withAgents(int members, Path launcher) {
+        var processCluster = startedTogether(workspace(), settings, Collections.nCopies(members, UNDER_TEST));
+        processCluster.nodes().forEach(node -> node.startAgent(launcher));
+        processCluster.startAgents();
+        return processCluster;
+    }
+
     /** Members that the test starts itself. */
     public ProcessCluster prepared(int members) {
         return ProcessCluster.prepare(workspace(), settings, Collections.nCopies(members, UNDER_TEST));

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Three members, and the roll-outs that they go through, each with what must hold afterwards. */
@@ -32,8 +31,6 @@ public final class RolledCluster {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** The next agent has to be there before the lease ends, also on a busy machine. */
     private static final SettingsOfCluster LONG_LEASE = new SettingsOfCluster(120, 2, 5);
-
-    private static final Pattern REPLACE = Pattern.compile("on the host of (\\S+) .*regent --replace");
 
     private final Workspace workspace;
     private final Path programs;
@@ -71,44 +68,9 @@ public final class RolledCluster {
         return members;
     }
 
-    /** Somebody does on each host that is named what {@code regent --replace} has the service manager do. */
+    /** Updates the agents as the manual says. */
     public void agentsAreReplaced() throws IOException {
-        Node leader = members.awaitLeader();
-        var servers = members.nodes().stream().map(Node::postmaster).toList();
-        Path log = workspace.log("rollout-of-agents");
-        var replaced = new ArrayList<Node>();
-
-        try (var rollout = begin(log, "run", "--agents")) {
-            while (replaced.size() < members.nodes().size()) {
-                WaitFor.until(
-                        "the next host to be named", PATIENCE, () -> named(log).size() > replaced.size());
-                assertThat(named(log)).as("one after the other").hasSize(replaced.size() + 1);
-                Node next = members.node(named(log).getLast());
-                assertThat(agent(next)).isEqualTo(OtherBuilds.OLDER_AGENT);
-                next.killAgent();
-                next.startAgent();
-                replaced.add(next);
-            }
-            assertThat(rollout.awaitExit(PATIENCE)).as(Files.readString(log)).isZero();
-        }
-
-        assertThat(replaced).doesNotHaveDuplicates().endsWith(leader);
-        assertThat(agent(leader)).isNotEqualTo(OtherBuilds.OLDER_AGENT);
-        assertThat(members.awaitLeader()).isSameAs(leader);
-        assertThat(members.nodes().stream().map(Node::postmaster))
-                .as("PostgreSQL runs on")
-                .containsExactlyElementsOf(servers);
-    }
-
-    private static List<String> named(Path log) throws IOException {
-        return REPLACE.matcher(Files.readString(log))
-                .results()
-                .map(found -> found.group(1))
-                .toList();
-    }
-
-    private static String agent(Node node) throws IOException {
-        return Rest.get(node.url("/patroni")).json().at("/patroni/regent").asText();
+        new AgentUpdate(workspace, members).all();
     }
 
     /** Leaves a roll-out that has stopped, and that is to bring the lead back in the end. */
@@ -139,7 +101,7 @@ public final class RolledCluster {
             return status.contains("\"server_version\": {\"old_value") && status.contains("\"new_value\": \"60\"");
         });
         Path log = workspace.log("rollout");
-        try (var _ = begin(log, "resume")) {
+        try (var _ = begin(workspace, members, log, "resume")) {
             WaitFor.until(
                     "a standby to be restarted",
                     PATIENCE,
@@ -225,7 +187,7 @@ public final class RolledCluster {
                 .doesNotContain("rejects its configuration files");
     }
 
-    private Child begin(Path log, String action, String... options) {
+    static Child begin(Workspace workspace, ProcessCluster members, Path log, String action, String... options) {
         var command = new ArrayList<>(members.commandLine(Product.REGENT));
         command.addAll(List.of(words(members, action, options)));
         return Child.start(command, ProcessCluster.environment(Product.REGENT), workspace.path("."), log);

@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -8,31 +9,57 @@ import io.regent.ToolCache;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Product;
 import io.regent.it.harness.SettingsOfCluster;
+import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
+import io.regent.it.rollout.AgentUpdate;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Agents of the last release and of this build in one cluster, with the embedded DCS and quorum commit. No agent is ever downgraded. */
+/** Agents and {@code regentctl} of the last release and of this build in one cluster, with the embedded DCS and quorum commit. No agent is downgraded. */
 @FullRun.Only
 class PreviousReleaseIT {
 
     /** Built by {@code .ci/previous-release}. */
     private static final Path OLD_AGENT = ToolCache.folder("regent-f7a8a057").resolve("bin/regent");
 
+    private static final Path OLD_REGENTCTL = OLD_AGENT.resolveSibling("regentctl");
+    private static final Path NEW_REGENTCTL = Product.REGENT.commandLine();
+
     /** The leader's next agent has to start before the lease expires, also on a busy machine. */
     @RegisterExtension
     final Clusters clusters = new Clusters(new SettingsOfCluster(45, 2, 5));
 
     @Test
-    void they_fail_over_both_ways_and_are_updated_under_a_writer() throws SQLException {
-        assumeThat(OLD_AGENT).as("the last release, see .ci/previous-release").isExecutable();
-        ProcessCluster cluster = clusters.prepared(3);
-        cluster.nodes().forEach(node -> node.startAgent(OLD_AGENT));
-        cluster.startAgents();
+    void the_agents_are_updated_by_the_manual_under_a_writer() throws IOException, SQLException {
+        ProcessCluster cluster = oldCluster();
+
+        try (var writer = Writer.start(cluster.nodes())) {
+            awaitHealthyReports(NEW_REGENTCTL, cluster);
+            awaitHealthyDiagnosis(cluster);
+
+            new AgentUpdate(clusters.workspace(), cluster).all();
+
+            writer.awaitProgress();
+            assertThat(writer.missingOn(cluster.awaitLeader())).isEmpty();
+            assertThat(plan(cluster)).contains("Nothing to do");
+            awaitHealthyDiagnosis(cluster);
+            awaitHealthyReports(OLD_REGENTCTL, cluster);
+            assertThat(run(OLD_REGENTCTL, cluster, "rollout", "status").orFail())
+                    .contains("State: done");
+        }
+    }
+
+    @Test
+    void old_and_new_agents_fail_over_both_ways_under_a_writer() throws SQLException {
+        ProcessCluster cluster = oldCluster();
 
         try (var writer = Writer.start(cluster.nodes())) {
             Node updated = cluster.awaitLeader();
@@ -42,29 +69,31 @@ class PreviousReleaseIT {
             cluster.awaitSettled();
 
             for (Node standby : cluster.replicas()) {
-                update(cluster, standby, writer);
+                if (standby != updated) {
+                    update(cluster, standby, writer);
+                }
             }
             Node leader = failOver(cluster, old, writer);
             old.startAgent(OLD_AGENT);
             cluster.awaitSettled();
 
             assertThat(plan(cluster)).contains(old.name()).doesNotContain(leader.name());
-            update(cluster, old, writer);
-            WaitFor.until(
-                    "the new agent in the member key",
-                    WaitFor.PATIENCE,
-                    () -> plan(cluster).contains("Nothing to do"));
+            awaitHealthyReports(NEW_REGENTCTL, cluster);
+            awaitHealthyReports(OLD_REGENTCTL, cluster);
             assertThat(writer.missingOn(leader)).isEmpty();
         }
     }
 
-    /** As {@code regent --replace} has the service manager do it. */
-    private static void update(ProcessCluster cluster, Node node, Writer writer) {
+    private ProcessCluster oldCluster() {
+        assumeThat(OLD_AGENT).as("the last release, see .ci/previous-release").isExecutable();
+        return clusters.withAgents(3, OLD_AGENT);
+    }
+
+    private void update(ProcessCluster cluster, Node node, Writer writer) {
         Node leader = cluster.awaitLeader();
         var server = node.postmaster();
 
-        node.killAgent();
-        node.startAgent();
+        new AgentUpdate(clusters.workspace(), cluster).replace(node);
 
         assertThat(cluster.awaitLeader()).isSameAs(leader);
         cluster.awaitSettled();
@@ -81,7 +110,43 @@ class PreviousReleaseIT {
         return next;
     }
 
+    /** {@code list} reads the member keys, and {@code what-if} the last view of each agent. Both are repeated, since a busy agent can time out. */
+    private static void awaitHealthyReports(Path regentctl, ProcessCluster cluster) {
+        String leader = cluster.awaitLeader().name();
+        WaitFor.until("the list of " + regentctl, PATIENCE, () -> {
+            String list = run(regentctl, cluster, "list").orFail();
+            assertThat(list).containsPattern(leader + " .* Leader .* running ");
+            cluster.replicas()
+                    .forEach(node -> assertThat(list).containsPattern(node + " .* Quorum Standby .* streaming "));
+            return true;
+        });
+        WaitFor.until("the prediction of " + regentctl, PATIENCE, () -> {
+            assertThat(run(regentctl, cluster, "what-if", "--member", leader).orFail())
+                    .contains("becomes the leader within", "No acknowledged commit is lost.")
+                    .doesNotContain("unreachable");
+            return true;
+        });
+    }
+
+    /** The REST API of a test has no authentication, so that finding shows that the doctor has run. */
+    private static void awaitHealthyDiagnosis(ProcessCluster cluster) {
+        WaitFor.until("the doctor to find no fault of a member", PATIENCE, () -> {
+            assertThat(cluster.ctl("doctor", cluster.scope()).output())
+                    .contains("[rest-open]")
+                    .doesNotContainPattern(
+                            "\\[(member-.*|server-.*|dcs-voter-.*|dcs-silent|no-leader|no-candidate|not-examined)]");
+            return true;
+        });
+    }
+
     private static String plan(ProcessCluster cluster) {
         return cluster.ctl("rollout", "plan", cluster.scope(), "--agents").orFail();
+    }
+
+    private static Shell.Result run(Path regentctl, ProcessCluster cluster, String... arguments) {
+        var command = new ArrayList<>(cluster.commandLine(Product.REGENT));
+        command.set(0, regentctl.toString());
+        command.addAll(List.of(arguments));
+        return Shell.runUnprivileged(command, ProcessCluster.environment(Product.REGENT));
     }
 }

@@ -1,0 +1,79 @@
+package io.regent.it.rollout;
+
+import static io.regent.it.harness.WaitFor.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.it.harness.Node;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Rest;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Workspace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The steps of "Update Regent" in the manual, from older agents to this build, each with what the manual promises. */
+public record AgentUpdate(Workspace workspace, ProcessCluster cluster) {
+
+    private static final Pattern REPLACE = Pattern.compile("on the host of (\\S+) .*regent --replace");
+
+    /** Runs {@code regentctl rollout run --agents}, and replaces the agent on each host that it names. */
+    public void all() throws IOException {
+        Node leader = cluster.awaitLeader();
+        var servers = cluster.nodes().stream().map(Node::postmaster).toList();
+        Path log = workspace.log("rollout-of-agents");
+        var replaced = new ArrayList<Node>();
+
+        try (var rollout = RolledCluster.begin(workspace, cluster, log, "run", "--agents")) {
+            while (replaced.size() < cluster.nodes().size()) {
+                WaitFor.until(
+                        "the next host to be named", PATIENCE, () -> named(log).size() > replaced.size());
+                assertThat(named(log)).as("one after the other").hasSize(replaced.size() + 1);
+                Node next = cluster.node(named(log).getLast());
+                replace(next);
+                replaced.add(next);
+            }
+            assertThat(rollout.awaitExit(PATIENCE)).as(Files.readString(log)).isZero();
+        }
+
+        assertThat(replaced).doesNotHaveDuplicates().endsWith(leader);
+        assertThat(cluster.awaitLeader()).isSameAs(leader);
+        assertThat(cluster.nodes().stream().map(Node::postmaster))
+                .as("PostgreSQL keeps running")
+                .containsExactlyElementsOf(servers);
+    }
+
+    /**
+     * Does what {@code regent --replace} has systemd do under a normal lease, and returns when the new agent responds. {@code SystemdIT} runs the
+     * command itself, whose validation rejects the loopback addresses of these members.
+     */
+    public void replace(Node node) {
+        String before = version(node);
+
+        node.killAgent();
+        node.startAgent();
+
+        assertThat(version(node)).isNotEqualTo(before);
+    }
+
+    private static List<String> named(Path log) throws IOException {
+        return REPLACE.matcher(Files.readString(log))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    private static String version(Node node) {
+        return WaitFor.value(
+                        "the version of the agent of " + node,
+                        PATIENCE,
+                        () -> Rest.get(node.url("/patroni"))
+                                .json()
+                                .at("/patroni/regent")
+                                .asOptional())
+                .asText();
+    }
+}

@@ -1,5 +1,6 @@
 package io.regent.restapi;
 
+import io.regent.restapi.summary.DecisionEntry;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.regent.restapi;
 
 import io.regent.restapi.DecisionTrail.SpokenRule;
 import io.regent.restapi.history.ClusterHistory;
+import io.regent.restapi.summary.DecisionEntry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ public final class FakeDecisions implements DecisionSource {
     }
 
     private static DecisionEntry entry(String first, String last, long cycles, String rule) {
-        return new DecisionEntry(at(first), at(last), cycles, Map.of("rule", rule));
+        var step = new DecisionEntry.Step(rule, "LEAD", "no action", "Wait");
+        return new DecisionEntry(at(first), at(last), cycles, 7, step, List.of(), Map.of(), Map.of(), List.of());
     }
 
     private static Instant at(String time) {

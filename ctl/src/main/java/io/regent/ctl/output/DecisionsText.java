@@ -1,8 +1,8 @@
 package io.regent.ctl.output;
 
 import io.regent.dcs.MemberName;
+import io.regent.restapi.summary.DecisionEntry;
 import io.regent.restapi.summary.Headline;
-import io.regent.restapi.summary.LeadReport;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -21,7 +21,7 @@ public final class DecisionsText {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS");
     private static final Comparator<ToldDecision> BY_TIME =
-            Comparator.comparing(ToldDecision::first).thenComparing(ToldDecision::member);
+            Comparator.comparing((ToldDecision told) -> told.entry().first()).thenComparing(ToldDecision::member);
 
     private DecisionsText() {}
 
@@ -46,20 +46,17 @@ public final class DecisionsText {
      * @param now the day is named unless it is this one
      */
     public static Optional<String> headline(List<ToldDecision> told, ZonedDateTime now) {
-        return Headline.of(told.stream()
-                        .flatMap(decision -> LeadReport.of(decision.member().value(), decision.entry()).stream())
-                        .toList())
-                .map(headline -> {
-                    ZonedDateTime at = headline.at().atZone(now.getZone());
-                    String form = at.toLocalDate().equals(now.toLocalDate()) ? "HH:mm:ss" : "uuuu-MM-dd HH:mm:ss";
-                    return headline.before() + DateTimeFormatter.ofPattern(form).format(at) + headline.after();
-                });
+        return Headline.of(told.stream().flatMap(ToldDecision::lead).toList()).map(headline -> {
+            ZonedDateTime at = headline.at().atZone(now.getZone());
+            String form = at.toLocalDate().equals(now.toLocalDate()) ? "HH:mm:ss" : "uuuu-MM-dd HH:mm:ss";
+            return headline.before() + DateTimeFormatter.ofPattern(form).format(at) + headline.after();
+        });
     }
 
     private static Map<String, Object> entry(ToldDecision decision) {
         var entry = new LinkedHashMap<String, Object>();
         entry.put("member", decision.member().value());
-        entry.putAll(decision.entry());
+        entry.putAll(decision.json());
         return entry;
     }
 
@@ -81,33 +78,30 @@ public final class DecisionsText {
     }
 
     private static Stream<String> lines(ToldDecision decision, int widest, DateTimeFormatter time) {
+        DecisionEntry entry = decision.entry();
         var lines = new ArrayList<String>();
-        String often = decision.cycles() > 1
-                ? ", %d times until %s".formatted(decision.cycles(), time.format(decision.last()))
-                : "";
+        String often =
+                entry.cycles() > 1 ? ", %d times until %s".formatted(entry.cycles(), time.format(entry.last())) : "";
         lines.add("%s %s  %s (%s%s)"
                 .formatted(
-                        time.format(decision.first()),
+                        time.format(entry.first()),
                         padded(decision.member().value(), widest),
-                        decision.text("decision"),
-                        decision.text("rule"),
+                        entry.outcome().decision(),
+                        entry.outcome().rule(),
                         often));
-        List<Map<?, ?>> steps = decision.list("steps");
+        List<DecisionEntry.Step> steps = entry.steps();
         if (steps.size() > 1) {
             lines.add("    after: "
                     + steps.subList(0, steps.size() - 1).stream()
-                            .map(step -> "%s (%s)".formatted(step.get("decision"), step.get("rule")))
+                            .map(step -> "%s (%s)".formatted(step.decision(), step.rule()))
                             .collect(Collectors.joining("; ")));
         }
-        Stream.of("facts", "figures")
-                .map(decision::object)
+        Stream.of(entry.facts(), entry.figures())
                 .flatMap(inputs -> inputs.entrySet().stream())
                 .map(input -> "%s: %s".formatted(input.getKey(), input.getValue()))
                 .reduce((one, other) -> one + "; " + other)
                 .ifPresent(inputs -> lines.add("    seen: " + inputs));
-        decision.list("findings")
-                .forEach(finding -> lines.add(
-                        "    %s %s: %s".formatted(finding.get("member"), finding.get("verdict"), finding.get("why"))));
+        entry.findings().forEach(finding -> lines.add("    " + finding.text()));
         return lines.stream();
     }
 

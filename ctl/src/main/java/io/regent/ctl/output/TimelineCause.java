@@ -34,7 +34,7 @@ public record TimelineCause(String kind, String detail) {
     /** One cause for each entry of the cluster's history, in the same order. */
     public static List<TimelineCause> of(Cluster cluster, List<ToldDecision> decisions) {
         List<LeadReport> reports = decisions.stream()
-                .flatMap(decision -> LeadReport.of(decision.member().value(), decision.entry()).stream())
+                .flatMap(ToldDecision::lead)
                 .sorted(Comparator.comparing(LeadReport::first))
                 .toList();
         int restored = RestoreRecord.oldestValidTimeline(cluster).number();

@@ -1,79 +1,35 @@
 package io.regent.ctl.output;
 
 import io.regent.dcs.MemberName;
-import io.regent.settings.Maps;
-import io.regent.transport.json.Json;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.util.ArrayList;
+import io.regent.restapi.summary.DecisionEntry;
+import io.regent.restapi.summary.LeadReport;
+import io.regent.transport.json.JsonBinding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An entry of a member's {@code GET /decisions}.
  *
- * @param first when it was
- * @param last when it was repeated for the last time
- * @param entry as the member told it
+ * @param json the entry as received, with its trace and the fields of later releases, which {@code explain -f json} passes on
  */
-public record ToldDecision(MemberName member, Instant first, Instant last, Map<String, Object> entry) {
+public record ToldDecision(MemberName member, DecisionEntry entry, Map<String, Object> json) {
 
-    /** The entries of an answer; empty when it is no such answer. */
+    private record Response(Optional<List<Map<String, Object>>> decisions) {}
+
+    /** The readable entries of a response; empty if it is no decision journal. */
     public static Optional<List<ToldDecision>> of(MemberName member, String body) {
-        if (!(Json.parseObject(body).map(answer -> answer.get("decisions")).orElse(null) instanceof List<?> list)) {
-            return Optional.empty();
-        }
-        var decisions = new ArrayList<ToldDecision>();
-        for (Object entry : list) {
-            Optional<ToldDecision> read = read(member, entry);
-            if (read.isEmpty()) {
-                return Optional.empty();
-            }
-            decisions.add(read.orElseThrow());
-        }
-        return Optional.of(decisions);
+        return JsonBinding.lenient(body, Response.class)
+                .flatMap(Response::decisions)
+                .map(entries -> entries.stream()
+                        .flatMap(json -> JsonBinding.lenient(json, DecisionEntry.class).stream()
+                                .map(entry -> new ToldDecision(member, entry, json)))
+                        .toList());
     }
 
-    private static Optional<ToldDecision> read(MemberName member, Object json) {
-        if (!(json instanceof Map<?, ?> map)
-                || !(map.get("first") instanceof String first)
-                || !(map.get("last") instanceof String last)) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                    new ToldDecision(member, Instant.parse(first), Instant.parse(last), Maps.withTextKeys(map)));
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** A text of the entry; empty when there is none. */
-    String text(String field) {
-        return String.valueOf(entry.getOrDefault(field, ""));
-    }
-
-    /** How many cycles it stands for. */
-    long cycles() {
-        return entry.get("cycles") instanceof Number number ? number.longValue() : 1;
-    }
-
-    /** The objects of a list of the entry. */
-    List<Map<?, ?>> list(String field) {
-        var objects = new ArrayList<Map<?, ?>>();
-        if (entry.get(field) instanceof List<?> list) {
-            list.forEach(element -> {
-                if (element instanceof Map<?, ?> map) {
-                    objects.add(map);
-                }
-            });
-        }
-        return objects;
-    }
-
-    /** An object of the entry. */
-    Map<?, ?> object(String field) {
-        return entry.get(field) instanceof Map<?, ?> map ? map : Map.of();
+    /** What it says about the leader, if anything. */
+    Stream<LeadReport> lead() {
+        return LeadReport.of(member.value(), entry).stream();
     }
 }

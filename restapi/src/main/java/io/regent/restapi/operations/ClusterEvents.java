@@ -1,16 +1,17 @@
 package io.regent.restapi.operations;
 
 import io.regent.dcs.MemberName;
-import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.NodeIdentity;
 import io.regent.restapi.Operations;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.status.EventsDocument;
+import io.regent.restapi.summary.DecisionEntry;
 import io.regent.restapi.summary.Headline;
 import io.regent.restapi.summary.LeadReport;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -75,13 +76,16 @@ public final class ClusterEvents {
                         .toList());
         document.put("silent", silent);
         Headline.of(told.entrySet().stream()
-                        .flatMap(own -> objects(own.getValue(), LEAD)
+                        .flatMap(own -> JsonBinding.lenient(own.getValue(), Lead.class).stream()
+                                .flatMap(part -> part.lead().stream())
                                 .flatMap(report -> LeadReport.of(own.getKey().value(), report).stream()))
                         .toList())
                 .filter(Headline::tellsOfChange)
                 .ifPresent(headline -> document.put("headline", headline.fields()));
         return document;
     }
+
+    private record Lead(List<DecisionEntry> lead) {}
 
     private static Optional<Map<String, Object>> told(RestAnswer answer) {
         return answer instanceof RestAnswer.Replied reply && reply.status() == OK

@@ -1,8 +1,8 @@
 package io.regent.restapi.status;
 
-import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.NodeIdentity;
+import io.regent.transport.json.JsonBinding;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,7 +22,7 @@ public final class DecisionsDocument {
                 "decisions",
                 source.trail().entries().stream()
                         .filter(entry -> !entry.last().isBefore(since))
-                        .map(DecisionEntry::json)
+                        .map(JsonBinding::plain)
                         .toList());
         return document;
     }

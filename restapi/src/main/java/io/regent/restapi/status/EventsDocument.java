@@ -1,10 +1,9 @@
 package io.regent.restapi.status;
 
-import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.NodeIdentity;
+import io.regent.restapi.summary.DecisionEntry;
 import io.regent.restapi.summary.LeadReport;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +66,7 @@ public final class EventsDocument {
     public static List<Map<String, Object>> lead(NodeIdentity node, List<DecisionEntry> entries, Instant since) {
         List<LeadReport> reports = LeadReport.folded(entries.stream()
                 .filter(entry -> !entry.last().isBefore(since))
-                .flatMap(entry -> LeadReport.of(node.name().value(), entry.json()).stream())
+                .flatMap(entry -> LeadReport.of(node.name().value(), entry).stream())
                 .toList());
         return reports.stream()
                 .skip(Math.max(0, reports.size() - MOST))
@@ -76,27 +75,15 @@ public final class EventsDocument {
     }
 
     private static Optional<String> what(DecisionEntry entry) {
-        String action = String.valueOf(entry.document().get("action"));
-        Map<?, ?> facts = facts(entry);
+        String action = entry.outcome().action();
+        Map<String, String> facts = entry.facts();
         return Optional.ofNullable(NEWS.get(action))
                 .or(() -> facts.containsKey("dcs") ? Optional.of("cannot reach the DCS") : Optional.empty())
                 .or(() -> "nobody".equals(facts.get("leader"))
                                 && QUIET.contains(action)
-                                && !findings(entry).isEmpty()
+                                && !entry.findings().isEmpty()
                         ? Optional.of("not promoted yet")
                         : Optional.empty());
-    }
-
-    private static List<String> findings(DecisionEntry entry) {
-        var findings = new ArrayList<String>();
-        if (entry.document().get("findings") instanceof List<?> list) {
-            list.forEach(finding -> {
-                if (finding instanceof Map<?, ?> map) {
-                    findings.add("%s %s: %s".formatted(map.get("member"), map.get("verdict"), map.get("why")));
-                }
-            });
-        }
-        return findings;
     }
 
     private static Map<String, Object> event(String member, String what, DecisionEntry entry) {
@@ -108,25 +95,20 @@ public final class EventsDocument {
         event.put("member", member);
         event.put("what", what);
         event.put("why", reasons(entry));
-        if (MILESTONES.contains(String.valueOf(entry.document().get("action")))) {
+        if (MILESTONES.contains(entry.outcome().action())) {
             event.put("milestone", true);
         }
         return event;
     }
 
     private static List<String> reasons(DecisionEntry entry) {
-        Map<?, ?> facts = facts(entry);
         return Stream.of(
-                        Stream.ofNullable(entry.document().get("decision")).map(Object::toString),
-                        Stream.ofNullable(facts.get("request")).map(request -> "requested: " + request),
-                        findings(entry).stream())
+                        Stream.of(entry.outcome().decision()),
+                        Stream.ofNullable(entry.facts().get("request")).map(request -> "requested: " + request),
+                        entry.findings().stream().map(DecisionEntry.Verdict::text))
                 .flatMap(reasons -> reasons)
                 .limit(MOST_REASONS)
                 .map(reason -> reason.length() > LONGEST_REASON ? reason.substring(0, LONGEST_REASON) + " …" : reason)
                 .toList();
-    }
-
-    private static Map<?, ?> facts(DecisionEntry entry) {
-        return entry.document().get("facts") instanceof Map<?, ?> facts ? facts : Map.of();
     }
 }

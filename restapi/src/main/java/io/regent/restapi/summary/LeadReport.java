@@ -1,6 +1,5 @@
 package io.regent.restapi.summary;
 
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,29 +40,15 @@ public record LeadReport(
         facts = Map.copyOf(facts);
     }
 
-    /** Empty for what is no such entry. */
-    public static Optional<LeadReport> of(String member, Map<?, ?> entry) {
-        if (!(entry.get("facts") instanceof Map<?, ?> told) || !told.containsKey("leader")) {
-            return Optional.empty();
-        }
-        var facts = new TreeMap<String, String>();
-        FACTS.stream().filter(told::containsKey).forEach(fact -> facts.put(fact, text(told, fact)));
-        try {
-            return Optional.of(new LeadReport(
-                    member,
-                    Instant.parse(text(entry, "first")),
-                    Instant.parse(text(entry, "last")),
-                    text(entry, "row"),
-                    text(entry, "action"),
-                    text(entry, "decision"),
-                    facts));
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static String text(Map<?, ?> object, String field) {
-        return object.get(field) instanceof String text ? text : "";
+    /** Empty for an entry that does not name the leader. */
+    public static Optional<LeadReport> of(String member, DecisionEntry entry) {
+        var facts = new TreeMap<>(entry.facts());
+        facts.entrySet().removeIf(fact -> !FACTS.contains(fact.getKey()) || fact.getValue() == null);
+        DecisionEntry.Step step = entry.outcome();
+        return facts.containsKey("leader")
+                ? Optional.of(new LeadReport(
+                        member, entry.first(), entry.last(), step.row(), step.action(), step.decision(), facts))
+                : Optional.empty();
     }
 
     /** The reports of one member without those that say the same of the lead as the one before. */
@@ -84,7 +69,7 @@ public record LeadReport(
         return new LeadReport(member, first, end, row, action, decision, facts);
     }
 
-    /** As {@link #of} reads it. */
+    /** The part of a {@link DecisionEntry} that {@link #of} needs. */
     public Map<String, Object> fields() {
         var fields = new LinkedHashMap<String, Object>();
         fields.put("first", first.toString());

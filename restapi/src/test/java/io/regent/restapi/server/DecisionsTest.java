@@ -31,12 +31,15 @@ class DecisionsTest {
 
     @Test
     void decisions_are_read_like_the_status_without_a_password_and_the_newest_is_last() {
+        String rest = ", \"row\": \"LEAD\", \"decision\": \"no action\", \"action\": \"Wait\", \"steps\": [],"
+                + " \"facts\": {}, \"figures\": {}, \"findings\": []}";
+
         assertThat(body(client.get("/decisions")))
                 .isEqualTo("{\"member\": \"pg-1\", \"scope\": \"demo\", \"dropped\": 2, \"decisions\": ["
                         + "{\"first\": \"2026-03-01T10:00:00Z\", \"last\": \"2026-03-01T10:00:00Z\", \"cycles\": 1,"
-                        + " \"rule\": \"D-033\"}, "
+                        + " \"monotonic\": 7, \"rule\": \"D-033\"" + rest + ", "
                         + "{\"first\": \"2026-03-01T11:30:00Z\", \"last\": \"2026-03-01T12:00:00Z\", \"cycles\": 180,"
-                        + " \"rule\": \"D-193\"}]}");
+                        + " \"monotonic\": 7, \"rule\": \"D-193\"" + rest + "]}");
     }
 
     @Test

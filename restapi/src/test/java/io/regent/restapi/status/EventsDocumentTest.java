@@ -2,8 +2,9 @@ package io.regent.restapi.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.TestNode;
+import io.regent.restapi.summary.DecisionEntry;
+import io.regent.transport.json.JsonBinding;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,9 @@ class EventsDocumentTest {
                 .allSatisfy(event -> assertThat(event.toString()).hasSizeLessThan(600))
                 .last()
                 .satisfies(event -> assertThat(event).containsEntry("at", "2026-03-01T12:03:19Z"));
-        assertThat(events(new DecisionEntry(START, START, 1, Map.of()))).isEmpty();
+        assertThat(events(read(
+                        Map.of("first", START.toString(), "last", START.toString(), "action", 7, "facts", "no map"))))
+                .isEmpty();
     }
 
     private static List<Map<String, Object>> events(DecisionEntry... entries) {
@@ -78,8 +81,12 @@ class EventsDocumentTest {
 
     private static DecisionEntry entry(
             int second, String action, String decision, Map<String, Object> facts, List<Object> findings) {
-        Instant at = START.plusSeconds(second);
-        return new DecisionEntry(
-                at, at, 1, Map.of("action", action, "decision", decision, "facts", facts, "findings", findings));
+        String at = START.plusSeconds(second).toString();
+        return read(Map.of(
+                "first", at, "last", at, "action", action, "decision", decision, "facts", facts, "findings", findings));
+    }
+
+    private static DecisionEntry read(Map<String, Object> json) {
+        return JsonBinding.lenient(json, DecisionEntry.class).orElseThrow();
     }
 }

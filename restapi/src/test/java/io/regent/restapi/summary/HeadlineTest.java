@@ -2,6 +2,7 @@ package io.regent.restapi.summary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.transport.json.JsonBinding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -124,7 +125,12 @@ class HeadlineTest {
     private String headline() {
         List<LeadReport> passed = reports.stream().collect(Collectors.groupingBy(LeadReport::member)).values().stream()
                 .flatMap(own -> LeadReport.folded(own).stream())
-                .flatMap(report -> LeadReport.of(report.member(), report.fields()).stream())
+                .flatMap(report ->
+                        LeadReport.of(
+                                report.member(),
+                                JsonBinding.lenient(report.fields(), DecisionEntry.class)
+                                        .orElseThrow())
+                                .stream())
                 .toList();
         Optional<Headline> headline = Headline.of(reports);
         assertThat(Headline.of(passed)).isEqualTo(headline);

@@ -9,12 +9,13 @@ import io.regent.agent.trace.CycleRecording;
 import io.regent.agent.trace.DecisionStep;
 import io.regent.agent.view.View;
 import io.regent.restapi.DcsStatus;
-import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.history.ClusterHistory;
+import io.regent.restapi.summary.DecisionEntry;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.LogFile;
+import io.regent.transport.json.JsonBinding;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,14 +122,9 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
     @Override
     public Optional<Map<String, Object>> lastInFull() {
         return last.map(cycle -> {
-            var entry = new DecisionEntry(
-                    cycle.time(),
-                    cycle.time(),
-                    1,
-                    CycleDocument.of(
-                            cycle,
-                            Explainer.explain(cycle.end().view(), cycle.end().decision())));
-            var document = new LinkedHashMap<>(entry.json());
+            var entry = CycleEntry.of(
+                    cycle, Explainer.explain(cycle.end().view(), cycle.end().decision()));
+            var document = new LinkedHashMap<>(JsonBinding.plain(entry));
             document.putAll(CycleRecording.of(cycle));
             return document;
         });
@@ -167,7 +163,7 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
 
     private void writeAgain(DecisionEntry entry) {
         file.ifPresent(known -> {
-            String line = JournalLine.again(entry);
+            String line = JournalLine.repeated(entry);
             writing.offer(() -> known.append(line));
         });
     }

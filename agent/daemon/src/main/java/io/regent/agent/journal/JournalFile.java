@@ -1,7 +1,7 @@
 package io.regent.agent.journal;
 
 import io.regent.postgres.error.ErrorText;
-import io.regent.restapi.DecisionEntry;
+import io.regent.restapi.summary.DecisionEntry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

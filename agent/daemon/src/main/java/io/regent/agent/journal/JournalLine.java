@@ -2,68 +2,40 @@ package io.regent.agent.journal;
 
 import io.regent.agent.trace.Cycle;
 import io.regent.agent.trace.CycleRecording;
-import io.regent.restapi.DecisionEntry;
+import io.regent.restapi.summary.DecisionEntry;
 import io.regent.transport.json.Json;
-import java.time.DateTimeException;
-import java.time.Instant;
+import io.regent.transport.json.JsonBinding;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The lines of a journal's file. A line tells either of a new entry, with its steps, or how far the entry before it has come by
- * repetition.
+ * A line of the journal file.
+ *
+ * @param entry a new entry, whose trace stands beside it
+ * @param again the entry before this line, after more repetitions
  */
-final class JournalLine {
-
-    private static final String ENTRY = "entry";
-    private static final String AGAIN = "again";
-
-    private JournalLine() {}
+record JournalLine(Optional<DecisionEntry> entry, Optional<DecisionEntry> again) {
 
     static String begun(DecisionEntry entry, Cycle cycle) {
-        var line = new LinkedHashMap<String, Object>();
-        line.put(ENTRY, entry.json());
+        var line = new LinkedHashMap<>(JsonBinding.plain(new JournalLine(Optional.of(entry), Optional.empty())));
         line.putAll(CycleRecording.of(cycle));
         return Json.compact(line);
     }
 
-    static String again(DecisionEntry entry) {
-        return Json.compact(Map.of(AGAIN, entry.json()));
+    static String repeated(DecisionEntry entry) {
+        return JsonBinding.compact(new JournalLine(Optional.empty(), Optional.of(entry)));
     }
 
-    /**
-     * Adds what a line tells to the entries before it, newest last; a line that nobody can read, torn by the end of a machine, is
-     * passed over.
-     */
-    static void read(String line, Deque<DecisionEntry> entries) {
-        Map<String, Object> object = Json.parseObject(line).orElse(Map.of());
-        entry(object.get(ENTRY)).ifPresent(entries::addLast);
-        entry(object.get(AGAIN)).ifPresent(longer -> {
+    /** Adds the line's entry to those before it, newest last. A line that a power cut has torn is skipped. */
+    static void read(String text, Deque<DecisionEntry> entries) {
+        Optional<JournalLine> line = JsonBinding.lenient(text, JournalLine.class);
+        line.flatMap(JournalLine::entry).ifPresent(entries::addLast);
+        line.flatMap(JournalLine::again).ifPresent(longer -> {
             if (!entries.isEmpty() && entries.getLast().first().equals(longer.first())) {
                 entries.removeLast();
             }
             entries.addLast(longer);
         });
-    }
-
-    private static Optional<DecisionEntry> entry(@Nullable Object json) {
-        if (!(json instanceof Map<?, ?> map)
-                || !(map.get("first") instanceof String first)
-                || !(map.get("last") instanceof String last)
-                || !(map.get("cycles") instanceof Number cycles)) {
-            return Optional.empty();
-        }
-        var rest = new LinkedHashMap<String, Object>();
-        map.forEach((key, value) -> rest.put(String.valueOf(key), value));
-        rest.keySet().removeAll(List.of("first", "last", "cycles"));
-        try {
-            return Optional.of(new DecisionEntry(Instant.parse(first), Instant.parse(last), cycles.longValue(), rest));
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
     }
 }

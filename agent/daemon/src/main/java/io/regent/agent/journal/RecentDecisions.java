@@ -7,9 +7,9 @@ import io.regent.agent.decision.explanation.MemberFinding;
 import io.regent.agent.trace.Cycle;
 import io.regent.agent.trace.DecisionStep;
 import io.regent.dcs.MemberName;
-import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.DecisionTrail;
 import io.regent.restapi.DecisionTrail.SpokenRule;
+import io.regent.restapi.summary.DecisionEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -46,10 +46,8 @@ final class RecentDecisions {
         boolean again =
                 newest.filter(last -> last.isRepeatedBy(cycleFingerprint)).isPresent();
         newest = Optional.of(cycleFingerprint);
-        var document = CycleDocument.of(cycle, explanation);
-        DecisionEntry entry = again
-                ? entries.removeLast().again(cycle.time(), document)
-                : new DecisionEntry(cycle.time(), cycle.time(), 1, document);
+        DecisionEntry single = CycleEntry.of(cycle, explanation);
+        DecisionEntry entry = again ? single.repeating(entries.removeLast()) : single;
         append(entry);
         publish(Optional.of(spoken(cycle.end())));
         return entry;

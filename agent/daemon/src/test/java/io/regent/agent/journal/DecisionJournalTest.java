@@ -18,8 +18,9 @@ import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.ClusterReader;
-import io.regent.restapi.DecisionEntry;
 import io.regent.restapi.DecisionTrail.SpokenRule;
+import io.regent.restapi.summary.DecisionEntry;
+import io.regent.transport.json.JsonBinding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ class DecisionJournalTest {
 
     @Test
     void an_entry_says_what_was_decided_by_which_rule_on_what() {
-        var document = after(cycle(theirs("pg-1"))).getFirst().json();
+        var document = JsonBinding.plain(after(cycle(theirs("pg-1"))).getFirst());
 
         assertThat(document).containsKeys("first", "last", "rule", "row", "decision", "action", "steps", "findings");
         assertThat(document.get("facts"))

@@ -2,12 +2,13 @@ package io.regent.agent.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.restapi.DecisionEntry;
+import io.regent.restapi.summary.DecisionEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class JournalFileTest {
         Path path = folder.resolve("journal");
         var file = new JournalFile(path, LIMIT);
         for (int i = 0; i < 100; i++) {
-            file.append(JournalLine.again(entry(i)));
+            file.append(JournalLine.repeated(entry(i)));
         }
 
         assertThat(Files.size(path)).isBetween(1L, LIMIT);
@@ -38,9 +39,9 @@ class JournalFileTest {
     @Test
     void a_line_that_the_end_of_a_machine_tore_is_passed_over() throws IOException {
         Path path = folder.resolve("journal");
-        new JournalFile(path, LIMIT).append(JournalLine.again(entry(1)));
+        new JournalFile(path, LIMIT).append(JournalLine.repeated(entry(1)));
         Files.writeString(path, "{\"entry\": {\"fir", StandardOpenOption.APPEND);
-        new JournalFile(path, LIMIT).append(JournalLine.again(entry(2)));
+        new JournalFile(path, LIMIT).append(JournalLine.repeated(entry(2)));
 
         assertThat(new JournalFile(path, LIMIT).entries(10)).containsExactly(entry(1), entry(2));
     }
@@ -55,6 +56,8 @@ class JournalFileTest {
     }
 
     private static DecisionEntry entry(int number) {
-        return new DecisionEntry(NOON.plusSeconds(number), NOON.plusSeconds(number), 1, Map.of("rule", "D-193"));
+        Instant at = NOON.plusSeconds(number);
+        var step = new DecisionEntry.Step("D-193", "LEAD", "no action", "Wait");
+        return new DecisionEntry(at, at, 1, number, step, List.of(), Map.of(), Map.of(), List.of());
     }
 }

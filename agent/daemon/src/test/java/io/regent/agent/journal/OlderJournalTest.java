@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.agent.trace.Cycle;
 import io.regent.agent.trace.CycleRecording;
 import io.regent.agent.trace.DecisionStep;
+import io.regent.restapi.summary.DecisionEntry;
 import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +28,18 @@ class OlderJournalTest {
 
             assertThat(steps).hasSize(1);
             assertKept(Json.parseObject(line).orElseThrow(), reread(steps), "");
+        });
+    }
+
+    /** The lines are those that agents of f7a8a057 wrote, without their traces. */
+    @Test
+    void the_entries_of_an_older_release_are_read_and_written_unchanged() throws IOException {
+        assertThat(lines("f7a8a057-entries.jsonl")).isNotEmpty().allSatisfy(line -> {
+            var entries = new ArrayDeque<DecisionEntry>();
+
+            JournalLine.read(line, entries);
+
+            assertThat(JournalLine.repeated(entries.getLast())).isEqualTo(line.replace("{\"entry\":", "{\"again\":"));
         });
     }
 

@@ -22,6 +22,7 @@ import io.regent.agent.execution.BackgroundSlot;
 import io.regent.agent.execution.BootstrapGuard;
 import io.regent.agent.execution.FailsafePoll;
 import io.regent.agent.execution.Leadership;
+import io.regent.agent.execution.MemberKey;
 import io.regent.agent.execution.ObservationEffects;
 import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.execution.ServerReload;
@@ -273,7 +274,7 @@ public class Agent implements AutoCloseable {
                             callbacks,
                             citus,
                             new BootstrapGuard(components, surroundings.backups()::tool),
-                            () -> restore.addedTo(fitness.addedTo(backups.fields()))),
+                            () -> new MemberKey.Background(backups.note(), fitness.report(), restore.progress())),
                     journal,
                     memory);
             // EndOfCycle says why these come last

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.regent.dcs.wire.ClusterReader;
+import io.regent.dcs.wire.Wire;
 import io.regent.transport.json.Json;
 import io.regent.transport.json.JsonBinding;
 import java.util.LinkedHashMap;
@@ -47,7 +48,7 @@ class MemberDataTest {
 
     @Test
     void every_field_is_known_and_written_as_it_was_read() {
-        assertThat(JsonBinding.compact(read(WHOLE))).isEqualTo(WHOLE);
+        assertThat(Wire.member(read(WHOLE))).isEqualTo(WHOLE);
         assertThat(read(WHOLE).unknown()).isEmpty();
         assertThat(MemberData.read(json(WHOLE))).isEqualTo(read(WHOLE));
     }
@@ -66,7 +67,7 @@ class MemberDataTest {
                 "{\"unfit\":{\"later\":\"why\"}}"
             })
     void empty_and_unknown_values_survive(String text) {
-        assertThat(JsonBinding.compact(read(text))).isEqualTo(text);
+        assertThat(Wire.member(read(text))).isEqualTo(text);
     }
 
     static Set<String> fields() {
@@ -95,7 +96,7 @@ class MemberDataTest {
                 "backup":{"claims":true,"failure":{"at":"2027-01-03T11:59:00Z","words":1},"taken":{"at":"2027-01-03T02:41:10Z","timeline":0,"lsn":7},\
                 "archive":{},"catalogue":{"asked_at":"2027-01-03T11:55:00Z","newest":"today"}}}""";
 
-        assertThat(JsonBinding.compact(read(text))).isEqualTo("""
+        assertThat(Wire.member(read(text))).isEqualTo("""
                 {"vip":{"b":"leader"},"failover_obstacles":["lag"],"reaches":["pg-3"],\
                 "backup":{"claims":true,"failure":{"at":"2027-01-03T11:59:00Z","words":""},\
                 "catalogue":{"tool":"the tool","asked_at":"2027-01-03T11:55:00Z"}}}""");
@@ -107,12 +108,12 @@ class MemberDataTest {
         String text = "{\"writes_blocked\":{\"cause\":\"%s\",\"detail\":\"x\"}}".formatted(cause.word());
 
         assertThat(read(text).writesBlocked()).contains(new WritesBlocked(cause, "x"));
-        assertThat(JsonBinding.compact(read(text))).isEqualTo(text);
+        assertThat(Wire.member(read(text))).isEqualTo(text);
     }
 
     @Test
     void the_times_of_backups_are_written_in_whole_seconds() {
-        assertThat(JsonBinding.compact(read(WHOLE.replace("Z\"", ".75Z\"")))).isEqualTo(WHOLE);
+        assertThat(Wire.member(read(WHOLE.replace("Z\"", ".75Z\"")))).isEqualTo(WHOLE);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.regent.agent.backup;
 
+import io.regent.dcs.BackupNote;
 import io.regent.agent.clock.Alarm;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.LiveSettings;
@@ -11,9 +12,7 @@ import io.regent.postgres.backup.BackupTool;
 import io.regent.restapi.StatusSource;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.BackupSettings;
-import io.regent.transport.json.JsonBinding;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -53,9 +52,9 @@ public final class Backups implements AutoCloseable {
         shift.ifPresent(present -> present.alarm.ring());
     }
 
-    /** What the member's record is to have of backups. On the loop's thread; returns at once. */
-    public Map<String, Object> fields() {
-        return shift.map(present -> present.fields).orElse(Map.of());
+    /** What the member key has of backups. On the loop's thread; returns at once. */
+    public Optional<BackupNote> note() {
+        return shift.flatMap(present -> present.note);
     }
 
     /**
@@ -103,7 +102,7 @@ public final class Backups implements AutoCloseable {
 
         private final Alarm alarm = clocks.monotonic().alarm();
         private final Thread thread = clocks.monotonic().thread("backups", this::work);
-        private volatile Map<String, Object> fields = Map.of();
+        private volatile Optional<BackupNote> note = Optional.empty();
         private volatile boolean closed;
         private BackupDuty duty = newDuty();
         private Optional<AgentSettings> file = Optional.empty();
@@ -146,9 +145,8 @@ public final class Backups implements AutoCloseable {
                             clocks.monotonic().nanos(),
                             clocks.wall().instant());
                     Duration ttl = settings.cluster().timing().ttl();
-                    fields = Map.of(
-                            "backup", JsonBinding.plain(duty.turn(situation, section.get(), tool.get(), ttl, request)));
-                } else if (!fields.isEmpty()) {
+                    note = Optional.of(duty.turn(situation, section.get(), tool.get(), ttl, request));
+                } else if (note.isPresent()) {
                     standDown();
                 }
             } catch (RuntimeException e) {
@@ -160,7 +158,7 @@ public final class Backups implements AutoCloseable {
         private void standDown() throws InterruptedException {
             duty.end(TO_END);
             duty = newDuty();
-            fields = Map.of();
+            note = Optional.empty();
         }
 
         /** Every reload counts, so that an operator can have the tool asked at once. A backup that runs ends with the settings that it began with. */

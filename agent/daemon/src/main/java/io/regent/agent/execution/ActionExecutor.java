@@ -24,7 +24,6 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -46,7 +45,7 @@ public final class ActionExecutor implements Performer {
     private final EndOfTurnWrites endOfTurnWrites;
     private final SyncSteps sync;
     private final TakeoverCount takeovers;
-    private final OwnRecord ownRecord;
+    private final MemberKey memberKey;
     private final EndOfCycle endOfCycle;
 
     /**
@@ -54,7 +53,7 @@ public final class ActionExecutor implements Performer {
      * @param dynamicFile the local copy of the dynamic configuration
      * @param callbacks notified of changes in PostgreSQL's state and role
      * @param citus notified of the same changes
-     * @param beside the fields of the member key that describe backups and a restore
+     * @param background what the work outside the HA loop publishes in the member key
      */
     public ActionExecutor(
             AgentComponents agentComponents,
@@ -67,7 +66,7 @@ public final class ActionExecutor implements Performer {
             Callbacks callbacks,
             Citus citus,
             BootstrapGuard bootstrapGuard,
-            Supplier<Map<String, Object>> beside) {
+            Supplier<MemberKey.Background> background) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
         this.peers = peers;
@@ -84,7 +83,7 @@ public final class ActionExecutor implements Performer {
         this.endOfTurnWrites = new EndOfTurnWrites(agentComponents, leadership, dynamicFile, usableSlots);
         this.sync = new SyncSteps(agentComponents);
         this.takeovers = new TakeoverCount(agentComponents.clocks().wall());
-        this.ownRecord = new OwnRecord(agentComponents, endOfTurnWrites, checkpoint, beside);
+        this.memberKey = new MemberKey(agentComponents, checkpoint::isPending, background);
         this.endOfCycle = new EndOfCycle(
                 agentComponents,
                 leadership,
@@ -97,7 +96,7 @@ public final class ActionExecutor implements Performer {
                         sync,
                         new CommitWaitTimeout(agentComponents)),
                 endOfTurnWrites,
-                ownRecord,
+                memberKey,
                 takeovers);
     }
 
@@ -145,7 +144,7 @@ public final class ActionExecutor implements Performer {
      */
     private void ensureMemberKey(View view) {
         if (view.cluster().member(view.me()).isEmpty()) {
-            ownRecord.announce(view, false);
+            endOfTurnWrites.announce(view, memberKey.early(view, false));
         }
     }
 
@@ -249,12 +248,12 @@ public final class ActionExecutor implements Performer {
                 view.cluster().member(view.me()).filter(Member::isRunning).isPresent();
         boolean named = isSuccessorNamed(view);
         if (saidToRun && !named && !(view.postgres() instanceof PostgresState.Running)) {
-            ownRecord.announce(view, false);
+            endOfTurnWrites.announce(view, memberKey.early(view, false));
         }
     }
 
     private View replacementAnnounced(View view) {
-        ownRecord.announce(view, true);
+        endOfTurnWrites.announce(view, memberKey.early(view, true));
         return conditionalWrites.readAgain(view);
     }
 

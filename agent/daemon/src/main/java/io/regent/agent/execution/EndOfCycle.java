@@ -56,7 +56,7 @@ final class EndOfCycle {
     private final PublishedStatus board;
     private final ServerDuties duties;
     private final EndOfTurnWrites writes;
-    private final OwnRecord ownRecord;
+    private final MemberKey memberKey;
     private final TakeoverCount takeovers;
     private final DueRestart dueRestart;
     private final StoreAlarm storeAlarm = new StoreAlarm();
@@ -68,14 +68,14 @@ final class EndOfCycle {
             PublishedStatus board,
             ServerDuties duties,
             EndOfTurnWrites writes,
-            OwnRecord ownRecord,
+            MemberKey memberKey,
             TakeoverCount takeovers) {
         this.agentComponents = agentComponents;
         this.leadership = leadership;
         this.board = board;
         this.duties = duties;
         this.writes = writes;
-        this.ownRecord = ownRecord;
+        this.memberKey = memberKey;
         this.takeovers = takeovers;
         this.dueRestart = new DueRestart(agentComponents, board);
     }
@@ -88,7 +88,7 @@ final class EndOfCycle {
 
         View view = withWorkThatBegan(seen);
         Tags tags = PublishedTags.of(agentComponents.settings().tags(), SyncRelease.isAsked(seen, decision));
-        Optional<WorkProgress> progress = ownRecord.progress(view);
+        Optional<WorkProgress> progress = memberKey.progress(view);
 
         writeToDcs(view, decision, tasks, tags, progress);
 
@@ -132,7 +132,7 @@ final class EndOfCycle {
             View view, Decision decision, EndOfTurnTasks tasks, Tags tags, Optional<WorkProgress> progress) {
         storeAlarm.look(view);
         if (view.dcs() instanceof DcsView.Seen && !(view.lease() instanceof Lease.Unanswered)) {
-            writes.fulfil(view, tasks, ownRecord.fields(view, tags, progress, Replacement.isAnnounced(view, decision)));
+            writes.fulfil(view, tasks, memberKey.of(view, tags, progress, Replacement.isAnnounced(view, decision)));
         } else {
             writes.keepSlots(view, tasks);
         }

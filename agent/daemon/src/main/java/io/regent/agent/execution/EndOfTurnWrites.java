@@ -12,6 +12,7 @@ import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.Status;
 import io.regent.dcs.WriteAnswer;
@@ -27,7 +28,6 @@ import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +71,7 @@ final class EndOfTurnWrites {
      *
      * @return the last answer of the store; after a silence nothing more was asked of it
      */
-    WriteAnswer fulfil(View view, EndOfTurnTasks endOfTurnTasks, Map<String, Object> record) {
+    WriteAnswer fulfil(View view, EndOfTurnTasks endOfTurnTasks, MemberData key) {
         keepSlots(view, endOfTurnTasks);
         endOfTurnTasks
                 .failsafe()
@@ -88,7 +88,7 @@ final class EndOfTurnWrites {
                 .filter(wanted -> !wanted.equals(view.cluster().status()) && leadership.isHeld())
                 .map(wanted -> publish(view, wanted))
                 .orElseGet(() -> new WriteAnswer.Done(view.cluster().revision()));
-        WriteAnswer last = status instanceof WriteAnswer.Unreachable ? status : announced(view, Wire.member(record));
+        WriteAnswer last = status instanceof WriteAnswer.Unreachable ? status : announced(view, Wire.member(key));
         if (last instanceof WriteAnswer.Unreachable(String cause)) {
             LOG.warn("Cannot update the member key in the DCS: {}. Retrying in the next HA cycle", cause);
         }
@@ -96,8 +96,8 @@ final class EndOfTurnWrites {
     }
 
     /** Tells the others about this member before the end of the cycle. */
-    void announce(View view, Map<String, Object> record) {
-        announced(view, Wire.member(record));
+    void announce(View view, MemberData key) {
+        announced(view, Wire.member(key));
     }
 
     private WriteAnswer announced(View view, String record) {

@@ -2,6 +2,7 @@ package io.regent.agent.member;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.explanation.BlockedWrites;
+import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.takeover.UnstableDcsLink;
 import io.regent.agent.logging.Logging;
@@ -222,7 +223,7 @@ public final class PublishedStatus implements StatusSource {
                 requests.scheduled().map(RestartPlan::restart),
                 progress,
                 StuckStandby.of(view),
-                MemberRecord.problem(view, settings),
+                problem(view, settings),
                 Logging.backlog(),
                 takeovers,
                 blocked,
@@ -323,5 +324,10 @@ public final class PublishedStatus implements StatusSource {
 
     private Duration twiceTtl() {
         return ttl().multipliedBy(2);
+    }
+
+    /** What is wrong with the server, or else with the settings that it should have. */
+    public static Optional<String> problem(View view, LiveSettings settings) {
+        return MemberProblem.of(view).or(settings::refusal);
     }
 }

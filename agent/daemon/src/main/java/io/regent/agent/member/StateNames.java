@@ -19,11 +19,11 @@ import io.regent.postgres.ServerFacts;
 import java.util.Optional;
 
 /** The words for what the server is doing and what it is. */
-final class StateNames {
+public final class StateNames {
 
     private StateNames() {}
 
-    static MemberState state(View view) {
+    public static MemberState state(View view) {
         return switch (view.work()) {
             case BackgroundWork.Running running -> during(view, running.task());
             case BackgroundWork.Failed(Task task, String _) -> after(view, task);
@@ -32,7 +32,7 @@ final class StateNames {
         };
     }
 
-    static MemberRole role(View view) {
+    public static MemberRole role(View view) {
         Optional<Task> task =
                 view.work() instanceof BackgroundWork.Running running ? Optional.of(running.task()) : Optional.empty();
         if (task.filter(Task.DEMOTE::equals).isPresent()

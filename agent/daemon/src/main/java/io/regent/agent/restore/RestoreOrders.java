@@ -9,6 +9,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RestoreRecord.Step;
+import io.regent.postgres.WorkProgress;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.plan.RestoreOrder;
@@ -17,8 +18,6 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -131,11 +130,9 @@ public final class RestoreOrders {
                         : new RestoreAnswer.Refused("The restore is no longer in progress. Repeat the command")));
     }
 
-    /** Fields of the member's record, with how far the work is that runs. Returns at once. */
-    public Map<String, Object> addedTo(Map<String, Object> fields) {
-        var all = new LinkedHashMap<>(fields);
-        meter.now().ifPresent(progress -> all.put("restore", progress.fields()));
-        return all;
+    /** Of the work that is running. Returns at once. */
+    public Optional<WorkProgress> progress() {
+        return meter.now();
     }
 
     private RestoreAnswer unlessKnown(String ticket, Function<Cluster, RestoreAnswer> decide) {

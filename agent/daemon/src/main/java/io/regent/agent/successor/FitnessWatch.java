@@ -2,6 +2,7 @@ package io.regent.agent.successor;
 
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.execution.MemberKey.FitnessReport;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
@@ -15,7 +16,6 @@ import io.regent.restapi.StatusSource;
 import io.regent.settings.AgentSettings;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Takes an inventory of the local server in the background, and keeps this member's {@link Fitness}. For the HA loop's thread; never blocks. */
 public final class FitnessWatch {
     private static final Logger LOG = LoggerFactory.getLogger(FitnessWatch.class);
-    private static final String COLLATIONS = "collations";
+
     private static final int MOST_PUBLISHED = 16;
     private static final Duration SHORTEST_INTERVAL = Duration.ofMinutes(1);
     private static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
@@ -69,27 +69,18 @@ public final class FitnessWatch {
                         new Check(start, settings.file(), TimeLimitedCall.ask(clock, this::takeInventory))));
     }
 
-    /** Adds to the fields of the member key: this host's collation versions, and the findings of a standby or the leader's about them. */
-    public Map<String, Object> addedTo(Map<String, Object> others) {
+    /** For the member key: this host's collation versions, and the findings of a standby or the leader's about them. */
+    public FitnessReport report() {
         StatusSnapshot now = status.snapshot();
         judge(now);
-        var fields = new LinkedHashMap<>(others);
+
         var versions = new TreeMap<String, String>();
         inventory.collations().forEach((name, collation) -> versions.put(name, collation.actual()));
         // libc sorts last, so it is always kept
         while (versions.size() > MOST_PUBLISHED) {
             versions.pollFirstEntry();
         }
-        if (!versions.isEmpty()) {
-            fields.put(COLLATIONS, versions);
-        }
-        if (leads(now) && !followers.confirmed().isEmpty()) {
-            fields.put(FollowWatch.FIELD, followers.confirmed());
-        }
-        if (!fitness.findings().isEmpty()) {
-            fields.put(Fitness.FIELD, fitness.fields());
-        }
-        return fields;
+        return new FitnessReport(versions, leads(now) ? followers.confirmed() : Map.of(), fitness);
     }
 
     /** What the leader has published is kept when its member key is gone, because the leader race comes after that. */

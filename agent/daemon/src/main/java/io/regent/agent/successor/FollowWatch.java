@@ -19,7 +19,6 @@ import java.util.TreeMap;
  * outlives the leader's key. For the HA loop's thread; never blocks.
  */
 final class FollowWatch {
-    static final String FIELD = "cannot_follow";
 
     private static final Duration PAUSE = Duration.ofSeconds(30);
     /** After a promotion, and to confirm or withdraw a result soon. */

@@ -16,7 +16,6 @@ import io.regent.restapi.client.ClientAccess;
 import io.regent.restapi.client.ClientTls;
 import io.regent.restapi.client.MemberClient;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +55,7 @@ final class PerformerFixture implements AutoCloseable {
                 new BootstrapGuard(node.agentComponents, Optional::empty),
                 () -> {
                     beforeRecordIsWritten.run();
-                    return Map.of();
+                    return MemberKeyTest.IDLE;
                 });
     }
 

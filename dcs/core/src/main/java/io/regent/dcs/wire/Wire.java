@@ -4,11 +4,13 @@ import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
 import io.regent.postgres.wal.WalPosition;
 import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -87,9 +89,9 @@ public final class Wire {
         return Json.compact(config.document());
     }
 
-    /** {@code members/<name>}, in the order of the map. */
-    public static String member(Map<String, ? extends @Nullable Object> data) {
-        return Json.compact(data);
+    /** {@code members/<name>}. */
+    public static String member(MemberData data) {
+        return JsonBinding.compact(data);
     }
 
     /** {@code failsafe}: api_url by member name. */

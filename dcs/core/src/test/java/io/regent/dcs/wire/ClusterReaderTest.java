@@ -20,7 +20,6 @@ import io.regent.dcs.Versioned;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
-import io.regent.transport.json.JsonBinding;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +105,7 @@ class ClusterReaderTest {
     void tags_keep_their_order_and_may_be_strings() {
         String text = "{\"role\":\"replica\",\"tags\":{\"zone\":\"b\",\"clonefrom\":\"true\",\"a\":1}}";
 
-        assertThat(JsonBinding.compact(member(text).data())).isEqualTo(text);
+        assertThat(Wire.member(member(text).data())).isEqualTo(text);
         assertThat(member(text).tags().clonefrom()).isTrue();
     }
 

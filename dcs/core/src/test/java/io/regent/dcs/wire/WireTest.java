@@ -7,6 +7,7 @@ import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
@@ -127,14 +128,14 @@ class WireTest {
         data.put("conn_url", "postgres://10.0.0.1:5432/postgres");
         data.put("tags", tags);
 
-        assertThat(Wire.member(data))
+        assertThat(Wire.member(MemberData.read(data)))
                 .isEqualTo("{\"conn_url\":\"postgres://10.0.0.1:5432/postgres\","
                         + "\"tags\":{\"zone\":\"b\",\"clonefrom\":true,\"note\":null}}");
     }
 
     @Test
     void what_is_not_ascii_is_escaped_with_small_digits() {
-        assertThat(Wire.member(Map.of("state", "für\t\"\uD83D\uDC18\"")))
+        assertThat(Wire.member(MemberData.read(Map.of("state", "für\t\"\uD83D\uDC18\""))))
                 .isEqualTo("{\"state\":\"f\\u00fcr\\t\\\"\\ud83d\\udc18\\\"\"}");
     }
 

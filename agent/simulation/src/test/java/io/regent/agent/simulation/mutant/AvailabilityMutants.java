@@ -109,9 +109,7 @@ final class AvailabilityMutants {
                     "O14",
                     WHOLE.under(STALL_DISK)
                             .patched(Patch.daemon(
-                                    "member/MemberRecord",
-                                    "record.put(WritesBlocked.FIELD,",
-                                    "record.put(\"unread\","))),
+                                    "execution/MemberKey", "BlockedWrites.faultOfLeader(view),", "Optional.empty(),"))),
             new Mutant(
                     "RAISES_A_FALSE_ALARM",
                     "reports a hung disk all the time",

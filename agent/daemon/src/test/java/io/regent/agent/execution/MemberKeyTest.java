@@ -1,4 +1,4 @@
-package io.regent.agent.member;
+package io.regent.agent.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,8 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.Samples;
 import io.regent.agent.view.Task;
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.Fitness;
 import io.regent.dcs.RegentVersion;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.Wire;
@@ -14,6 +16,8 @@ import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.WorkProgress;
+import io.regent.transport.json.Json;
+import io.regent.transport.json.JsonBinding;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The record of this member in the store, field by field. */
-class MemberRecordTest {
+/** This member's key, field by field. */
+class MemberKeyTest {
 
-    private static final String API_URL = "http://10.0.0.11:8008/patroni";
+    static final MemberKey.Background IDLE = new MemberKey.Background(
+            Optional.empty(), new MemberKey.FitnessReport(Map.of(), Map.of(), new Fitness(Map.of())), Optional.empty());
 
     @TempDir
     Path data;
@@ -116,8 +121,8 @@ class MemberRecordTest {
             tagged.postgres.is(Samples.primary(2));
             tagged.dcs.put(FakeNode.PREFIX + "config", "{\"pause\":true}");
 
-            String record = Wire.member(MemberRecord.of(
-                    tagged.view(), settings, PublishedTags.of(settings.file().tags()), API_URL, besides(true, node)));
+            String record = Wire.member(
+                    new MemberKey(tagged.agentComponents, () -> true, () -> IDLE).early(tagged.view(), false));
 
             assertThat(record)
                     .endsWith("\"checkpoint_after_promote\":false,\"tags\":{\"nofailover\":true,\"zone\":\"b\"},"
@@ -138,6 +143,33 @@ class MemberRecordTest {
         assertThat(record())
                 .contains("\"progress\":{\"work\":\"clone\",\"source\":\"pg-2\",\"phase\":\"copying\","
                         + "\"bytes\":10,\"total_bytes\":40,\"bytes_per_second\":5}");
+    }
+
+    @Test
+    void work_outside_the_ha_loop_adds_its_fields() {
+        node.postgres.is(Samples.primary(3));
+        var background = new MemberKey.Background(
+                Optional.of(new BackupNote(
+                        true,
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty())),
+                new MemberKey.FitnessReport(
+                        Map.of("libc", "2.36"),
+                        Map.of("node-2", "refused"),
+                        new Fitness(Map.of(Fitness.Cause.DISK, "nearly full"))),
+                Optional.of(
+                        new WorkProgress(WorkProgress.Work.RESTORE, Optional.empty(), "fetching", Optional.empty())));
+
+        assertThat(Wire.member(
+                        new MemberKey(node.agentComponents, () -> false, () -> background).early(node.view(), true)))
+                .endsWith("""
+                        "timeline":3,"replaces_data":true,"backup":{"offers":true},"collations":{"libc":"2.36"},"cannot_follow":{"node-2":"refused"},\
+                        "unfit":{"disk":"nearly full"},"restore":{"work":"restore","phase":"fetching"}}""");
     }
 
     @Test
@@ -206,13 +238,7 @@ class MemberRecordTest {
     }
 
     private static Map<String, Object> record(FakeNode of) {
-        return MemberRecord.of(
-                of.view(), of.settings, PublishedTags.of(of.settings.file().tags()), API_URL, besides(false, of));
-    }
-
-    private static MemberRecord.Besides besides(boolean owesCheckpoint, FakeNode of) {
-        return new MemberRecord.Besides(
-                owesCheckpoint, Optional.empty(), of.postgres.progress(), false, of.postgres.listen(), Map.of());
+        return JsonBinding.plain(new MemberKey(of.agentComponents, () -> false, () -> IDLE).early(of.view(), false));
     }
 
     @Spec("CFG-089")
@@ -227,8 +253,7 @@ class MemberRecordTest {
 
     private Map<String, Object> recordWith(LiveSettings settings) {
         try (var other = new FakeNode(settings)) {
-            return MemberRecord.of(
-                    other.view(), settings, PublishedTags.of(settings.file().tags()), API_URL, besides(false, other));
+            return record(other);
         }
     }
 
@@ -244,13 +269,8 @@ class MemberRecordTest {
     }
 
     private String record() {
-        var record = MemberRecord.of(
-                node.view(),
-                node.settings,
-                PublishedTags.of(node.settings.file().tags()),
-                API_URL,
-                besides(false, node));
+        Map<String, Object> record = record(node);
         assertThat(record.keySet()).containsAll(List.of("conn_url", "api_url", "state", "role", "version"));
-        return Wire.member(record);
+        return Json.compact(record);
     }
 }

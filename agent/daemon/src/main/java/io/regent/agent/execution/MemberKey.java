@@ -1,0 +1,194 @@
+package io.regent.agent.execution;
+
+import io.regent.dcs.Fitness;
+import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.decision.explanation.BlockedWrites;
+import io.regent.agent.decision.explanation.ClientLimits;
+import io.regent.agent.decision.race.OwnObstacles;
+import io.regent.agent.decision.server.StuckStandby;
+import io.regent.agent.decision.slots.LogicalSlots;
+import io.regent.agent.decision.sync.WaitingCommits;
+import io.regent.agent.decision.takeover.FullDiskSwitchover;
+import io.regent.agent.decision.takeover.ReachableStandbys;
+import io.regent.agent.member.PublishedStatus;
+import io.regent.agent.member.PublishedTags;
+import io.regent.agent.member.ServerAddress;
+import io.regent.agent.member.StateNames;
+import io.regent.agent.view.BackgroundWork;
+import io.regent.agent.view.Task;
+import io.regent.agent.view.View;
+import io.regent.cluster.OwnObstacle;
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.HostPort;
+import io.regent.dcs.MemberData;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.RegentVersion;
+import io.regent.dcs.SurvivalGoal;
+import io.regent.dcs.Tags;
+import io.regent.postgres.PendingRestart;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplayProgress;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.WorkProgress;
+import io.regent.restapi.status.PublishedValues;
+import io.regent.settings.PostgresqlSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Collects the value of this member's key from the view and from the parts of the agent. */
+public final class MemberKey {
+
+    /**
+     * What the work outside the HA loop publishes.
+     *
+     * @param restore the progress of a restore beside the server
+     */
+    public record Background(Optional<BackupNote> backup, FitnessReport fitness, Optional<WorkProgress> restore) {}
+
+    /**
+     * The results of the fitness checks.
+     *
+     * @param collations the collation versions of this host
+     * @param cannotFollow why this leader could not replicate from a standby, by the standby's name
+     */
+    public record FitnessReport(Map<String, String> collations, Map<String, String> cannotFollow, Fitness own) {}
+
+    private final AgentComponents agentComponents;
+    private final BooleanSupplier owesCheckpoint;
+    private final Supplier<Background> background;
+
+    MemberKey(AgentComponents agentComponents, BooleanSupplier owesCheckpoint, Supplier<Background> background) {
+        this.agentComponents = agentComponents;
+        this.owesCheckpoint = owesCheckpoint;
+        this.background = background;
+    }
+
+    /** The value for a write before the end of the HA cycle. */
+    MemberData early(View view, boolean replacesData) {
+        return of(view, PublishedTags.of(agentComponents.settings().tags(), false), progress(view), replacesData);
+    }
+
+    /**
+     * The whole value. Every change of it costs a write to the DCS.
+     *
+     * @param tags as they are published
+     * @param progress of the work that keeps the server down
+     * @param replacesData whether the data directory is being reinitialized, or is about to be
+     */
+    MemberData of(View view, Tags tags, Optional<WorkProgress> progress, boolean replacesData) {
+        LiveSettings settings = agentComponents.settings();
+        PostgresqlSettings local = settings.file().postgresql();
+        String connUrl =
+                ServerAddress.url(view, settings, agentComponents.postgres().listen());
+        Optional<ServerFacts> server = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                ? Optional.of(facts)
+                : Optional.empty();
+        Optional<ServerFacts> settled = server.filter(_ -> isSettled(view));
+        Optional<ReplayProgress> replay = settled.flatMap(ServerFacts::replay);
+        List<PendingRestart> pending = server.map(ServerFacts::pendingRestart).orElse(List.of());
+        Background work = background.get();
+        return new MemberData(
+                /* connUrl= */ Optional.of(connUrl),
+                /* proxyUrl= */ local.proxyAddress().map(proxy -> "postgres://" + proxy + "/" + local.database()),
+                /* apiUrl= */ Optional.of(settings.file().restapi().apiUrl()),
+                /* pgbouncer= */ pgbouncer(settings, connUrl),
+                /* vip= */ agentComponents.addresses().now(),
+                /* state= */ Optional.of(StateNames.state(view).words()),
+                /* role= */ Optional.of(StateNames.role(view).word()),
+                /* version= */ Optional.of(RegentVersion.COMPATIBLE),
+                /* regent= */ Optional.of(RegentVersion.own()),
+                /* site= */ view.settings().site(),
+                /* knowsSurvive= */ SurvivalGoal.of(view.cluster()).isPresent(),
+                /* shortLease= */ settings.cluster().shortLease().isPresent(),
+                /* xlogLocation= */ settled.map(facts -> facts.position().lsn()),
+                /* receiveLsn= */ replay.map(ReplayProgress::received),
+                /* replayLsn= */ replay.map(ReplayProgress::replayed),
+                /* replayDelay= */ replay.flatMap(ReplayProgress::delay),
+                /* replayPaused= */ replay.filter(ReplayProgress::paused).isPresent(),
+                /* replicationState= */ settled.flatMap(ServerFacts::replicationState),
+                /* timeline= */ settled.map(ServerFacts::timeline),
+                /* missingSlots= */ server.filter(_ -> !view.isPrimary())
+                        .map(facts -> List.copyOf(LogicalSlots.notCopied(view, facts)))
+                        .orElse(List.of()),
+                /* pendingRestart= */ !pending.isEmpty(),
+                /* pendingRestartReason= */ PublishedValues.pendingChanges(pending),
+                /* stuck= */ StuckStandby.of(view).map(stuck -> stuck.reason()),
+                /* failoverObstacles= */ OwnObstacles.of(view)
+                        .map(obstacles ->
+                                obstacles.stream().map(OwnObstacle::word).toList()),
+                /* problem= */ PublishedStatus.problem(view, settings),
+                /* commitsWait= */ WaitingCommits.areStuck(view),
+                /* writesBlocked= */ BlockedWrites.faultOfLeader(view),
+                /* unreachableLeader= */ BlockedWrites.unreachableLeader(view).map(MemberName::value),
+                /* leaderWritesBlocked= */ BlockedWrites.probedFault(view)
+                        .map(fault -> Map.of(fault.name().value(), fault.blocked()))
+                        .orElse(Map.of()),
+                /* connectionsProblem= */ ClientLimits.connectionsProblem(view),
+                /* spareBytes= */ FullDiskSwitchover.spareBytes(view),
+                /* blockedPortOf= */ ReachableStandbys.blockedPort(view)
+                        .map(port -> port.leader().value()),
+                /* reaches= */ List.copyOf(ReachableStandbys.toTell(view)),
+                /* checkpointAfterPromote= */ owesCheckpoint.getAsBoolean() ? Optional.of(false) : Optional.empty(),
+                /* replacesData= */ replacesData,
+                /* progress= */ progress.map(PublishedValues::progress),
+                /* scheduledRestart= */ agentComponents
+                        .requests()
+                        .scheduled()
+                        .map(plan -> PublishedValues.schedule(plan.restart(), plan.postmasterStart())),
+                /* tags= */ tags.values(),
+                /* pause= */ view.paused(),
+                /* vipProblem= */ agentComponents.addresses().problem(),
+                /* cannotHoldVip= */ agentComponents.addresses().hasLeaderProblem(),
+                /* backup= */ work.backup(),
+                /* collations= */ work.fitness().collations(),
+                /* cannotFollow= */ work.fitness().cannotFollow(),
+                /* unfit= */ work.fitness().own().fields(),
+                /* restore= */ work.restore().map(PublishedValues::progress),
+                /* pgbouncerProblem= */ agentComponents.poolers().problem(),
+                /* unknown= */ Map.of());
+    }
+
+    /** A rewind is published from the cycle that starts it, because the leader postpones planned stops for it. */
+    Optional<WorkProgress> progress(View view) {
+        if (!(view.work() instanceof BackgroundWork.Running running && running.task() == Task.REWIND)) {
+            return progressOfServer(view);
+        }
+        Optional<String> source = view.cluster()
+                .leader()
+                .filter(leader -> !leader.equals(view.me()))
+                .map(MemberName::value);
+        return agentComponents
+                .postgres()
+                .progress()
+                .filter(progress -> progress.work() == WorkProgress.Work.REWIND)
+                .or(() ->
+                        Optional.of(new WorkProgress(WorkProgress.Work.REWIND, source, "preparing", Optional.empty())));
+    }
+
+    /** A standby that runs replays all the time, whether or not it can be asked, and that is nothing to wait for. */
+    private Optional<WorkProgress> progressOfServer(View view) {
+        return switch (view.postgres()) {
+            case PostgresState.Running _, PostgresState.Unresponsive _, PostgresState.UnreadableData _ ->
+                Optional.empty();
+            case PostgresState.Starting _, PostgresState.Stopped _, PostgresState.NoData _, PostgresState.HalfDone _ ->
+                agentComponents.postgres().progress();
+        };
+    }
+
+    /** Where the others find the pooler beside this server. It also shows them that this member manages poolers. */
+    private static Optional<String> pgbouncer(LiveSettings settings, String connUrl) {
+        return settings.file()
+                .pgbouncer()
+                .flatMap(own -> HostPort.ofUrl(connUrl).map(server -> new HostPort(server.host(), own.port()).text()));
+    }
+
+    /** LSNs are not published during work that may move them. A standby keeps streaming through a slot copy, which may be retried for long. */
+    private static boolean isSettled(View view) {
+        return !(view.work() instanceof BackgroundWork.Running running)
+                || running.task() == Task.PROMOTE
+                || running.task() == Task.COPY_SLOTS;
+    }
+}

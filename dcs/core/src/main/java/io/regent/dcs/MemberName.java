@@ -1,6 +1,7 @@
 package io.regent.dcs;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Optional;
 
 /**
  * The name of a member, unique within its cluster.
@@ -13,6 +14,11 @@ public record MemberName(@JsonValue String value) implements Comparable<MemberNa
         if (value.isBlank()) {
             throw new IllegalArgumentException("a member name must not be empty");
         }
+    }
+
+    /** Empty for a blank text. */
+    public static Optional<MemberName> of(String text) {
+        return text.isBlank() ? Optional.empty() : Optional.of(new MemberName(text));
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.regent.agent.backup;
 
-import io.regent.dcs.BackupNote;
 import io.regent.agent.clock.Alarm;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.dcs.BackupNote;
 import io.regent.dcs.Deadline;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;

@@ -1,6 +1,5 @@
 package io.regent.agent.execution;
 
-import io.regent.dcs.Fitness;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.explanation.BlockedWrites;
 import io.regent.agent.decision.explanation.ClientLimits;
@@ -19,6 +18,7 @@ import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.cluster.OwnObstacle;
 import io.regent.dcs.BackupNote;
+import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;

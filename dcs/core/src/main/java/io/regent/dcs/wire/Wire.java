@@ -5,21 +5,15 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.MemberData;
-import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
-import io.regent.postgres.wal.WalPosition;
 import io.regent.transport.json.Json;
 import io.regent.transport.json.JsonBinding;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the text of each key: compact JSON, its fields in the order that other members write. */
@@ -33,23 +27,7 @@ public final class Wire {
 
     /** {@code status}; empty parts are left out. */
     public static String status(Status status) {
-        var object = new LinkedHashMap<String, Object>();
-        object.put("optime", status.optime().position());
-        if (!status.slots().isEmpty()) {
-            var slots = new LinkedHashMap<String, Long>();
-            status.slots().forEach((name, lsn) -> slots.put(name, lsn.position()));
-            object.put("slots", slots);
-        }
-        if (!status.retainSlots().isEmpty()) {
-            object.put("retain_slots", status.retainSlots());
-        }
-        status.currentSite().ifPresent(site -> object.put("current_site", site));
-        status.acknowledged()
-                .ifPresent(lsn -> object.put(
-                        "acknowledged",
-                        new TreeMap<>(Map.of(
-                                "lsn", lsn.position(), "optime", status.optime().position()))));
-        return Json.compact(object);
+        return JsonBinding.compact(StatusJson.of(status));
     }
 
     /** {@code history}: one row a timeline, as long as what is known of it. */
@@ -59,29 +37,12 @@ public final class Wire {
 
     /** {@code failover}; a request that asks for nothing is the {@code {}} that clears the key. */
     public static String failover(FailoverRequest request) {
-        var object = new LinkedHashMap<String, Object>();
-        request.leader().ifPresent(leader -> object.put("leader", leader.value()));
-        request.candidate().ifPresent(candidate -> object.put("member", candidate.value()));
-        request.site().ifPresent(site -> object.put("site", site));
-        request.scheduledAt().ifPresent(time -> object.put("scheduled_at", timestamp(time)));
-        request.endOfLog().ifPresent(end -> object.put("end_of_log", position(end)));
-        return Json.compact(object);
-    }
-
-    private static Map<String, Object> position(WalPosition end) {
-        var object = new LinkedHashMap<String, Object>();
-        object.put("timeline", end.timeline().number());
-        object.put("position", end.lsn().position());
-        return object;
+        return JsonBinding.compact(FailoverJson.of(request));
     }
 
     /** {@code sync}. */
     public static String sync(SyncState sync) {
-        var object = new LinkedHashMap<String, @Nullable Object>();
-        object.put("leader", sync.leader().value());
-        object.put("quorum", sync.quorum());
-        object.put("sync_standby", sync.standbys().isEmpty() ? null : names(sync));
-        return Json.compact(object);
+        return JsonBinding.compact(SyncJson.of(sync));
     }
 
     /** {@code config}, in the order of the document. */
@@ -114,9 +75,5 @@ public final class Wire {
         }
         entry.newLeader().ifPresent(row::add);
         return row;
-    }
-
-    private static String names(SyncState sync) {
-        return sync.standbys().stream().map(MemberName::value).collect(Collectors.joining(","));
     }
 }

@@ -1,0 +1,69 @@
+package io.regent.dcs.wire;
+
+import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.MemberName;
+import io.regent.postgres.wal.WalPosition;
+import io.regent.transport.json.JsonBinding;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The key {@code failover}.
+ *
+ * @param scheduledAt of any type, because a time that cannot be read makes the whole request void: taken as absent it would mean "at once"
+ */
+record FailoverJson(
+        Optional<MemberName> leader,
+        Optional<MemberName> member,
+        Optional<String> site,
+        Optional<Object> scheduledAt,
+        Optional<EndOfWal> endOfLog) {
+
+    private static final Pattern LEGACY = Pattern.compile("([^:{\\[\"]*):([^:]*)");
+
+    record EndOfWal(Unsigned timeline, Unsigned position) {}
+
+    static FailoverJson of(FailoverRequest request) {
+        return new FailoverJson(
+                request.leader(),
+                request.candidate(),
+                request.site(),
+                request.scheduledAt().map(Wire::timestamp),
+                request.endOfLog()
+                        .map(end -> new EndOfWal(new Unsigned(end.timeline().number()), Unsigned.of(end.lsn()))));
+    }
+
+    /** Reads an object, or the legacy text {@code leader:candidate}. Empty when the text asks for nothing. */
+    static Optional<FailoverRequest> read(String text) {
+        return JsonBinding.lenient(text, FailoverJson.class)
+                .map(json -> json.request().toSite(json.site().filter(name -> !name.isBlank())))
+                .or(() -> fromLegacy(text))
+                .filter(request -> Stream.of(request.leader(), request.candidate(), request.unreadableTime())
+                        .anyMatch(Optional::isPresent));
+    }
+
+    private FailoverRequest request() {
+        Optional<WalPosition> position = endOfLog.flatMap(end -> end.timeline()
+                .timeline()
+                .map(timeline -> new WalPosition(timeline, end.position().lsn())));
+        String when = scheduledAt.orElse("").toString();
+        if (when.isEmpty()) {
+            return new FailoverRequest(leader, member, Optional.empty(), position);
+        }
+        return scheduledAt
+                .filter(String.class::isInstance)
+                .flatMap(_ -> WrittenTime.read(when))
+                .flatMap(WrittenTime::complete)
+                .map(time -> new FailoverRequest(leader, member, Optional.of(time), position))
+                .orElseGet(() -> FailoverRequest.unreadable(when));
+    }
+
+    private static Optional<FailoverRequest> fromLegacy(String text) {
+        var names = LEGACY.matcher(text.strip());
+        return names.matches()
+                ? Optional.of(new FailoverRequest(
+                        MemberName.of(names.group(1)), MemberName.of(names.group(2)), Optional.empty()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,59 @@
+package io.regent.dcs.wire;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import io.regent.dcs.Status;
+import io.regent.postgres.wal.Lsn;
+import io.regent.transport.json.JsonBinding;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The key {@code status}. */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+record StatusJson(
+        Optional<Unsigned> optime,
+        @JsonSetter(contentNulls = Nulls.SKIP) Map<String, Unsigned> slots,
+        List<String> retainSlots,
+        Optional<String> currentSite,
+        Optional<Acknowledged> acknowledged) {
+
+    /** On Kubernetes a Patroni leader leaves the field of its predecessor in place, so it counts only beside the optime that it was written with. */
+    record Acknowledged(Unsigned lsn, Unsigned optime) {}
+
+    static StatusJson of(Status status) {
+        Unsigned optime = Unsigned.of(status.optime());
+        var slots = new TreeMap<String, Unsigned>();
+        status.slots().forEach((name, lsn) -> slots.put(name, Unsigned.of(lsn)));
+        return new StatusJson(
+                Optional.of(optime),
+                slots,
+                status.retainSlots(),
+                status.currentSite(),
+                status.acknowledged().map(lsn -> new Acknowledged(Unsigned.of(lsn), optime)));
+    }
+
+    /** Reads an object, or the bare number that older members write. */
+    static Status read(String text) {
+        return JsonBinding.lenient(text, StatusJson.class)
+                .map(StatusJson::status)
+                .or(() -> Unsigned.read(text.strip()).map(Unsigned::lsn).map(Status.NONE::at))
+                .orElse(Status.NONE);
+    }
+
+    private Status status() {
+        Lsn lsn = optime.map(Unsigned::lsn).orElse(Lsn.NONE);
+        var slotLsns = new TreeMap<String, Lsn>();
+        slots.forEach((name, number) -> slotLsns.put(name, number.lsn()));
+        return new Status(
+                lsn,
+                slotLsns,
+                retainSlots.stream().filter(name -> !name.isBlank()).toList(),
+                currentSite.filter(site -> !site.isBlank()),
+                acknowledged
+                        .filter(field -> field.optime().lsn().equals(lsn))
+                        .map(field -> field.lsn().lsn()));
+    }
+}

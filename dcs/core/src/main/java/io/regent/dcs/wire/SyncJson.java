@@ -1,0 +1,40 @@
+package io.regent.dcs.wire;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.SyncState;
+import io.regent.transport.json.JsonBinding;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The key {@code sync}.
+ *
+ * @param quorum older members write none
+ * @param syncStandby names separated by commas; null without any
+ */
+@JsonInclude(JsonInclude.Include.ALWAYS)
+record SyncJson(Optional<MemberName> leader, Optional<Unsigned> quorum, Optional<String> syncStandby) {
+
+    static SyncJson of(SyncState sync) {
+        return new SyncJson(
+                Optional.of(sync.leader()),
+                Optional.of(new Unsigned(sync.quorum())),
+                sync.standbys().stream().map(MemberName::value).reduce((names, name) -> names + "," + name));
+    }
+
+    /** Empty when the text is no object or names no leader. */
+    static Optional<SyncState> read(String text) {
+        return JsonBinding.lenient(text, SyncJson.class).flatMap(SyncJson::state);
+    }
+
+    private Optional<SyncState> state() {
+        TreeSet<MemberName> standbys = Arrays.stream(syncStandby.orElse("").split(","))
+                .flatMap(name -> MemberName.of(name.strip()).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return leader.map(name ->
+                new SyncState(name, standbys, quorum.flatMap(Unsigned::asInt).orElse(0)));
+    }
+}

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.io.SegmentedStringWriter;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.BufferRecycler;
 import java.io.IOException;
-import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -63,7 +62,7 @@ public final class Json {
         return FACTORY.createParser(text);
     }
 
-    static JsonGenerator generator(Writer text) throws IOException {
+    static JsonGenerator generator(SegmentedStringWriter text) throws IOException {
         return FACTORY.createGenerator(text);
     }
 

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.SegmentedStringWriter;
+import com.fasterxml.jackson.core.util.BufferRecycler;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.EnumNamingStrategies;
@@ -29,7 +31,6 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,13 +111,14 @@ public final class JsonBinding {
 
     /** The record as {@link Json#compact} would write it. */
     public static String compact(Record value) {
-        var text = new StringWriter();
+        var text = new SegmentedStringWriter(new BufferRecycler());
         try (JsonGenerator generator = Json.generator(text)) {
             MAPPER.writeValue(generator, value);
+            generator.flush();
+            return text.getAndClear();
         } catch (IOException e) {
             throw new IllegalArgumentException(value.getClass() + " cannot be converted to JSON", e);
         }
-        return text.toString();
     }
 
     private static <T> Optional<T> direct(String text, Class<T> type) {

@@ -7,11 +7,11 @@ import io.regent.dcs.DcsStore;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MonotonicClock;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.wire.ClusterReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,7 +41,7 @@ public final class MemoryDcs {
     private final MonotonicClock clock;
     private final MemoryKeys memoryKeys = new MemoryKeys();
     private final List<Watcher> watchers = new ArrayList<>();
-    private final Map<ClusterPath, Cluster> read = new HashMap<>();
+    private final Map<ClusterPath, MemoryReading> read = new HashMap<>();
     private long connections;
     private boolean stopped;
     private volatile boolean full;
@@ -148,10 +148,12 @@ public final class MemoryDcs {
     /** What is below the path, while a request is served. Nothing is parsed again while nothing has changed. */
     Cluster cluster(ClusterPath path) {
         return read.compute(
-                path,
-                (_, last) -> last != null && last.revision() == memoryKeys.revision()
-                        ? last
-                        : ClusterReader.read(entries(path), memoryKeys.revision()));
+                        path,
+                        (_, last) -> last != null && last.cluster().revision() == memoryKeys.revision()
+                                ? last
+                                : Objects.requireNonNullElse(last, MemoryReading.EMPTY)
+                                        .next(entries(path), memoryKeys.revision()))
+                .cluster();
     }
 
     private Map<ClusterKey, Versioned<String>> entries(ClusterPath path) {

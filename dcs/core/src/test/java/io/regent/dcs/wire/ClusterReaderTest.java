@@ -151,12 +151,14 @@ class ClusterReaderTest {
     @Test
     void numbers_may_be_digits_in_a_text_and_impossible_values_are_absent() {
         assertThat(status("""
-                {"optime":"5","slots":{"a":"3","b":null,"c":-1,"d":1.5},"retain_slots":[" ",null,"b"],"current_site":""}"""))
-                .isEqualTo(new Status(new Lsn(5), new TreeMap<>(Map.of("a", new Lsn(3))), List.of("b")));
-        assertThat(reading(ClusterKey.SYNC, "{\"leader\":\"pg-1\",\"quorum\":\"1\",\"sync_standby\":\" pg-2 ,\"}").sync())
+                {"optime":"5","slots":{"a":"3","b":null,"c":-1,"d":1.5},"retain_slots":[" ",null,"b"],"current_site":""}""")).isEqualTo(new Status(new Lsn(5), new TreeMap<>(Map.of("a", new Lsn(3))), List.of("b")));
+        assertThat(reading(ClusterKey.SYNC, "{\"leader\":\"pg-1\",\"quorum\":\"1\",\"sync_standby\":\" pg-2 ,\"}")
+                        .sync())
                 .map(Versioned::value)
                 .contains(new SyncState(PG_1, new TreeSet<>(List.of(PG_2)), 1));
-        assertThat(failover("{\"leader\":\"pg-1\",\"member\":5,\"scheduled_at\":null,\"end_of_log\":{\"timeline\":0,\"position\":1}}"))
+        assertThat(
+                        failover(
+                                "{\"leader\":\"pg-1\",\"member\":5,\"scheduled_at\":null,\"end_of_log\":{\"timeline\":0,\"position\":1}}"))
                 .contains(new FailoverRequest(Optional.of(PG_1), Optional.empty(), Optional.empty()));
     }
 

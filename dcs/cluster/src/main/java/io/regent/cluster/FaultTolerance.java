@@ -2,6 +2,7 @@ package io.regent.cluster;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.Quorum;
 import java.util.Comparator;
@@ -86,9 +87,14 @@ public final class FaultTolerance {
         }
         return Stream.concat(
                         cluster.leaderMember().map(leader -> partners(leader) - 1).stream(),
-                        successors.stream().map(this::partners))
+                        successors.stream().map(successor -> canBeFollowed(successor) ? partners(successor) : 0))
                 .min(Comparator.naturalOrder())
                 .orElse(0);
+    }
+
+    /** The leader race ranks an unfit standby last, but promotes it if it has the most WAL. So it counts, as a primary without standbys. */
+    private static boolean canBeFollowed(Member successor) {
+        return !Fitness.of(successor).findings().containsKey(Fitness.Cause.REPLICATION);
     }
 
     private int partners(Member primary) {
@@ -101,7 +107,16 @@ public final class FaultTolerance {
         if (byVotes() > 0 && byVotes() < Math.min(successors.size(), Math.min(byDcs(), byStrictMode()))) {
             return " (a higher synchronous_node_count would survive more)";
         }
-        return policy.strict() ? " (strict synchronous mode needs one to remain)" : "";
+        if (!policy.strict()) {
+            return "";
+        }
+        return successors.stream()
+                .filter(successor -> !canBeFollowed(successor))
+                .findFirst()
+                .map(unfit ->
+                        " (strict synchronous mode would block writes on %s, which accepts no replication connection)"
+                                .formatted(unfit.name()))
+                .orElse(" (strict synchronous mode needs one to remain)");
     }
 
     private static String voters(Quorum quorum) {

@@ -73,6 +73,21 @@ class FaultToleranceTest {
     }
 
     @Test
+    void an_unfit_standby_counts_unless_commits_would_wait_for_a_standby_that_cannot_connect_to_it() {
+        Quorum three = quorum(3, 0, new Absence.Unreachable());
+        String closedPort = "'unfit':{'replication':'its port is blocked'}";
+        assertThat(sentence(Keys.withStandbys(1).member("b", closedPort), three))
+                .contains("any 1 host: 1 standby can be promoted");
+
+        Keys strict = Keys.withStandbys(2).synchronous("quorum", "b,c", 1).config("'synchronous_mode_strict':true");
+        assertThat(sentence(strict.member("b", "'unfit':{'library':'postgis is missing'}"), three))
+                .contains("any 1 host");
+        assertThat(sentence(strict.member("b", closedPort), three))
+                .contains("0 hosts: 2 standbys can be promoted (strict synchronous mode would block writes on b,");
+        assertThat(sentence(strict.synchronous("on", "c", 0), three)).contains("any 1 host: 1 standby can be promoted");
+    }
+
+    @Test
     void a_voter_that_could_not_be_checked_makes_the_answer_unknown() {
         assertThat(sentence(Keys.withStandbys(2), quorum(3, 1, new Absence.Unknown("timed out"))))
                 .isEqualTo("The cluster's fault tolerance is unknown: 2 standbys can be promoted,"

@@ -105,6 +105,13 @@ class UpgradeTest {
     }
 
     @Test
+    void a_standby_that_could_not_be_promoted_in_a_rollback_is_not_kept() {
+        cli.patch("members/pg-3", "\"failover_obstacles\":[\"watchdog\"]");
+
+        assertThat(refused("plan --to 18 --keep pg-3").errors()).contains("that may be promoted: pg-2, none");
+    }
+
+    @Test
     void a_standby_that_does_not_catch_up_aborts_the_upgrade_before_the_outage() {
         cli.patch("members/pg-2", "\"replay_lsn\":16777216,\"receive_lsn\":117440512");
 

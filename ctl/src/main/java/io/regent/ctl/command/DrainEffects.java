@@ -111,7 +111,7 @@ record DrainEffects(Cluster cluster, MemberName member) {
 
     private long synchronousStandbysLeft() {
         Stream<Member> primaries = cluster.isLedBy(member)
-                ? otherStandbys().filter(other -> other.tags().mayLead())
+                ? otherStandbys().filter(Candidates.permitted(cluster)::contains)
                 : cluster.leaderMember().stream();
         return primaries.mapToLong(this::synchronousStandbysOf).min().orElse(0);
     }

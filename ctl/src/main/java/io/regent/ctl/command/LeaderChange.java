@@ -1,5 +1,6 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.Candidates;
 import io.regent.ctl.output.NamedCluster;
 import io.regent.ctl.output.Roles;
 import io.regent.ctl.session.CommandContext;
@@ -151,9 +152,8 @@ final class LeaderChange implements AutoCloseable {
 
     /** The names of those who may take over. */
     List<String> candidates() {
-        return cluster.members().stream()
-                .filter(member -> !cluster.isLedBy(member.name()))
-                .filter(member -> member.tags().mayLead() && member.matchesSite(site))
+        return Candidates.permitted(cluster).stream()
+                .filter(member -> member.matchesSite(site))
                 .map(member -> member.name().value())
                 .toList();
     }

@@ -52,6 +52,19 @@ public final class Candidates {
         return new Candidates(cluster, purpose);
     }
 
+    /** The standbys whose tags permit a promotion, in the order of the members. Their state, which may change until then, does not count. */
+    public static List<Member> permitted(Cluster cluster) {
+        return cluster.members().stream()
+                .filter(member ->
+                        !cluster.isLedBy(member.name()) && member.tags().mayLead())
+                .toList();
+    }
+
+    /** Whether a switchover to the member, which may be the leader now, can be planned: it has no obstacle that outlasts a restart. */
+    public static boolean permitsLaterSwitchover(Member member) {
+        return member.tags().mayLead() && member.leaderVipProblem().isEmpty();
+    }
+
     /** All members but the leader, the preferred one first, whether or not it is eligible. */
     public List<Candidate> all() {
         return ranked;

@@ -3,7 +3,6 @@ package io.regent.agent.successor;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.execution.PeerPoll;
 import io.regent.agent.waiting.TimeLimitedCall;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
@@ -23,14 +22,6 @@ import java.util.TreeMap;
 public record FollowTrial(Postgres postgres, PeerPoll peers, MachineClock clock) {
     /** Longer than the attempt's own time limit, which gives the more exact cause. */
     private static final Duration LIMIT = Duration.ofSeconds(15);
-
-    /** The members that could succeed the leader. */
-    static List<Member> standbysOf(Cluster cluster) {
-        return cluster.members().stream()
-                .filter(member ->
-                        !cluster.isLedBy(member.name()) && member.tags().mayLead())
-                .toList();
-    }
 
     /** The cause for each running standby that cannot be followed. One whose agent is unreachable too is lost or cut off, and is left out. */
     public SortedMap<MemberName, String> obstacles(List<Member> standbys) {

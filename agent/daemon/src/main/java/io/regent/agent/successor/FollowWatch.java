@@ -2,6 +2,7 @@ package io.regent.agent.successor;
 
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.waiting.TimeLimitedCall;
+import io.regent.cluster.Candidates;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
@@ -48,7 +49,7 @@ final class FollowWatch {
             running = Optional.empty();
             take(found, found.isEmpty() ? PAUSE : SHORT_PAUSE);
         } else if (running.isEmpty() && next.passedAt(clock.nanos())) {
-            List<Member> standbys = FollowTrial.standbysOf(cluster).stream()
+            List<Member> standbys = Candidates.permitted(cluster).stream()
                     .filter(Member::isRegent)
                     .toList();
             running = Optional.of(TimeLimitedCall.ask(clock, () -> trial.obstacles(standbys)));

@@ -3,6 +3,7 @@ package io.regent.agent.successor;
 import io.regent.agent.cycle.Observer;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.View;
+import io.regent.cluster.Candidates;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
@@ -43,7 +44,7 @@ public final class TrialAtShutdown {
             return view;
         }
         Cluster cluster = view.cluster();
-        List<Member> standbys = FollowTrial.standbysOf(cluster);
+        List<Member> standbys = Candidates.permitted(cluster);
         if (obstacles.isEmpty()) {
             boolean hasChoice = standbys.size() > 1 && view.isPrimary() && !view.paused();
             obstacles = Optional.of(hasChoice ? trial.attempt(standbys, LIMIT) : Map.of());

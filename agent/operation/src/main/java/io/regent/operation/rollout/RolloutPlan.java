@@ -57,7 +57,7 @@ public final class RolloutPlan {
         }
         Optional<MemberName> last = leads;
         home.flatMap(cluster::member)
-                .filter(member -> member.tags().mayLead())
+                .filter(Candidates::permitsLaterSwitchover)
                 .map(Member::name)
                 .filter(name -> last.isPresent() && !last.get().equals(name))
                 .ifPresent(name -> steps.add(new RolloutStep.SwitchBack(

@@ -1,5 +1,7 @@
 package io.regent.operation.upgrade;
 
+import io.regent.cluster.Candidates;
+import io.regent.cluster.Purpose;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Initialization;
@@ -82,11 +84,14 @@ public record UpgradePlan(UpgradeRecord.Goal goal, UpgradeRecord.Roles roles, Sy
 
     private static UpgradeRecord.Roles roles(Order.StartUpgrade order, Facts facts) {
         List<Member> standbys = standbys(facts.cluster());
+        List<Member> promotable = standbys.stream()
+                .filter(Candidates.of(facts.cluster(), Purpose.MANUAL_FAILOVER).eligible()::contains)
+                .toList();
         Optional<MemberName> kept = order.keep().isPresent()
                 ? order.keep()
                         .filter(name -> !name.equals(Order.StartUpgrade.KEEP_NONE))
-                        .map(name -> named(name, standbys))
-                : spare(standbys, facts);
+                        .map(name -> named(name, promotable))
+                : spare(promotable, facts);
         var essential = new ArrayList<>(kept.stream().toList());
         if (isStrict(facts)) {
             essential.add(
@@ -118,23 +123,18 @@ public record UpgradePlan(UpgradeRecord.Goal goal, UpgradeRecord.Roles roles, Sy
     }
 
     /** A standby is kept by default only if the new version still has one to fail over to. */
-    private static Optional<MemberName> spare(List<Member> standbys, Facts facts) {
+    private static Optional<MemberName> spare(List<Member> promotable, Facts facts) {
         boolean synchronous = ClusterModes.of(facts.cluster()).synchronous() != SynchronousMode.OFF;
-        return standbys.reversed().stream()
-                .filter(member -> member.tags().mayLead())
-                .filter(member -> standbys.stream()
-                        .anyMatch(other -> !other.equals(member)
-                                && other.tags().mayLead()
-                                && (!synchronous || maySync(other, facts))))
+        return promotable.reversed().stream()
+                .filter(member -> promotable.stream()
+                        .anyMatch(other -> !other.equals(member) && (!synchronous || maySync(other, facts))))
                 .map(Member::name)
                 .findFirst();
     }
 
-    private static MemberName named(String name, List<Member> standbys) {
+    private static MemberName named(String name, List<Member> promotable) {
         List<String> allowed = Stream.concat(
-                        standbys.stream()
-                                .filter(member -> member.tags().mayLead())
-                                .map(member -> member.name().value()),
+                        promotable.stream().map(member -> member.name().value()),
                         Stream.of(Order.StartUpgrade.KEEP_NONE))
                 .toList();
         if (!allowed.contains(name)) {

@@ -145,6 +145,14 @@ class RolloutPlanTest {
     }
 
     @Test
+    void no_switchover_back_is_planned_to_a_member_that_cannot_hold_the_virtual_ip() {
+        member("pg-3").putAll(Map.of("vip_problem", "no eth1", "cannot_hold_vip", true));
+
+        assertThat(RolloutPlan.restarts(cluster(), Map.of(), Optional.of(new MemberName("pg-3"))))
+                .isEmpty();
+    }
+
+    @Test
     void agents_of_another_version_are_replaced_the_leaders_last() {
         member("pg-3").remove("regent");
 

@@ -44,6 +44,7 @@ class EmbeddedStoreIT {
                 clusters.workspace(), store::section, SettingsOfCluster.QUICK, Collections.nCopies(3, Product.REGENT));
         processCluster.startAgents();
         processCluster.acknowledgeOnTwoNodes();
+        awaitConsoleReports(processCluster.awaitLeader());
 
         try (var writer = Writer.start(processCluster.nodes())) {
             var leaderOfBoth = node(processCluster, store, leaderOfStore(processCluster));
@@ -81,6 +82,17 @@ class EmbeddedStoreIT {
             writer.awaitProgress();
             assertThat(writer.missingOn(processCluster.awaitLeader())).isEmpty();
         }
+    }
+
+    private static void awaitConsoleReports(Node member) {
+        String console = member.url("/console");
+        WaitFor.until("the console to list the cluster and to run the doctor", PATIENCE, () -> {
+            assertThat(Rest.post(console, "{\"order\":\"clusters\"}").body())
+                    .contains("\"name\": \"demo\"", "\"members\": 3");
+            assertThat(Rest.post(console, "{\"order\":\"examine\"}").body())
+                    .contains("\"not-examined\"", "regentctl doctor demo");
+            return true;
+        });
     }
 
     /** Follows docs/migration.md. */

@@ -55,8 +55,8 @@ groups:
 
       - alert: RegentStandbyStuck
         expr: >-
-          max by (scope, name) (label_replace(regent_findings{id="member-stuck"}, "name", "$1", "subject", "(.*)"))
-          or max by (scope, name) (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1)
+          label_replace(max by (scope, subject) (regent_findings{id="member-stuck"}), "name", "$1", "subject", "(.*)")
+          or on (scope, name) (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1)
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -84,7 +84,7 @@ groups:
           manual: troubleshooting.md#commits-hang
 
       - alert: RegentConnectionsExhausted
-        expr: max by (scope, name) (label_replace(regent_findings{id="connections-exhausted"}, "name", "$1", "subject", "(.*)"))
+        expr: label_replace(max by (scope, subject) (regent_findings{id="connections-exhausted"}), "name", "$1", "subject", "(.*)")
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -103,7 +103,7 @@ groups:
           manual: troubleshooting.md#disk-full
 
       - alert: RegentDiskSpaceLow
-        expr: max by (scope, name) (label_replace(regent_findings{id=~"disk-space-low|disk-full"}, "name", "$1", "subject", "(.*)"))
+        expr: label_replace(max by (scope, subject) (regent_findings{id=~"disk-space-low|disk-full"}), "name", "$1", "subject", "(.*)")
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -175,7 +175,7 @@ groups:
           manual: sites.md#when-the-goal-is-not-met
 
       - alert: RegentPgBouncerProblem
-        expr: max by (scope, name) (label_replace(regent_findings{id="pgbouncer-problem"}, "name", "$1", "subject", "(.*)"))
+        expr: label_replace(max by (scope, subject) (regent_findings{id="pgbouncer-problem"}), "name", "$1", "subject", "(.*)")
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -184,7 +184,7 @@ groups:
           manual: troubleshooting.md#clients-cannot-connect
 
       - alert: RegentVipProblem
-        expr: max by (scope, name) (label_replace(regent_findings{id="vip-problem"}, "name", "$1", "subject", "(.*)"))
+        expr: label_replace(max by (scope, subject) (regent_findings{id="vip-problem"}), "name", "$1", "subject", "(.*)")
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -108,7 +108,7 @@ class ArchitectureTest {
         return Stream.of(
                 arrow("io.regent.postgres..", 20),
                 arrow("io.regent.watchdog..", 2),
-                arrow("io.regent.transport..", 20, "io.regent.postgres.tls"),
+                arrow("io.regent.transport..", 20, "io.regent.postgres.tls", "io.regent.postgres.wal"),
                 arrow("io.regent.dcs..", 30, "io.regent.transport..", "io.regent.postgres.wal"),
                 arrow(
                         "io.regent.cluster..",

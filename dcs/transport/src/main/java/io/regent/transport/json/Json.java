@@ -62,10 +62,6 @@ public final class Json {
         return FACTORY.createParser(text);
     }
 
-    static JsonGenerator generator(SegmentedStringWriter text) throws IOException {
-        return FACTORY.createGenerator(text);
-    }
-
     /** The array that the text holds, unmodifiable at every level; empty when it is no JSON or no array. */
     public static Optional<List<?>> parseArray(String text) {
         return parse(text) instanceof List<?> list ? Optional.of(list) : Optional.empty();
@@ -77,9 +73,18 @@ public final class Json {
      * @throws IllegalArgumentException when it holds anything but maps, lists, text, numbers, booleans and nulls
      */
     public static String compact(Object value) {
+        return compact(value, Json::write);
+    }
+
+    /** Turns a value into tokens. */
+    interface Serializer {
+        void write(JsonGenerator generator, Object value) throws IOException;
+    }
+
+    static String compact(Object value, Serializer serializer) {
         var text = new SegmentedStringWriter(new BufferRecycler());
-        try (JsonGenerator generator = generator(text)) {
-            write(generator, value);
+        try (JsonGenerator generator = FACTORY.createGenerator(text)) {
+            serializer.write(generator, value);
             generator.flush();
             return text.getAndClear();
         } catch (IOException e) {

@@ -6,11 +6,8 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.SegmentedStringWriter;
-import com.fasterxml.jackson.core.util.BufferRecycler;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.EnumNamingStrategies;
@@ -111,14 +108,7 @@ public final class JsonBinding {
 
     /** The record as {@link Json#compact} would write it. */
     public static String compact(Record value) {
-        var text = new SegmentedStringWriter(new BufferRecycler());
-        try (JsonGenerator generator = Json.generator(text)) {
-            MAPPER.writeValue(generator, value);
-            generator.flush();
-            return text.getAndClear();
-        } catch (IOException e) {
-            throw new IllegalArgumentException(value.getClass() + " cannot be converted to JSON", e);
-        }
+        return Json.compact(value, MAPPER::writeValue);
     }
 
     private static <T> Optional<T> direct(String text, Class<T> type) {

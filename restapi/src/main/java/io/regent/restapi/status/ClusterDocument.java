@@ -1,12 +1,17 @@
 package io.regent.restapi.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberData;
+import io.regent.dcs.MemberData.PendingChange;
+import io.regent.dcs.MemberData.RestartSchedule;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
 import io.regent.transport.json.JsonBinding;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -19,8 +24,15 @@ import org.jspecify.annotations.Nullable;
 /** What the DCS says of the cluster: the bodies of {@code GET /cluster} and {@code GET /history}. */
 public final class ClusterDocument {
 
-    private static final List<String> COPIED_FIELDS =
-            List.of("timeline", "pending_restart", "pending_restart_reason", "scheduled_restart", "tags", "site");
+    /** The fields that {@code GET /cluster} copies from a member key. */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    private record Copied(
+            Optional<Timeline> timeline,
+            boolean pendingRestart,
+            Map<String, PendingChange> pendingRestartReason,
+            Optional<RestartSchedule> scheduledRestart,
+            Map<String, Object> tags,
+            Optional<String> site) {}
 
     private ClusterDocument() {}
 
@@ -72,13 +84,14 @@ public final class ClusterDocument {
             document.put("host", address.host());
             document.put("port", address.port());
         });
-        Map<String, Object> key = JsonBinding.plain(member.data());
-        COPIED_FIELDS.forEach(field -> {
-            Object value = key.get(field);
-            if (value != null) {
-                document.put(field, value);
-            }
-        });
+        MemberData key = member.data();
+        document.putAll(JsonBinding.plain(new Copied(
+                key.timeline(),
+                key.pendingRestart(),
+                key.pendingRestartReason(),
+                key.scheduledRestart(),
+                key.tags(),
+                key.site())));
         if (!leads) {
             Lsn leader = cluster.status().optime();
             putPosition(document, "receive_", member.receiveLsn(), leader);

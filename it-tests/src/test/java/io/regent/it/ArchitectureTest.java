@@ -45,7 +45,7 @@ class ArchitectureTest {
             && !location.contains("-tests.jar")
             && !location.contains("/io/regent/it/");
 
-    private static final JavaClasses REGENT =
+    static final JavaClasses REGENT =
             new ClassFileImporter().withImportOption(PRODUCTION).importPackages("io.regent");
 
     private static final String EMBEDDED = "io.regent.dcs.raft..";

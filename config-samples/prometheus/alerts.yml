@@ -55,8 +55,9 @@ groups:
 
       - alert: RegentStandbyStuck
         expr: >-
+          max by (scope, name) (
           label_replace(max by (scope, subject) (regent_findings{id="member-stuck"}), "name", "$1", "subject", "(.*)")
-          or on (scope, name) (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1)
+          or (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1))
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -1,6 +1,6 @@
 # Alerts for Regent clusters. They also cover Patroni members, where Patroni has the metrics. In prometheus.yml: rule_files: [alerts.yml]
 # `manual` names each alert's runbook in /usr/share/doc/regent. Adjust the commented thresholds for your disks.
-# Rules on regent_findings report what `regentctl list` and the console do. Their label `name` is the member that the finding is about.
+# Rules on regent_findings report what `regentctl list` and the console do. A member's own gauge also works while the DCS is unreachable.
 
 groups:
   - name: regent
@@ -54,10 +54,7 @@ groups:
           manual: troubleshooting.md#postgresql-does-not-start
 
       - alert: RegentStandbyStuck
-        expr: >-
-          max by (scope, name) (
-          label_replace(max by (scope, subject) (regent_findings{id="member-stuck"}), "name", "$1", "subject", "(.*)")
-          or (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1))
+        expr: regent_stuck == 1 or (patroni_replica == 1 and patroni_postgres_running == 1 unless patroni_postgres_streaming == 1 unless patroni_postgres_in_archive_recovery == 1)
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -85,11 +82,11 @@ groups:
           manual: troubleshooting.md#commits-hang
 
       - alert: RegentConnectionsExhausted
-        expr: label_replace(max by (scope, subject) (regent_findings{id="connections-exhausted"}), "name", "$1", "subject", "(.*)")
+        expr: regent_connections >= regent_connections_limit
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.name }} of {{ $labels.scope }} refuses new connections: max_connections is reached"
+          summary: "{{ $labels.name }} of {{ $labels.scope }} refuses new connections: {{ $value }} slots of max_connections are in use"
           description: "Open sessions still work. Find them in pg_stat_activity, and end idle ones or shrink the applications' pools."
           manual: troubleshooting.md#clients-cannot-connect
 
@@ -176,7 +173,7 @@ groups:
           manual: sites.md#when-the-goal-is-not-met
 
       - alert: RegentPgBouncerProblem
-        expr: label_replace(max by (scope, subject) (regent_findings{id="pgbouncer-problem"}), "name", "$1", "subject", "(.*)")
+        expr: regent_pgbouncer_problem == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -185,7 +182,7 @@ groups:
           manual: troubleshooting.md#clients-cannot-connect
 
       - alert: RegentVipProblem
-        expr: label_replace(max by (scope, subject) (regent_findings{id="vip-problem"}), "name", "$1", "subject", "(.*)")
+        expr: regent_vip_problem == 1
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -58,7 +58,7 @@ class AlertRulesIT {
                     "no connection slot is free",
                     "RegentConnectionsExhausted",
                     2,
-                    finding("connections-exhausted", "pg-1")),
+                    Map.of("regent_connections" + PG_1, "97" + LATER)),
             new Fault("a volume is nearly full", "RegentDiskSpaceLow", 7, finding("disk-space-low", "pg-2")),
             new Fault("a volume is full", "RegentDiskSpaceLow", 7, finding("disk-full", "pg-2")),
             new Fault("a finding has no alert", NOBODY, 120, finding("member-drained", "pg-2")),
@@ -75,21 +75,12 @@ class AlertRulesIT {
                             "0" + LATER,
                             "regent_work_info{scope=\"demo\",name=\"pg-2\",work=\"clone\"}",
                             "1" + LATER)),
-            new Fault("a standby is stuck", "RegentStandbyStuck", 7, finding("member-stuck", "pg-2")),
-            new Fault(
-                    "a stuck standby does not stream either",
-                    "RegentStandbyStuck",
-                    7,
-                    Map.of(
-                            finding("pg-1", "member-stuck", "pg-2"),
-                            "1" + LATER,
-                            "patroni_postgres_streaming" + PG_2,
-                            "0" + LATER)),
+            new Fault("a standby is stuck", "RegentStandbyStuck", 7, Map.of("regent_stuck" + PG_2, "1" + LATER)),
             new Fault(
                     "a standby of Patroni does not stream",
                     "RegentStandbyStuck",
                     7,
-                    Map.of("patroni_postgres_streaming" + PG_2, "0" + LATER)),
+                    Map.of("patroni_postgres_streaming" + PG_2, "0" + LATER, "regent_stuck" + PG_2, "")),
             new Fault(
                     "a standby follows by the archive",
                     NOBODY,
@@ -130,8 +121,16 @@ class AlertRulesIT {
                     Map.of(
                             "regent_survival_goal_unmet{scope=\"demo\",name=\"pg-1\",cause=\"dcs_voters\"}",
                             "1" + LATER)),
-            new Fault("a PgBouncer is unreachable", "RegentPgBouncerProblem", 2, finding("pgbouncer-problem", "pg-2")),
-            new Fault("the virtual IP cannot be added", "RegentVipProblem", 2, finding("vip-problem", "pg-1")),
+            new Fault(
+                    "a PgBouncer is unreachable",
+                    "RegentPgBouncerProblem",
+                    2,
+                    Map.of("regent_pgbouncer_problem" + PG_2, "1" + LATER)),
+            new Fault(
+                    "the virtual IP cannot be added",
+                    "RegentVipProblem",
+                    2,
+                    Map.of("regent_vip_problem" + PG_1, "1" + LATER)),
             new Fault(
                     "the members consent",
                     "RegentFailsafe",
@@ -245,6 +244,7 @@ class AlertRulesIT {
                 "patroni_xlog_received_location",
                 "patroni_is_paused",
                 "patroni_failsafe_mode_is_active",
+                "regent_stuck",
                 "regent_waiting_commits",
                 "regent_waiting_commits_since",
                 "regent_archive_failing",
@@ -265,6 +265,8 @@ class AlertRulesIT {
         series.put("patroni_xlog_received_location" + PG_2, "1000000+1000000" + LATER);
         series.put("regent_leader" + PG_1, "1" + LATER);
         series.put(blocked("pg-1", "disk_full"), "0" + LATER);
+        series.put("regent_connections" + PG_1, "96" + LATER);
+        series.put("regent_connections_limit" + PG_1, "97" + LATER);
         series.put(slot("pg-1"), "1000" + LATER);
         series.put(takeovers("failover"), "0" + LATER);
         series.put(up("pg-1"), "1" + LATER);

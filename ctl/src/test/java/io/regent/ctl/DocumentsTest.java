@@ -46,6 +46,9 @@ class DocumentsTest {
     private static final Pattern NAME =
             Pattern.compile("(?<![-\\w])--[a-z][-a-z_]+|\\b[a-z][a-z0-9]*(?:_[a-z0-9]+)+\\b|\\b(?:[A-Z][a-z]+){2,}\\b");
 
+    private static final Pattern RECORD_HEAD = Pattern.compile("\\brecord \\w+\\([^{;]*");
+    private static final Pattern COMPONENT = Pattern.compile(" ([a-z]\\w*)[,)]");
+
     private static final List<String> FOREIGN =
             read(Path.of("src/test/resources/foreign-names.txt")).lines().toList();
 
@@ -145,6 +148,7 @@ class DocumentsTest {
                         .results()
                         .map(MatchResult::group)
                         .forEach(words::add));
+        sources().flatMap(DocumentsTest::jsonFields).forEach(words::add);
 
         assertThat(found(CODE, manual()).stream()
                         .flatMap(code -> NAME.matcher(code.text())
@@ -153,6 +157,16 @@ class DocumentsTest {
                 .hasSizeGreaterThan(500)
                 .filteredOn(name -> !words.contains(name.text()) && !words.contains("--" + name.text()))
                 .isEmpty();
+    }
+
+    /** The components of records that are bound to JSON, as they are written there. */
+    private static Stream<String> jsonFields(Path file) {
+        String source = read(file);
+        return RECORD_HEAD
+                .matcher(source.contains("import com.fasterxml.jackson.annotation.") ? source : "")
+                .results()
+                .flatMap(head -> COMPONENT.matcher(head.group()).results())
+                .map(component -> component.group(1).replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT));
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.regent.ctl.session.Terminal.Audience;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Misuse;
 import io.regent.dcs.DcsBackend;
+import io.regent.dcs.wire.Wire;
 import io.regent.operation.model.OperationFailure;
 import io.regent.pki.PkiDirectory;
 import io.regent.pki.PkiFailure;
@@ -61,6 +62,7 @@ public final class Main {
     public static void main(String[] arguments) {
         // Digits, too, have a locale, and scripts read them.
         Locale.setDefault(Locale.ROOT);
+        Thread.ofPlatform().name("records").daemon().start(Wire::prepare);
         Privileges.ownProcess();
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("java.util.logging.config.class", LibraryLog.class.getName());

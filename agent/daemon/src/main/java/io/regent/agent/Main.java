@@ -12,6 +12,7 @@ import io.regent.agent.startup.HostChecks;
 import io.regent.agent.validation.ValidateConfig;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.RegentVersion;
+import io.regent.dcs.wire.Wire;
 import io.regent.postgres.os.Privileges;
 import io.regent.restapi.server.ListenFailed;
 import io.regent.settings.AgentSettings;
@@ -202,6 +203,7 @@ public final class Main {
     private static int agent(Optional<Path> source, Map<String, String> environment, Hangup hangup) {
         // Before its first use this class computes large powers of five, which takes as long as to read the settings.
         HeadStart<BigDecimal> _ = HeadStart.of("numbers", () -> BigDecimal.ONE);
+        HeadStart<?> _ = HeadStart.running("records", Wire::prepare);
         Checked<AgentSettings> read = loadForData(source, environment);
         AgentSettings settings = read.value();
         log(settings.log(), read.warnings());

@@ -5,6 +5,7 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.MemberData;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
 import io.regent.dcs.SyncState;
 import io.regent.transport.json.Json;
@@ -13,6 +14,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,18 @@ public final class Wire {
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSxxx");
 
     private Wire() {}
+
+    /**
+     * Has Jackson inspect the records of the keys, which takes longer than any later use. A program calls this beside its start, so that
+     * neither a listing nor a first promotion waits for it.
+     */
+    public static void prepare() {
+        MemberData member = MemberReader.read(new MemberName("any"), "{}").data();
+        Status status = StatusJson.read("{}");
+        Optional<SyncState> sync = SyncJson.read("{\"leader\":\"any\"}");
+        Optional<FailoverRequest> failover = FailoverJson.read("{\"leader\":\"any\"}");
+        String _ = member(member) + status(status) + sync(sync.orElseThrow()) + failover(failover.orElseThrow());
+    }
 
     /** {@code status}; empty parts are left out. */
     public static String status(Status status) {

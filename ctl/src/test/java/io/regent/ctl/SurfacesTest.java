@@ -176,6 +176,7 @@ class SurfacesTest {
                 new Observation(
                         Check.DCS_VOTER_UNKNOWN,
                         TestNode.replica().withVoters(new Quorum.Absence.Unknown("timed out"), "c:2222")),
+                new Observation(Check.DCS_SINGLE, TestNode.replica().withSingleVoter()),
                 new Observation(
                         Check.DISK_SPACE_LOW,
                         TestNode.replica().storingOn(new VolumeSpace("wal", 3L << 30, 100L << 30))),

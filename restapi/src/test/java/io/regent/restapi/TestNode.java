@@ -201,6 +201,11 @@ public final class TestNode {
         return this;
     }
 
+    public TestNode withSingleVoter() {
+        quorum = Optional.of(new Quorum(List.of("a:2222"), new TreeMap<>(), Map.of()));
+        return this;
+    }
+
     public TestNode withoutView() {
         knownUntil = new Deadline(NOW);
         return this;

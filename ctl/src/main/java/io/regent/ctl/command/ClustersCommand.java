@@ -3,9 +3,11 @@ package io.regent.ctl.command;
 import io.regent.ctl.output.ClustersText;
 import io.regent.ctl.output.NamedCluster;
 import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.EmbeddedStore;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
+import io.regent.dcs.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -39,7 +41,8 @@ final class ClustersCommand implements Command {
                 unread.put(scope, String.valueOf(e.getMessage()));
             }
         }
-        var text = new ClustersText(read, unread);
+        var text = new ClustersText(
+                read, unread, EmbeddedStore.glance(commandContext.config()).flatMap(RaftStatus::quorum));
         commandContext
                 .terminal()
                 .print(arguments.text("--format").filter("json"::equals).isPresent() ? text.json() : text.table());

@@ -71,6 +71,7 @@ record SharedFindings(Observations seen) {
         Optional<Member> subject = finding.subject().flatMap(name -> cluster().member(name));
         return switch (finding.check()) {
             case DCS_SILENT -> List.of(checkDcs());
+            case DCS_SINGLE -> StoreRules.another(seen.store().orElseThrow(), seen);
             case NO_CANDIDATE -> makeEligible();
             case READ_ONLY -> allowWrites();
             case DISK_FULL -> List.of(RemedyStep.of(DiskFindings.FREE_SPACE));

@@ -10,6 +10,7 @@ import static io.regent.cluster.finding.Check.DCS_TOGETHER;
 
 import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.doctor.RemedyStep;
+import io.regent.cluster.finding.DcsFindings;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.StoreSettings;
 import io.regent.dcs.Cluster;
@@ -171,7 +172,7 @@ final class StoreRules {
 
     private static Optional<DoctorFinding> single(Observations seen) {
         return withVoters(seen)
-                .filter(store -> store.members().size() == 1)
+                .filter(store -> store.members().size() == 1 && !isAmongSharedFindings(seen))
                 .map(store -> new DoctorFinding(
                         DCS_SINGLE,
                         List.of("%s lists only %s; no agent can start while that server is down"
@@ -179,7 +180,18 @@ final class StoreRules {
                         another(store, seen)));
     }
 
-    private static List<RemedyStep> another(StoreSettings store, Observations seen) {
+    private static boolean isAmongSharedFindings(Observations seen) {
+        return seen.embedded()
+                .flatMap(RaftStatus::quorum)
+                .flatMap(quorum -> seen.cluster()
+                        .seen()
+                        .flatMap(cluster -> DcsFindings.singleVoter(
+                                cluster, quorum, seen.site().program())))
+                .isPresent();
+    }
+
+    /** How to add a server to the DCS. */
+    static List<RemedyStep> another(StoreSettings store, Observations seen) {
         if (store.hasAutoVoters()) {
             return List.of(new RemedyStep(
                     "for each further host or witness, until there are three, run",

@@ -1,9 +1,11 @@
 package io.regent.ctl.output;
 
+import io.regent.dcs.Quorum;
 import io.regent.restapi.summary.ClusterSummary;
 import io.regent.transport.json.JsonBinding;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,13 +25,14 @@ public final class ClustersText {
     /**
      * @param read what is recorded under each name; what is no cluster is left out
      * @param unread why that of other names is not known
+     * @param quorum of the embedded DCS
      */
-    public ClustersText(List<NamedCluster> read, Map<String, String> unread) {
+    public ClustersText(List<NamedCluster> read, Map<String, String> unread, Optional<Quorum> quorum) {
         this.clusters = Stream.concat(
                         read.stream()
                                 .flatMap(named -> named.parts().stream()
                                         .flatMap(part ->
-                                                ClusterSummary.of(named.name(), part.group(), part.cluster())
+                                                ClusterSummary.of(named.name(), part.group(), part.cluster(), quorum)
                                                         .stream())),
                         unread.entrySet().stream()
                                 .map(cause -> ClusterSummary.unread(cause.getKey(), cause.getValue())))

@@ -380,6 +380,11 @@ class DiagnosisTest {
     private static List<Ill> embeddedStore() {
         return List.of(
                 new Ill(
+                        Check.DCS_SINGLE,
+                        ill -> ill.embedded(Map.of()).voters(List.of("a")),
+                        "only the voter a:2222: if its host is lost, there is no automatic failover",
+                        "raft add ANOTHER_HOST"),
+                new Ill(
                         Check.DCS_VOTER_MISSING,
                         ill -> ill.embedded(Map.of()).voters(List.of("a", "b", "c", "d"), "d"),
                         "Voter d:2222 of the embedded DCS is unreachable. 3 of 4 voters are up: the DCS survives no further loss",
@@ -412,7 +417,8 @@ class DiagnosisTest {
                         "partner_addrs: a:2222,b:2222"),
                 new Ill(
                         Check.DCS_MEMBERS_DIFFER,
-                        ill -> ill.embedded(Map.of()).votes(Map.of("a", List.of("a", "b"), "c", List.of("c"))),
+                        ill -> ill.embedded(Map.of())
+                                .votes(Map.of("a", List.of("a", "b"), "b", List.of("a", "b"), "c", List.of("c"))),
                         "c:2222 is not a voter, and lists c",
                         "regentctl -c /etc/regent/regent.yml raft add c:2222"),
                 new Ill(

@@ -41,9 +41,11 @@ public final class FaultTolerance {
 
     /** The least number, if a voter could not be checked. */
     public int losses() {
-        return isPaused()
-                ? 0
-                : Math.max(0, Math.min(Math.min(successors.size(), byDcs()), Math.min(byVotes(), byStrictMode())));
+        return isPaused() ? 0 : Math.max(0, Math.min(byReplication(), byDcs()));
+    }
+
+    private int byReplication() {
+        return Math.min(successors.size(), Math.min(byVotes(), byStrictMode()));
     }
 
     /** The number, with what limits it. */
@@ -58,7 +60,8 @@ public final class FaultTolerance {
         }
         return "%s: %d %s can be promoted%s, and %s."
                 .formatted(
-                        quorum.filter(known -> !known.isKnown()).isPresent()
+                        quorum.filter(known -> !known.isKnown() && losses() < byReplication())
+                                        .isPresent()
                                 ? "The cluster's fault tolerance is unknown"
                                 : verdict,
                         successors.size(),

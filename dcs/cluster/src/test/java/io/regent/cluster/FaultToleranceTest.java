@@ -94,6 +94,12 @@ class FaultToleranceTest {
                         + " and 2 of 3 DCS voters are known to be up.");
     }
 
+    @Test
+    void without_a_successor_the_answer_is_known_whatever_the_voters_do() {
+        assertThat(sentence(Keys.withStandbys(0), quorum(3, 1, new Absence.Unknown("timed out"))))
+                .startsWith("The cluster survives the loss of 0 hosts: 0 standbys can be promoted");
+    }
+
     private static String sentence(Keys keys, Quorum quorum) {
         return FaultTolerance.of(keys.read(), Optional.of(quorum)).sentence();
     }

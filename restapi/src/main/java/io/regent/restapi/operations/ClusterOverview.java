@@ -5,6 +5,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.MonotonicClock;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.wire.CitusGroups;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,12 +46,15 @@ final class ClusterOverview {
     private record Cached(ApiReply reply, Deadline freshUntil) {}
 
     private final Operations operations;
+    private final Supplier<Optional<Quorum>> quorum;
     private final MonotonicClock clock;
     private final InstantSource time;
     private @Nullable Cached last;
 
-    ClusterOverview(Operations operations, MonotonicClock clock, InstantSource time) {
+    ClusterOverview(
+            Operations operations, Supplier<Optional<Quorum>> quorum, MonotonicClock clock, InstantSource time) {
         this.operations = operations;
+        this.quorum = quorum;
         this.clock = clock;
         this.time = time;
     }
@@ -110,13 +115,15 @@ final class ClusterOverview {
         };
     }
 
-    private static List<ClusterSummary> summaries(String scope, Cluster whole) {
+    private List<ClusterSummary> summaries(String scope, Cluster whole) {
         SortedMap<Integer, Cluster> groups = CitusGroups.inPlaceOf(whole);
         return groups.isEmpty()
-                ? ClusterSummary.of(scope, Optional.empty(), whole).stream().toList()
+                ? ClusterSummary.of(scope, Optional.empty(), whole, quorum.get()).stream()
+                        .toList()
                 : groups.entrySet().stream()
                         .flatMap(group ->
-                                ClusterSummary.of(scope, Optional.of(group.getKey()), group.getValue()).stream())
+                                ClusterSummary.of(scope, Optional.of(group.getKey()), group.getValue(), quorum.get())
+                                        .stream())
                         .toList();
     }
 }

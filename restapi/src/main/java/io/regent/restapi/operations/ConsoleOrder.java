@@ -42,7 +42,8 @@ public final class ConsoleOrder {
             Supplier<DoctorReport> doctor,
             MonotonicClock clock,
             InstantSource time) {
-        this.clusters = new ClusterOverview(operations, clock, time);
+        this.clusters =
+                new ClusterOverview(operations, () -> status.snapshot().dcs().quorum(), clock, time);
         this.operations = operations;
         this.status = status;
         this.doctor = doctor;

@@ -11,6 +11,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.Quorum;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,13 +38,17 @@ public record ClusterSummary(
                     summary.worst().map(FindingDocument::severity).orElse(Severity.NOTICE))
             .thenComparing(ClusterSummary::name);
 
-    /** Empty if the keys under that name are no cluster. */
-    public static Optional<ClusterSummary> of(String name, Optional<Integer> group, Cluster cluster) {
+    /**
+     * Empty if the keys under that name are no cluster.
+     *
+     * @param quorum of the embedded DCS, which all clusters of the namespace share
+     */
+    public static Optional<ClusterSummary> of(
+            String name, Optional<Integer> group, Cluster cluster, Optional<Quorum> quorum) {
         if (cluster.members().isEmpty() && cluster.initialization() instanceof Initialization.Absent) {
             return Optional.empty();
         }
-        List<Finding> findings =
-                Findings.of(Evidence.of(cluster, Optional.empty(), Optional.empty()), new Advice(name, group));
+        List<Finding> findings = Findings.of(Evidence.of(cluster, Optional.empty(), quorum), new Advice(name, group));
         return Optional.of(of(name, group, cluster, findings));
     }
 

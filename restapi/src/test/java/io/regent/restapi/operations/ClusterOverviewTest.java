@@ -3,6 +3,7 @@ package io.regent.restapi.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.dcs.ClusterKey;
+import io.regent.dcs.Quorum;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.Versioned;
@@ -14,6 +15,8 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -25,7 +28,9 @@ class ClusterOverviewTest {
 
     private final FakeOperations agent = new FakeOperations();
     private final AtomicLong nanos = new AtomicLong();
-    private final ClusterOverview overview = new ClusterOverview(agent, nanos::get, InstantSource.fixed(Instant.EPOCH));
+    private Optional<Quorum> quorum = Optional.empty();
+    private final ClusterOverview overview =
+            new ClusterOverview(agent, () -> quorum, nanos::get, InstantSource.fixed(Instant.EPOCH));
 
     @Test
     void each_citus_group_and_each_unreadable_name_is_listed_and_foreign_keys_are_not() {
@@ -44,6 +49,18 @@ class ClusterOverviewTest {
                         "{\"name\":\"a-denied\",\"members\":0",
                         "Cannot read its keys in the DCS: permission denied")
                 .doesNotContain("foreign", "omitted");
+    }
+
+    @Test
+    void a_lost_voter_of_the_embedded_dcs_concerns_each_cluster() {
+        agent.scopes = new ScopesAnswer.Seen(new TreeSet<>(List.of("demo")));
+        agent.scope = _ -> keys(Map.of("members/a", PRIMARY, "leader", "a"));
+        quorum = Optional.of(new Quorum(
+                List.of("a:2222", "b:2222", "c:2222"),
+                new TreeMap<>(Map.of("c:2222", new Quorum.Absence.Unreachable())),
+                Map.of()));
+
+        assertThat(json()).contains("\"id\":\"dcs-voter-missing\"");
     }
 
     @Test

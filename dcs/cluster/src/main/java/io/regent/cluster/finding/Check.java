@@ -92,6 +92,7 @@ public enum Check {
     NO_BACKUP(NOTICE, "No backups are configured"),
     ARCHIVE_GAP(NOTICE, "The WAL archive has a gap before the newest base backup"),
     LEASE_LONG(NOTICE, "A shorter ttl would make failover faster"),
+    REPLAY_PAUSED(NOTICE, "WAL replay is paused on a standby"),
     RESTART_PENDING(NOTICE, "Members have a pending restart"),
     NOT_EXAMINED(NOTICE, "Some checks were skipped");
 
@@ -131,7 +132,7 @@ public enum Check {
             case ARCHIVE_STUCK -> "troubleshooting.md#wal-archiving-fails";
             case REPLICATION_REFUSED, MEMBER_STUCK, STANDBY_NOT_STREAMING, STANDBY_LEADER_STALLED ->
                 "troubleshooting.md#replica-does-not-stream";
-            case STANDBY_LAGGING -> "troubleshooting.md#replication-lag";
+            case STANDBY_LAGGING, REPLAY_PAUSED -> "troubleshooting.md#replication-lag";
             case SPLIT_BRAIN, FOREIGN_STARTER -> "troubleshooting.md#split-brain";
             case RESTORE_OPEN, ROLLOUT_OPEN, SWITCH_OPEN -> "troubleshooting.md#operation-has-stopped";
             case UPGRADE_OPEN -> "upgrade.md#what-can-go-wrong";

@@ -1,5 +1,6 @@
 package io.regent.cluster.finding;
 
+import io.regent.dcs.Cluster;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.Quorum.Absence;
 import java.util.Optional;
@@ -47,6 +48,19 @@ public final class DcsFindings {
                         "%s%s up: %s.".formatted(who, count, consequence(quorum)),
                         remedy(quorum, program))
                 .when(quorum.isLost(), Severity.CRITICAL));
+    }
+
+    /** Empty unless there is a standby, which suggests a failover that the only voter cannot guarantee. */
+    public static Optional<Finding> singleVoter(Cluster cluster, Quorum quorum, String program) {
+        return quorum.voters().size() == 1 && cluster.members().size() > 1
+                ? Optional.of(new Finding(
+                        Check.DCS_SINGLE,
+                        "The embedded DCS has only the voter %s: if its host is lost, there is no automatic failover."
+                                .formatted(quorum.voters().getFirst()),
+                        new Remedy(
+                                "Add hosts or a witness until there are three voters. To list them:",
+                                program + " raft status")))
+                : Optional.empty();
     }
 
     private static String predicate(Absence absence) {

@@ -1,8 +1,11 @@
 package io.regent.cluster.finding;
 
 import io.regent.cluster.Candidates;
+import io.regent.cluster.FailoverPolicy;
 import io.regent.cluster.Purpose;
 import io.regent.cluster.Survival;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
@@ -30,13 +33,29 @@ record FailoverFindings(Evidence evidence, Advice advice) {
                 candidates.all().isEmpty()
                         ? new Finding(
                                 Check.NO_CANDIDATE,
-                                "There is no standby: failover is impossible if %s fails.".formatted(leader),
+                                "There is no standby: failover is impossible if %s fails.%s"
+                                        .formatted(leader, asynchronousCommits()),
                                 new Remedy("Start another member."))
                         : new Finding(
                                         Check.NO_CANDIDATE,
-                                        "No standby is eligible for promotion if %s fails.".formatted(leader),
+                                        "No standby is eligible for promotion if %s fails.%s"
+                                                .formatted(leader, asynchronousCommits()),
                                         advice.askDoctor())
                                 .with(candidates.reasons()));
+    }
+
+    /** Without strict mode, the primary continues alone when it has no synchronous standby left. */
+    private String asynchronousCommits() {
+        Cluster cluster = evidence.cluster();
+        FailoverPolicy policy = FailoverPolicy.of(cluster);
+        boolean isAlone = evidence.isCurrent()
+                && policy.isSynchronous()
+                && !policy.strict()
+                && !ClusterModes.of(cluster).standbyCluster()
+                && cluster.sync()
+                        .filter(sync -> sync.value().standbys().isEmpty())
+                        .isPresent();
+        return isAlone ? " Commits are not replicated synchronously." : "";
     }
 
     private static boolean hasKnownState(Member member) {

@@ -26,6 +26,10 @@ public final class Findings {
                         LeaderFindings.splitBrain(evidence).stream(),
                         evidence.outage().map(DcsFindings::outage).stream(),
                         evidence.quorum().flatMap(quorum -> DcsFindings.voters(quorum, advice.program())).stream(),
+                        evidence
+                                .quorum()
+                                .flatMap(quorum -> DcsFindings.singleVoter(cluster, quorum, advice.program()))
+                                .stream(),
                         ofServers,
                         DiskFindings.of(evidence),
                         new BackupFindings(cluster, advice).all(),

@@ -25,11 +25,11 @@ record ReplicationFindings(Evidence evidence, Advice advice) {
                 .filter(member -> !cluster().isLedBy(member.name())
                         && !UpgradeRecord.in(cluster()).keeps(member.name()))
                 .filter(member -> member.isIn(MemberState.values()) && !MemberFindings.explainsState(member))
-                .flatMap(member ->
-                        notStreaming(member)
-                                .or(() -> lagging(member))
-                                .map(finding -> finding.about(member.name()))
-                                .stream());
+                .flatMap(member -> notStreaming(member)
+                        .or(() -> pausedReplay(member))
+                        .or(() -> lagging(member))
+                        .map(finding -> finding.about(member.name()))
+                        .stream());
     }
 
     /** Patroni publishes no replication state before 3.0.3. */
@@ -44,6 +44,15 @@ record ReplicationFindings(Evidence evidence, Advice advice) {
                         new Remedy(
                                 "That is normal during a start or a clone. To see what its agent is doing:",
                                 advice.explainCommand(member.name()))));
+    }
+
+    private static Optional<Finding> pausedReplay(Member member) {
+        return member.data().replayPaused()
+                ? Optional.of(new Finding(
+                        Check.REPLAY_PAUSED,
+                        "WAL replay is paused on %s: its readers see no new commits.".formatted(member.name()),
+                        new Remedy("To continue, on that standby:", "SELECT pg_wal_replay_resume();")))
+                : Optional.empty();
     }
 
     /** A delayed or paused replay lags on purpose. */

@@ -62,8 +62,10 @@ public final class Main {
     public static void main(String[] arguments) {
         // Digits, too, have a locale, and scripts read them.
         Locale.setDefault(Locale.ROOT);
-        Thread.ofPlatform().name("records").daemon().start(Wire::prepare);
+        Thread.ofPlatform().name("records").daemon().start(Wire::prepareReading);
         Privileges.ownProcess();
+        // picocli would open every jar in search of Groovy.
+        System.setProperty("picocli.disable.closures", "true");
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("java.util.logging.config.class", LibraryLog.class.getName());
         var terminal = new Terminal(

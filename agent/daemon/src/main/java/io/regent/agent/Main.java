@@ -203,7 +203,7 @@ public final class Main {
     private static int agent(Optional<Path> source, Map<String, String> environment, Hangup hangup) {
         // Before its first use this class computes large powers of five, which takes as long as to read the settings.
         HeadStart<BigDecimal> _ = HeadStart.of("numbers", () -> BigDecimal.ONE);
-        HeadStart<?> _ = HeadStart.running("records", Wire::prepare);
+        HeadStart<?> _ = HeadStart.running("records", Wire::prepareAll);
         Checked<AgentSettings> read = loadForData(source, environment);
         AgentSettings settings = read.value();
         log(settings.log(), read.warnings());

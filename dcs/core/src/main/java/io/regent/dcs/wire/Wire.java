@@ -4,6 +4,7 @@ import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.History;
 import io.regent.dcs.HistoryEntry;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Status;
@@ -14,7 +15,6 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +27,19 @@ public final class Wire {
 
     private Wire() {}
 
-    /**
-     * Has Jackson inspect the records of the keys, which takes longer than any later use. A program calls this beside its start, so that
-     * neither a listing nor a first promotion waits for it.
-     */
-    public static void prepare() {
-        MemberData member = MemberReader.read(new MemberName("any"), "{}").data();
-        Status status = StatusJson.read("{}");
-        Optional<SyncState> sync = SyncJson.read("{\"leader\":\"any\"}");
-        Optional<FailoverRequest> failover = FailoverJson.read("{\"leader\":\"any\"}");
-        String _ = member(member) + status(status) + sync(sync.orElseThrow()) + failover(failover.orElseThrow());
+    /** Has Jackson inspect the records that every reading of a cluster needs. That takes longer than any later use, so it runs beside a program's start. */
+    public static void prepareReading() {
+        Member _ = MemberReader.read(new MemberName("any"), "{}");
+        Status _ = StatusJson.read("{}");
+    }
+
+    /** The same for all that an agent reads and writes, so that its first promotion does not wait for it. */
+    public static void prepareAll() {
+        prepareReading();
+        String _ = member(MemberData.NONE)
+                + status(Status.NONE)
+                + sync(SyncJson.read("{\"leader\":\"any\"}").orElseThrow())
+                + failover(FailoverJson.read("{\"leader\":\"any\"}").orElseThrow());
     }
 
     /** {@code status}; empty parts are left out. */

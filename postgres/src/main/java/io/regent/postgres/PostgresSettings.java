@@ -29,7 +29,6 @@ import java.util.function.UnaryOperator;
  * @param hostsLines {@code postgresql.pg_hosts}; likewise
  * @param forRoles what is different for a server in a role; see {@link #as}
  * @param useSlots {@code use_slots}
- * @param managesStandbySlots whether {@code synchronized_standby_slots} follows the synchronous standbys
  * @param useUnixSocket the agent's connections go through a socket
  * @param useUnixSocketForReplication the same for the replication role
  * @param remote the cluster that this one replicates; empty for a cluster of its own
@@ -57,7 +56,7 @@ public record PostgresSettings(
         List<String> hostsLines,
         Map<ServerRole, ForRole> forRoles,
         boolean useSlots,
-        boolean managesStandbySlots,
+        SlotSync slotSync,
         boolean useUnixSocket,
         boolean useUnixSocketForReplication,
         Optional<Remote> remote,
@@ -168,7 +167,7 @@ public record PostgresSettings(
                 hostsLines,
                 forRoles,
                 useSlots,
-                managesStandbySlots,
+                slotSync,
                 useUnixSocket,
                 useUnixSocketForReplication,
                 remote,

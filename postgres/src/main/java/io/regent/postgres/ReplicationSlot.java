@@ -15,13 +15,18 @@ import java.util.regex.Pattern;
  * @param decoder what a logical slot reads; empty for a physical one
  * @param restartLsn the oldest position it keeps; empty while it reserves nothing
  * @param confirmed up to where the consumer of a logical slot has everything; empty for a physical one
+ * @param xminAge in transactions, of the older of its {@code xmin} and {@code catalog_xmin}; empty if it has neither
+ * @param invalidation why it is {@link Trait#LOST}, in the words of {@code invalidation_reason}; PostgreSQL 16 only says {@code conflicting} for
+ *     {@code rows_removed} and {@code wal_level_insufficient}
  */
 public record ReplicationSlot(
         String name,
         Optional<Decoder> decoder,
         SortedSet<Trait> traits,
         Optional<Lsn> restartLsn,
-        Optional<Lsn> confirmed) {
+        Optional<Lsn> confirmed,
+        Optional<Long> xminAge,
+        Optional<String> invalidation) {
 
     /** What else there is to say of a slot. */
     public enum Trait {
@@ -47,7 +52,13 @@ public record ReplicationSlot(
          * A copy on a standby, which nobody reads from, and which the server will therefore invalidate before long (from version 18 on:
          * {@code idle_replication_slot_timeout}).
          */
-        EXPIRING
+        EXPIRING,
+        /** It has the flag {@code failover} (from version 17 on). */
+        FAILOVER,
+        /** It has the flag {@code synced}. On a standby, only the slot synchronization worker can advance or drop it. */
+        SYNCED,
+        /** Its consumer is {@code pg_recvlogical}, which may run with {@code --no-loop} and then ends when it is disconnected. */
+        MAY_NOT_RECONNECT
     }
 
     /**
@@ -64,7 +75,13 @@ public record ReplicationSlot(
     /** A physical slot. */
     public static ReplicationSlot physical(String name, Optional<Lsn> restartLsn, Trait... traits) {
         return new ReplicationSlot(
-                name, Optional.empty(), new TreeSet<>(List.of(traits)), restartLsn, Optional.empty());
+                name,
+                Optional.empty(),
+                new TreeSet<>(List.of(traits)),
+                restartLsn,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Whether it is physical; logical otherwise. */
@@ -75,6 +92,19 @@ public record ReplicationSlot(
     /** Whether it is so. */
     public boolean has(Trait trait) {
         return traits.contains(trait);
+    }
+
+    /** Whether it is a logical slot that is meant to last: completely created, not temporary, and not that of a table synchronization. */
+    public boolean isPersistentLogical() {
+        return !physical()
+                && (confirmed.isPresent() || has(Trait.LOST))
+                && !has(Trait.TEMPORARY)
+                && !FIRST_COPY.matcher(name).matches();
+    }
+
+    /** Whether it is a persistent logical slot that a consumer can read on a primary. */
+    public boolean isUsable() {
+        return isPersistentLogical() && !has(Trait.LOST);
     }
 
     /**

@@ -21,6 +21,8 @@ public final class SampleFacts {
                 Optional.of(decoder),
                 new TreeSet<>(List.of(traits)),
                 Optional.of(position),
-                Optional.of(position));
+                Optional.of(position),
+                Optional.empty(),
+                Optional.of("wal_removed").filter(_ -> List.of(traits).contains(Trait.LOST)));
     }
 }

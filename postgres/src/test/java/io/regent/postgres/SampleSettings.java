@@ -98,7 +98,7 @@ public final class SampleSettings {
                 List.of(),
                 Map.of(),
                 true,
-                false,
+                SlotSync.UNMANAGED,
                 false,
                 false,
                 remote,

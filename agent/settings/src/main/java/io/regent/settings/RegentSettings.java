@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param isClone {@code clone}: the configured backup repository is another cluster's
  * @param crossSiteFailover {@code cross_site_failover} and {@code cross_site_failover_delay}
  * @param siteRelay {@code site_relay}: whether the standbys of a remote site cascade from one of them
+ * @param logicalSlotFailover {@code logical_slot_failover}: whether every persistent logical slot is kept on the standbys, listed in {@code slots} or not
  * @param fencing when a leader that is not well gives up
  */
 public record RegentSettings(
@@ -34,6 +35,7 @@ public record RegentSettings(
         boolean isClone,
         CrossSiteFailover crossSiteFailover,
         boolean siteRelay,
+        boolean logicalSlotFailover,
         FencingSettings fencing) {
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
@@ -58,6 +60,7 @@ public record RegentSettings(
                 regent.flag("clone", false),
                 crossSiteFailover(regent),
                 regent.flag("site_relay", false),
+                regent.flag("logical_slot_failover", false),
                 FencingSettings.from(regent));
         // validated here, and read by Drain, which regentctl and the REST API use too
         regent.lines("drained");

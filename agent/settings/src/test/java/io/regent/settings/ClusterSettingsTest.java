@@ -52,6 +52,7 @@ class ClusterSettingsTest {
                                         false,
                                         new CrossSiteFailover.Automatic(),
                                         false,
+                                        false,
                                         new FencingSettings(
                                                 Duration.ofSeconds(60),
                                                 6,
@@ -155,6 +156,7 @@ class ClusterSettingsTest {
                                 256 * 1024 * 1024,
                                 false,
                                 new CrossSiteFailover.Automatic(),
+                                false,
                                 false,
                                 new FencingSettings(
                                         Duration.ofSeconds(90),

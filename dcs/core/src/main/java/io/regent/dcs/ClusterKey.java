@@ -45,6 +45,9 @@ public record ClusterKey(String path) {
     /** Managed certificates: the CA with its encrypted key, the enrolled hosts, and the hashes of join tokens. */
     public static final ClusterKey PKI = new ClusterKey("pki");
 
+    /** See {@link SlotRegistry}. */
+    public static final ClusterKey LOGICAL_SLOTS = new ClusterKey("logical_slots");
+
     /** Where the leader's position was kept before {@link #STATUS}. */
     public static final ClusterKey LEGACY_OPTIME = new ClusterKey("optime/leader");
 
@@ -54,7 +57,7 @@ public record ClusterKey(String path) {
 
     /** The keys that Patroni does not have. They are among {@link Cluster#others}. */
     public static final List<ClusterKey> OF_REGENT =
-            List.of(AUDIT, PKI, POOLERS, REMOVED, SWITCH, ROLLOUT, RESTORE, UPGRADE, CLONE);
+            List.of(AUDIT, PKI, POOLERS, REMOVED, SWITCH, ROLLOUT, RESTORE, UPGRADE, CLONE, LOGICAL_SLOTS);
 
     private static final String MEMBERS = "members/";
 

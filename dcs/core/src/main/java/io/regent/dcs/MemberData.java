@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param replayDelay {@code recovery_min_apply_delay}, if it is set
  * @param replicationState {@code streaming} or {@code in archive recovery}
  * @param missingSlots the leader's logical slots of which this standby has no copy
+ * @param logicalSlots the slots of the {@link SlotRegistry} that could be used after a promotion of this standby; absent while that lists none
  * @param pendingRestartReason by parameter
  * @param stuck why this running standby makes no progress by itself
  * @param failoverObstacles why its own agent would not enter the leader race, one word for each cause; absent if it does not check that
@@ -81,6 +82,7 @@ public record MemberData(
         Optional<String> replicationState,
         Optional<Timeline> timeline,
         List<String> missingSlots,
+        Optional<List<String>> logicalSlots,
         boolean pendingRestart,
         Map<String, PendingChange> pendingRestartReason,
         Optional<String> stuck,
@@ -148,6 +150,8 @@ public record MemberData(
         replayDelay = text(replayDelay);
         replicationState = text(replicationState);
         missingSlots = List.copyOf(missingSlots);
+        logicalSlots = logicalSlots.map(
+                names -> names.stream().filter(Objects::nonNull).toList());
         pendingRestartReason = copy(pendingRestartReason);
         stuck = text(stuck);
         failoverObstacles = failoverObstacles.map(

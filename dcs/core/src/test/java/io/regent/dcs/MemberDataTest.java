@@ -27,7 +27,7 @@ class MemberDataTest {
             "api_url":"http://10.0.0.2:8008/patroni","pgbouncer":"10.0.0.2:6432","vip":{"10.0.0.100/24":"leader"},\
             "state":"running","role":"replica","version":"4.1.0","regent":"0.3.0","site":"b","knows_survive":true,"short_lease":true,\
             "xlog_location":5000000000,"receive_lsn":83886080,"replay_lsn":0,"replay_delay":"1h","replay_paused":true,\
-            "replication_state":"streaming","timeline":3,"missing_slots":["cdc"],"pending_restart":true,\
+            "replication_state":"streaming","timeline":3,"missing_slots":["cdc"],"logical_slots":["orders"],"pending_restart":true,\
             "pending_restart_reason":{"wal_level":{"old_value":"replica","new_value":"logical"},"cluster_name":{"old_value":"","new_value":"a"}},\
             "stuck":"WAL is missing","failover_obstacles":["watchdog"],"problem":"f\\u00fcr","commits_wait":true,\
             "writes_blocked":{"cause":"disk_full","detail":"full"},"unreachable_leader":"pg-1",\

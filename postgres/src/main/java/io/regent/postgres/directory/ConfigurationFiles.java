@@ -3,6 +3,7 @@ package io.regent.postgres.directory;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SlotName;
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
@@ -50,7 +51,6 @@ public record ConfigurationFiles(
     private static final String IDENT = "pg_ident.conf";
     private static final String HOSTS = "pg_hosts.conf";
     private static final String STANDBY_SLOTS = "synchronized_standby_slots";
-    private static final int KNOWS_STANDBY_SLOTS = 17;
     private static final int KNOWS_HOSTS = 19;
     private static final List<String> NEUTRAL_TARGETS = List.of(
             "recovery_target",
@@ -309,8 +309,9 @@ public record ConfigurationFiles(
     private Optional<String> standbySlots() {
         return commitsWaitFor
                 .get()
-                .filter(_ ->
-                        settings.managesStandbySlots() && settings.useSlots() && majorVersion >= KNOWS_STANDBY_SLOTS)
+                .filter(_ -> settings.slotSync().holdsBackConsumers()
+                        && settings.useSlots()
+                        && majorVersion >= SlotSync.SINCE)
                 .map(names -> names instanceof SyncNames.Listed listed
                         ? listed.names().stream().map(SlotName::of).collect(Collectors.joining(","))
                         : "");

@@ -5,6 +5,7 @@ import io.regent.postgres.ControlData;
 import io.regent.postgres.Credentials;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.StopMode;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
@@ -101,7 +102,7 @@ final class PrivateServer {
                 List.of(),
                 Map.of(),
                 false,
-                false,
+                SlotSync.UNMANAGED,
                 true,
                 true,
                 Optional.empty(),

@@ -18,7 +18,11 @@ final class SlotRows {
     /** Gives one array of arrays of text, or null. */
     static final String QUERY = """
         SELECT array_agg(ARRAY[s.slot_name::text, s.database::text, s.plugin::text, s.restart_lsn::text,
-                               s.confirmed_flush_lsn::text, s.active::text, coalesce(to_jsonb(s) ->> 'temporary', 'false'),
+                               s.confirmed_flush_lsn::text, greatest(age(s.xmin), age(s.catalog_xmin))::text,
+                               coalesce(to_jsonb(s) ->> 'invalidation_reason',
+                                        CASE WHEN to_jsonb(s) ->> 'conflicting' = 'true' AND s.restart_lsn IS NOT NULL THEN 'conflicting'
+                                             WHEN to_jsonb(s) ->> 'wal_status' = 'lost' THEN 'wal_removed' END),
+                               s.active::text, coalesce(to_jsonb(s) ->> 'temporary', 'false'),
                                (to_jsonb(s) ->> 'wal_status' = 'lost'
                                 OR coalesce((to_jsonb(s) ->> 'conflicting')::boolean, false)
                                 OR to_jsonb(s) ->> 'invalidation_reason' IS NOT NULL)::text,
@@ -30,7 +34,9 @@ final class SlotRows {
                                 AND pg_is_in_recovery()
                                 AND coalesce(current_setting('sync_replication_slots', true), 'off') = 'on')::text,
                                (pg_is_in_recovery() AND now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz
-                                > nullif(current_setting('idle_replication_slot_timeout', true), '0')::interval / 2)::text]
+                                > nullif(current_setting('idle_replication_slot_timeout', true), '0')::interval / 2)::text,
+                               to_jsonb(s) ->> 'failover', to_jsonb(s) ->> 'synced',
+                               (SELECT application_name = 'pg_recvlogical' FROM pg_stat_replication WHERE pid = s.active_pid)::text]
                          ORDER BY s.slot_name)
           FROM pg_replication_slots s
         """;
@@ -43,9 +49,12 @@ final class SlotRows {
             Trait.HOLDS_ROWS,
             Trait.LEFT_TO_SERVER,
             Trait.IN_THE_WAY,
-            Trait.EXPIRING);
+            Trait.EXPIRING,
+            Trait.FAILOVER,
+            Trait.SYNCED,
+            Trait.MAY_NOT_RECONNECT);
 
-    private static final int FIRST_TRAIT = 5;
+    private static final int FIRST_TRAIT = 7;
 
     private SlotRows() {}
 
@@ -71,7 +80,13 @@ final class SlotRows {
                 ? Optional.empty()
                 : Optional.of(new Decoder(Optional.ofNullable(column[1]).orElse(""), plugin));
         return new ReplicationSlot(
-                Optional.ofNullable(column[0]).orElse(""), decoder, traits, lsn(column[3]), lsn(column[4]));
+                Optional.ofNullable(column[0]).orElse(""),
+                decoder,
+                traits,
+                lsn(column[3]),
+                lsn(column[4]),
+                Optional.ofNullable(column[5]).map(Long::valueOf),
+                Optional.ofNullable(column[6]));
     }
 
     private static Optional<Lsn> lsn(@Nullable String text) {

@@ -6,6 +6,7 @@ import io.regent.postgres.Credentials;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Programs;
+import io.regent.postgres.SlotSync;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class LocalServerSettings {
                 List.of(),
                 Map.of(),
                 true,
-                false,
+                SlotSync.UNMANAGED,
                 name.equals("b"),
                 false,
                 Optional.empty(),
@@ -83,7 +84,7 @@ final class LocalServerSettings {
                 settings.hostsLines(),
                 settings.forRoles(),
                 settings.useSlots(),
-                settings.managesStandbySlots(),
+                settings.slotSync(),
                 settings.useUnixSocket(),
                 settings.useUnixSocketForReplication(),
                 settings.remote(),

@@ -3,6 +3,7 @@ package io.regent.agent.configuration;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Programs;
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.directory.SocketDirectories;
 import io.regent.postgres.parameters.CitusParameters;
@@ -70,7 +71,7 @@ public final class ServerConfiguration {
                 server.pgHosts().orElse(List.of()),
                 server.forRoles(),
                 server.useSlots(),
-                cluster.managesStandbySlots(),
+                new SlotSync(cluster.regent().logicalSlotFailover(), cluster.managesStandbySlots(), Optional.empty()),
                 server.useUnixSocket(),
                 server.useUnixSocketForReplication(),
                 cluster.standbyCluster().map(ServerConfiguration::remote),

@@ -113,6 +113,8 @@ public final class MemberKey {
                 /* missingSlots= */ server.filter(_ -> !view.isPrimary())
                         .map(facts -> List.copyOf(LogicalSlots.notCopied(view, facts)))
                         .orElse(List.of()),
+                /* logicalSlots= */ server.filter(_ -> !view.isPrimary())
+                        .flatMap(facts -> LogicalSlots.usable(view, facts)),
                 /* pendingRestart= */ !pending.isEmpty(),
                 /* pendingRestartReason= */ PublishedValues.pendingChanges(pending),
                 /* stuck= */ StuckStandby.of(view).map(stuck -> stuck.reason()),

@@ -25,6 +25,7 @@ record KeyPlace(ClusterKey key, ClusterObject part, List<String> fields) {
             new KeyPlace(ClusterKey.CLONE, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.SWITCH, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.REMOVED, ClusterObject.CONFIG, List.of()),
+            new KeyPlace(ClusterKey.LOGICAL_SLOTS, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.UPGRADE, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.ROLLOUT, ClusterObject.CONFIG, List.of()),
             new KeyPlace(ClusterKey.RESTORE, ClusterObject.CONFIG, List.of()),

@@ -11,6 +11,7 @@ import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SlotRegistry;
 import io.regent.dcs.Tags;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState;
@@ -21,6 +22,7 @@ import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotName;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -144,6 +146,18 @@ public final class LogicalSlots {
         SortedSet<String> missing = missing(view, facts);
         missing.retainAll(view.cluster().status().slots().keySet());
         return missing;
+    }
+
+    /** The slots of the primary that could be used after a promotion of this standby; empty if the primary has none. */
+    public static Optional<List<String>> usable(View view, ServerFacts facts) {
+        SortedMap<String, SlotRegistry.Slot> listed =
+                SlotRegistry.in(view.cluster()).slots();
+        return listed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(facts.slots().stream()
+                        .filter(slot -> slot.isUsable() && listed.containsKey(slot.name()))
+                        .map(ReplicationSlot::name)
+                        .toList());
     }
 
     /** A standby that streams lacks slots that the leader has: they are copied, for which the server is restarted. */

@@ -1,0 +1,165 @@
+package io.regent.dcs;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.postgres.Decoder;
+import io.regent.postgres.wal.Timeline;
+import io.regent.transport.json.JsonBinding;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The key {@code logical_slots}: the primary's persistent logical replication slots, and those that have lost changes. The primary writes it when
+ * that changes, and never in a cluster that has had no such slot. It outlives the primary, so that its successor can tell what is missing.
+ *
+ * @param primary the server that {@code slots} describes
+ * @param gaps by slot name; each stays until an operator has resolved it
+ * @param dropped the slots that have most recently disappeared from the primary, the oldest first; standbys drop their copies
+ * @param unknown the fields of later releases
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record SlotRegistry(
+        Optional<Primary> primary,
+        SortedMap<String, Slot> slots,
+        SortedMap<String, Gap> gaps,
+        List<String> dropped,
+        @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
+
+    /** The key does not exist. */
+    public static final SlotRegistry NONE =
+            new SlotRegistry(Optional.empty(), new TreeMap<>(), new TreeMap<>(), List.of(), Map.of());
+
+    /** A failover, switchover or restore changes the timeline, and a major upgrade the system identifier. */
+    public record Primary(String member, String system, Timeline timeline) {}
+
+    /**
+     * One slot of the primary.
+     *
+     * @param permanent it is listed in the setting {@code slots}
+     * @param copied standbys that can be promoted keep a copy of it
+     * @param failover PostgreSQL's flag of that name
+     * @param risk why its consumer may not get exactly the cluster's commits after a failover, even if the new primary has a copy
+     * @param invalidated PostgreSQL's {@code invalidation_reason}
+     */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public record Slot(
+            String database,
+            String plugin,
+            boolean permanent,
+            boolean copied,
+            boolean failover,
+            Optional<Risk> risk,
+            Optional<String> invalidated) {
+
+        public Decoder decoder() {
+            return new Decoder(database, plugin);
+        }
+    }
+
+    /** What keeps a slot from surviving a failover exactly. A slot has the first that applies. */
+    public enum Risk {
+        /** {@code ignore_slots} covers it, so Regent does nothing for it. */
+        IGNORED,
+        /** {@code use_slots} is off, or PostgreSQL is older than 11: standbys cannot keep a copy. */
+        NOT_COPYABLE,
+        /** {@code regent.logical_slot_failover} is off, and the user has not set up what it does. Without a copy a switchover loses it too. */
+        UNMANAGED,
+        /** Before PostgreSQL 17, a consumer can receive commits that no standby has. */
+        OLD_VERSION,
+        /** {@code synchronous_mode} is off, so a failover can discard commits that the consumer has received. */
+        ASYNCHRONOUS,
+        /** Its {@code failover} flag cannot be set while its consumer is connected, and that consumer may not reconnect. */
+        NO_FAILOVER_FLAG
+    }
+
+    /**
+     * A slot whose consumer has missed changes, or has received some that the cluster has discarded.
+     *
+     * @param primary the server that found it
+     */
+    public record Gap(Cause cause, String database, Primary primary) {
+
+        /** How it came about. */
+        public enum Cause {
+            /** A failover, switchover, restore or upgrade has left the primary without a usable slot. */
+            LOST,
+            /** The consumer had confirmed WAL that the promoted standby never received. */
+            CONSUMER_AHEAD,
+            /** PostgreSQL invalidated a permanent slot, and the agent has created it again. */
+            INVALIDATED
+        }
+    }
+
+    public SlotRegistry {
+        slots = withoutNulls(slots);
+        gaps = withoutNulls(gaps);
+        dropped = List.copyOf(dropped);
+        unknown = Collections.unmodifiableMap(new LinkedHashMap<>(unknown));
+    }
+
+    /** The content of the key; {@link #NONE} if it is absent or unreadable. */
+    public static SlotRegistry in(Cluster cluster) {
+        Versioned<String> key = cluster.others().get(ClusterKey.LOGICAL_SLOTS);
+        return key == null
+                ? NONE
+                : JsonBinding.lenient(key.value(), SlotRegistry.class).orElse(NONE);
+    }
+
+    /** Holds while the key is as it was read. Both the primary and operators change it. */
+    public static Precondition unchanged(Cluster cluster) {
+        Versioned<String> key = cluster.others().get(ClusterKey.LOGICAL_SLOTS);
+        return key == null ? new Precondition.Absent() : new Precondition.Unchanged(key.revision());
+    }
+
+    /** The value of the key. */
+    public String text() {
+        return JsonBinding.compact(this);
+    }
+
+    /** Whether it describes the server of the present leader. A leader of Patroni or of an older release leaves the key as it finds it. */
+    public boolean isByLeaderOf(Cluster cluster) {
+        return primary.filter(writer -> cluster.leader().map(MemberName::value).equals(Optional.of(writer.member())))
+                .isPresent();
+    }
+
+    /** The same without the gap of this slot. */
+    public SlotRegistry resolved(String slot) {
+        var rest = new TreeMap<>(gaps);
+        rest.remove(slot);
+        return new SlotRegistry(primary, slots, rest, dropped, unknown);
+    }
+
+    /**
+     * The valid slots that a promotion of this standby would lose. Agents of Patroni and of older releases do not list their slots, and copy only
+     * permanent ones.
+     */
+    public SortedSet<String> lackedBy(Member standby) {
+        var lacked = new TreeSet<String>();
+        slots.forEach((name, slot) -> {
+            boolean has = standby.data()
+                    .logicalSlots()
+                    .map(usable -> usable.contains(name))
+                    .orElseGet(() -> slot.permanent() && standby.tags().keepsSlotCopies());
+            if (!has && slot.invalidated().isEmpty()) {
+                lacked.add(name);
+            }
+        });
+        lacked.addAll(standby.data().missingSlots());
+        return lacked;
+    }
+
+    private static <V> SortedMap<String, V> withoutNulls(Map<String, V> map) {
+        var present = new TreeMap<>(map);
+        present.values().removeIf(Objects::isNull);
+        return Collections.unmodifiableSortedMap(present);
+    }
+}

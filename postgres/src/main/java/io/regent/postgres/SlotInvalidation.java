@@ -1,0 +1,25 @@
+package io.regent.postgres;
+
+/** Explains why PostgreSQL has invalidated a replication slot. */
+public final class SlotInvalidation {
+
+    private SlotInvalidation() {}
+
+    /**
+     * A clause that can follow "is invalidated: ", without a final period. It ends with PostgreSQL's own word, for which operators can search.
+     *
+     * @param reason as in {@link ReplicationSlot#invalidation()}; a word of a later PostgreSQL version is passed on
+     */
+    public static String words(String reason) {
+        String cause = switch (reason) {
+            case "wal_removed" -> "the WAL that it needs was removed";
+            case "rows_removed" -> "VACUUM on the primary removed catalog rows that it needs";
+            case "wal_level_insufficient" -> "wal_level on the primary was lower than logical";
+            case "idle_timeout" -> "it was inactive for longer than idle_replication_slot_timeout";
+            case "conflicting" ->
+                "VACUUM on the primary removed catalog rows that it needs, or wal_level there was lower than logical";
+            default -> "see the server log";
+        };
+        return cause + " (" + reason + ")";
+    }
+}

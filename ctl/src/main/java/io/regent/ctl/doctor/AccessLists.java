@@ -52,9 +52,26 @@ record AccessLists(Observations seen, Map<String, List<AccessRule>> byPlace) {
         var found = new LinkedHashMap<AccessRule, List<String>>();
         byPlace.forEach((place, rules) -> rules.stream()
                 .filter(symptom)
+                .filter(rule -> !isDerived(rule, rules))
                 .forEach(rule ->
                         found.computeIfAbsent(rule, key -> new ArrayList<>()).add(place)));
         return found;
+    }
+
+    /** A twin that the agent writes for slot synchronization is not among the user's lines, and changes with its replication rule. */
+    private boolean isDerived(AccessRule rule, List<AccessRule> rules) {
+        return seen.file()
+                        .text("postgresql.authentication.replication.username")
+                        .filter(user -> rule.users().equals(List.of(user)))
+                        .isPresent()
+                && rule.databases()
+                        .equals(List.of(seen.file().text("postgresql.database").orElse("postgres")))
+                && rules.stream()
+                        .anyMatch(origin -> origin.line() > rule.line()
+                                && origin.databases().contains("replication")
+                                && origin.type().equals(rule.type())
+                                && origin.range().equals(rule.range())
+                                && origin.method().equals(rule.method()));
     }
 
     /** Puts other lines in the place of those that were found. */

@@ -700,6 +700,16 @@ class DiagnosisTest {
     }
 
     @Test
+    void a_rule_that_the_agent_derives_for_slot_synchronization_is_not_reported_beside_its_origin() {
+        var patient = new Patient()
+                .accessRules("host postgres replicator samenet trust", "host replication all samenet trust");
+
+        assertThat(Diagnosis.of(patient.seen()).toString())
+                .contains("host replication all samenet trust (line 2")
+                .doesNotContain("host postgres");
+    }
+
+    @Test
     void nothing_is_found_where_nothing_is_wrong() {
         assertThat(Diagnosis.of(new Patient().seen())).isEmpty();
         assertThat(Diagnosis.of(new Patient().offline().seen())).isEmpty();

@@ -7,11 +7,13 @@ import io.regent.postgres.SlotSync;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.files.AccessFile;
 import io.regent.postgres.files.ConnectionWords;
 import io.regent.postgres.files.KeyPasswords;
 import io.regent.postgres.files.PasswordFile;
 import io.regent.postgres.files.PostgresqlConf;
 import io.regent.postgres.files.RecoveryConf;
+import io.regent.postgres.files.SlotSyncRules;
 import io.regent.postgres.parameters.ControlledParameters;
 import io.regent.postgres.parameters.GucText;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +21,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -291,10 +295,49 @@ public record ConfigurationFiles(
         bringMainFile();
         Optional<String> included = takeOver();
         put(mainFile(), bytes(PostgresqlConf.text(included, parameters(controlled, recovery))));
-        writeLines(HBA, hbaFile(), settings.hbaLines());
+        writeHba();
         writeLines(IDENT, identFile(), settings.identLines());
         if (majorVersion >= KNOWS_HOSTS) {
             writeLines(HOSTS, hostsFile(), settings.hostsLines());
+        }
+    }
+
+    /** A file that the user has put elsewhere is the user's alone. So is a link or a read-only file, unless the settings have lines for it. */
+    private void writeHba() throws IOException {
+        Path file = settings.configDir().resolve(HBA);
+        if (!file.equals(hbaFile())) {
+            return;
+        }
+        if (!settings.hbaLines().isEmpty()) {
+            put(file, withSlotSyncRules(bytes(joined(settings.hbaLines()))));
+        } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                && Files.isReadable(file)
+                && Files.isWritable(file)) {
+            byte[] before = Files.readAllBytes(file);
+            byte[] after = withSlotSyncRules(before);
+            if (!Arrays.equals(before, after)) {
+                put(file, after);
+            }
+        }
+    }
+
+    private byte[] withSlotSyncRules(byte[] hba) {
+        byte[] own = SlotSyncRules.withoutBlock(new String(hba, StandardCharsets.ISO_8859_1))
+                .getBytes(StandardCharsets.ISO_8859_1);
+        var all = new ByteArrayOutputStream();
+        if (settings.slotSync().admitsWorkers() && majorVersion >= SlotSync.SINCE) {
+            SlotSyncRules.of(settings).ifPresent(rules -> all.writeBytes(bytes(rules.block(hbaRules(own)))));
+        }
+        all.writeBytes(own);
+        return all.toByteArray();
+    }
+
+    /** None if an included file is unreadable. PostgreSQL then rejects the whole file, and names the line. */
+    private List<String> hbaRules(byte[] hba) {
+        try {
+            return new AccessFile(majorVersion).lines(hbaFile(), new String(hba, StandardCharsets.UTF_8));
+        } catch (IOException _) {
+            return List.of();
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,22 +37,30 @@ public final class AccessFile {
 
     /** The active lines, with the content of included files and of {@code @file} lists in their places. */
     public List<String> lines(Path file) throws IOException {
+        return listed(file, () -> records(file, 0));
+    }
+
+    /** The same for a text that is about to be written to the file. */
+    public List<String> lines(Path file, String text) throws IOException {
+        return listed(file, () -> records(text));
+    }
+
+    private List<String> listed(Path file, Supplier<Stream<List<String>>> records) throws IOException {
         try {
-            return lines(file, 0).toList();
+            return lines(records.get(), file, 0).toList();
         } catch (UncheckedIOException e) {
             throw new IOException(
                     "cannot read %s: %s".formatted(file, ErrorText.of(Objects.requireNonNull(e.getCause()))), e);
         }
     }
 
-    private Stream<String> lines(Path file, int depth) {
-        return records(file, depth)
-                .flatMap(fields -> fields.size() == 2 && fields.getFirst().startsWith("include")
-                        ? included(fields.getFirst(), beside(file, fields.getLast())).stream()
-                                .flatMap(next -> lines(next, depth + 1))
-                        : Stream.of(fields.stream()
-                                .map(field -> expanded(field, file, depth))
-                                .collect(Collectors.joining(" "))));
+    private Stream<String> lines(Stream<List<String>> records, Path file, int depth) {
+        return records.flatMap(fields -> fields.size() == 2 && fields.getFirst().startsWith("include")
+                ? included(fields.getFirst(), beside(file, fields.getLast())).stream()
+                        .flatMap(next -> lines(records(next, depth + 1), next, depth + 1))
+                : Stream.of(fields.stream()
+                        .map(field -> expanded(field, file, depth))
+                        .collect(Collectors.joining(" "))));
     }
 
     private static List<Path> included(String directive, Path target) {
@@ -89,23 +98,27 @@ public final class AccessFile {
         return file.resolveSibling(name.replace("\"", ""));
     }
 
-    /** Comments may be in any encoding. Only a line feed ends a line. */
+    /** Comments may be in any encoding. */
     private Stream<List<String>> records(Path file, int depth) {
         try {
             if (depth > MAXIMUM_DEPTH) {
                 throw new IOException(file + " includes itself");
             }
-            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-            String joined = majorVersion >= CONTINUES_LINES ? text.replaceAll("\\\\\r*\n", "") : text;
-            return Stream.of(joined.split("\n", -1))
-                    .map(line -> FIELD.matcher(line)
-                            .results()
-                            .map(field -> field.group())
-                            .filter(field -> !field.startsWith("#"))
-                            .toList())
-                    .filter(fields -> !fields.isEmpty());
+            return records(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Only a line feed ends a line. */
+    private Stream<List<String>> records(String text) {
+        String joined = majorVersion >= CONTINUES_LINES ? text.replaceAll("\\\\\r*\n", "") : text;
+        return Stream.of(joined.split("\n", -1))
+                .map(line -> FIELD.matcher(line)
+                        .results()
+                        .map(field -> field.group())
+                        .filter(field -> !field.startsWith("#"))
+                        .toList())
+                .filter(fields -> !fields.isEmpty());
     }
 }

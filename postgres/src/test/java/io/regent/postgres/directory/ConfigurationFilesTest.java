@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.Spec;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SampleSettings;
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.catalogue.SettingsTable;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.files.AccessFile;
 import io.regent.postgres.parameters.ControlledParameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConfigurationFilesTest {
+
+    private static final SlotSync ADMITS_WORKERS = new SlotSync(true, false, Optional.empty());
 
     @TempDir
     Path folder;
@@ -203,6 +207,50 @@ class ConfigurationFilesTest {
         assertThat(data.resolve("postgresql.conf")).hasContent("shared_buffers = '1GB'");
     }
 
+    @Test
+    void slot_synchronization_is_admitted_ahead_of_the_configured_rules_from_version_17_on() throws IOException {
+        List<String> lines = List.of("host all all all reject", "host replication all samenet md5");
+        settings = SampleSettings.changed(settings, Map.of("hbaLines", lines, "slotSync", ADMITS_WORKERS));
+
+        files(16).writeForPrimary(controlled());
+        assertThat(new AccessFile(16).lines(data.resolve("pg_hba.conf"))).isEqualTo(lines);
+
+        files(17).writeForPrimary(controlled());
+        assertThat(new AccessFile(17).lines(data.resolve("pg_hba.conf")))
+                .containsExactly("host postgres replicator samenet md5", lines.getFirst(), lines.getLast());
+    }
+
+    @Test
+    void a_hand_written_hba_file_has_the_slot_synchronization_rules_only_while_the_setting_is_on() throws IOException {
+        byte[] own = "# ren\u00e9\r\nhost replication all samenet md5".getBytes(StandardCharsets.ISO_8859_1);
+        Path file = Files.write(data.resolve("pg_hba.conf"), own);
+        settings = SampleSettings.changed(settings, Map.of("slotSync", ADMITS_WORKERS));
+
+        files(17).writeForPrimary(controlled());
+        files(17).writeForPrimary(controlled());
+        assertThat(Files.readAllBytes(file)).endsWith(own);
+        assertThat(new AccessFile(17).lines(file))
+                .containsExactly("host postgres replicator samenet md5", "host replication all samenet md5");
+
+        settings = SampleSettings.changed(settings, Map.of("slotSync", SlotSync.UNMANAGED));
+        files(17).writeForPrimary(controlled());
+        assertThat(file).hasBinaryContent(own);
+    }
+
+    @Test
+    void an_hba_file_elsewhere_gets_no_slot_synchronization_rules() throws IOException {
+        Path own = Files.writeString(folder.resolve("own.conf"), "local replication all peer");
+        Path link = Files.createSymbolicLink(data.resolve("pg_hba.conf"), own);
+        settings = SampleSettings.changed(settings, Map.of("slotSync", ADMITS_WORKERS));
+
+        files(17).writeForPrimary(controlled());
+        settings = settings.withParameters(Map.of("hba_file", own.toString()));
+        files(17).writeForPrimary(controlled());
+
+        assertThat(link).isSymbolicLink();
+        assertThat(own).hasContent("local replication all peer");
+    }
+
     private String permissions(String file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(data.resolve(file)));
     }
@@ -212,7 +260,15 @@ class ConfigurationFilesTest {
     }
 
     private ConfigurationFiles files() {
+        return files(15);
+    }
+
+    private ConfigurationFiles files(int majorVersion) {
         return new ConfigurationFiles(
-                settings, new DataDirectory(data), 15, Map.of("work_mem", "7MB", "autovacuum", "off"), Optional::empty);
+                settings,
+                new DataDirectory(data),
+                majorVersion,
+                Map.of("work_mem", "7MB", "autovacuum", "off"),
+                Optional::empty);
     }
 }

@@ -1,0 +1,132 @@
+package io.regent.postgres.files;
+
+import io.regent.postgres.Authentication;
+import io.regent.postgres.LoginRole;
+import io.regent.postgres.PostgresSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+
+/**
+ * The rules of {@code pg_hba.conf} for the standbys' slot synchronization workers. A worker connects as the replication role to an ordinary database,
+ * which the keyword {@code replication} does not match. So each such rule of that role gets a twin for the database, and the twins go first in the
+ * file, in a marked block.
+ */
+public record SlotSyncRules(String role, String database) {
+
+    private static final String BEGIN =
+            "# BEGIN regent.logical_slot_failover: derived from the replication rules below. Do not edit.\n";
+    private static final String END = "# END regent.logical_slot_failover\n";
+    private static final Pattern BLOCK = Pattern.compile(
+            "(?msd)^# BEGIN regent\\.logical_slot_failover[^\n]*\n(.*?)^# END regent\\.logical_slot_failover[^\n]*\n?");
+
+    /** A list continues after a comma, also across blanks. */
+    private static final Pattern FIELD = Pattern.compile("(?:\"[^\"]*\"|,\\s*|[^\\s\"])++");
+
+    private static final Pattern NAME = Pattern.compile("(?:\"[^\"]*\"|[^\\s,\"])++");
+    private static final Pattern KEYWORD = Pattern.compile("all|replication|same(user|role|group)");
+
+    /** Empty if the replication role is also the superuser or the rewind role: that role has rules for the database, which twins would override. */
+    public static Optional<SlotSyncRules> of(PostgresSettings settings) {
+        Authentication roles = settings.authentication();
+        return roles.replication()
+                .username()
+                .filter(_ -> roles.withSameUser(LoginRole.REPLICATION).size() == 1)
+                .map(role -> new SlotSyncRules(role, settings.database()));
+    }
+
+    /** The text of a file without the block. */
+    public static String withoutBlock(String text) {
+        return BLOCK.matcher(text).replaceAll("");
+    }
+
+    /** The number of rules in the block of a file. */
+    public static int countIn(String text) {
+        Matcher block = BLOCK.matcher(text);
+        return block.find() ? (int) block.group(1).lines().count() : 0;
+    }
+
+    /**
+     * The text to put first in the file; empty if no rule admits the role for replication.
+     *
+     * @param rules as {@link AccessFile} reads them
+     */
+    public String block(List<String> rules) {
+        var twins = new ArrayList<Rule>();
+        rules.stream()
+                .flatMap(line -> Rule.of(line).stream())
+                .filter(this::needsTwin)
+                .forEach(twins::add);
+        // A final reject protects no twin, and would lock the role out where the user's own rules admit it.
+        while (!twins.isEmpty() && twins.getLast().hasMethod("reject")) {
+            twins.removeLast();
+        }
+        return twins.isEmpty()
+                ? ""
+                : twins.stream()
+                        .map(rule -> String.join(
+                                " ", rule.type(), quoted(database), quoted(role), String.join(" ", rule.rest())))
+                        .collect(Collectors.joining("\n", BEGIN, "\n" + END));
+    }
+
+    /** Only the server knows the members of a group. The role may be one, but that guess must not admit it without authentication. */
+    private boolean needsTwin(Rule rule) {
+        boolean mayBeInGroup = rule.users().stream().anyMatch(name -> name.startsWith("+"));
+        return rule.databases().contains("replication")
+                && (rule.users().stream().anyMatch(this::meansRole) || (mayBeInGroup && !rule.hasMethod("trust")));
+    }
+
+    private boolean meansRole(String entry) {
+        String name = entry.replaceAll("\"(\"?)", "$1");
+        return entry.equals("all") || name.equals(role) || (name.startsWith("/") && matchesRole(name.substring(1)));
+    }
+
+    private boolean matchesRole(String expression) {
+        try {
+            return Pattern.compile(expression).matcher(role).find();
+        } catch (PatternSyntaxException _) {
+            return false;
+        }
+    }
+
+    private static String quoted(String name) {
+        return name.matches("\\w+") && !KEYWORD.matcher(name).matches() ? name : '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    /**
+     * One line, with its quotes.
+     *
+     * @param rest the address, the netmask, the method and the options
+     */
+    private record Rule(String type, List<String> databases, List<String> users, List<String> rest) {
+
+        static Optional<Rule> of(String line) {
+            List<String> fields = all(FIELD, line);
+            return fields.size() < 4
+                    ? Optional.empty()
+                    : Optional.of(new Rule(
+                            fields.get(0),
+                            all(NAME, fields.get(1)),
+                            all(NAME, fields.get(2)),
+                            fields.subList(3, fields.size())));
+        }
+
+        /** Unlike an option, the method has no equals sign. */
+        boolean hasMethod(String method) {
+            return rest.stream()
+                    .takeWhile(field -> !field.contains("="))
+                    .reduce("", (_, last) -> last)
+                    .replace("\"", "")
+                    .equals(method);
+        }
+
+        private static List<String> all(Pattern pattern, String text) {
+            return pattern.matcher(text).results().map(MatchResult::group).toList();
+        }
+    }
+}

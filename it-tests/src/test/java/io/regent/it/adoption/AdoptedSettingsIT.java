@@ -79,6 +79,41 @@ class AdoptedSettingsIT {
                 () -> sql(b, "SELECT to_regclass('t')").equals("t"));
     }
 
+    /** The server admits the replication role to no database, by its rules and by its privileges. */
+    @Test
+    @FullRun.Only
+    void a_hardened_server_admits_slot_synchronization_and_only_its_physical_slots_become_permanent()
+            throws IOException {
+        assumeTrue(PostgresVersions.present().containsKey(17), "see .ci/postgres-versions");
+        binaries = PostgresVersions.server(17);
+        initdb();
+        Files.writeString(data.resolve("pg_hba.conf"), "local all postgres trust\nhost all postgres samehost trust\n");
+        start("-c wal_level=logical");
+        sql(a, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
+        sql(
+                a,
+                "SELECT pg_create_physical_replication_slot('barman'), pg_create_logical_replication_slot('etl', 'pgoutput')");
+
+        assertThat(adopt().orFail()).contains("permanent slots: barman.", "every new one: etl.", "disconnected once");
+
+        assertThat(data.resolve("patroni.dynamic.json"))
+                .content()
+                .contains("logical_slot_failover", "barman")
+                .doesNotContain("etl");
+        assertThat(program(
+                        "psql",
+                        "-XAtqw",
+                        "host=127.0.0.1 dbname=postgres user=regent_replication port=%d password=%s sslcert=%3$s sslrootcert=%3$s sslcrl=%3$s"
+                                .formatted(
+                                        a.port(),
+                                        Files.readString(a.path("secrets/replication"))
+                                                .strip(),
+                                        a.path("absent")),
+                        "-c",
+                        "SELECT current_user"))
+                .isEqualTo("regent_replication");
+    }
+
     /** The dynamic configuration is UTF-8, and cannot hold a name in another encoding. */
     @Test
     @FullRun.Only

@@ -66,11 +66,10 @@ public record FirstRoles(Authentication authentication) {
         var statements = new ArrayList<>(UnloggedStatements.QUIET);
         statements.add(creation(authentication.superuser(), "SUPERUSER LOGIN"));
         statements.add(creation(authentication.replication(), "REPLICATION LOGIN"));
+        statements.add(connectGrant(authentication.replication()));
         authentication.rewind().ifPresent(rewinder -> {
             statements.add(creation(rewinder, "LOGIN"));
-            // A hardened server has revoked this from PUBLIC.
-            statements.add("GRANT CONNECT ON DATABASE postgres TO "
-                    + identifier(rewinder.username().orElseThrow()));
+            statements.add(connectGrant(rewinder));
             statements.addAll(rewindGrants(rewinder.username().orElseThrow()));
         });
         return String.join(";\n", statements);
@@ -83,6 +82,12 @@ public record FirstRoles(Authentication authentication) {
                         attributes,
                         literal(StoredPassword.scram(role.password().orElseThrow())
                                 .text()));
+    }
+
+    /** {@code pg_rewind} and slot synchronization need it, and a hardened server has revoked it from PUBLIC. */
+    private static String connectGrant(Credentials role) {
+        return "GRANT CONNECT ON DATABASE postgres TO "
+                + identifier(role.username().orElseThrow());
     }
 
     private static List<String> rewindGrants(String role) {

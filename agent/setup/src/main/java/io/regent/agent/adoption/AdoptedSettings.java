@@ -82,8 +82,8 @@ public final class AdoptedSettings {
         if (hasSynchronousStandbys()) {
             document.put("synchronous_mode", false);
         }
-        if (!kept.slots().isEmpty()) {
-            document.put("slots", kept.slots());
+        if (!kept.physicalSlots().isEmpty()) {
+            document.put("slots", kept.physicalSlots());
         }
         return document;
     }

@@ -110,7 +110,8 @@ public final class Adoption {
         }
         Obstacles.check(session, server);
         session.of(new FirstRoles(roles).creationScript());
-        changes.onUndo(() -> session.of("DROP OWNED BY %s; DROP ROLE %s".formatted(user(LoginRole.REWIND), users())));
+        changes.onUndo(() -> session.of("DROP OWNED BY %s, %s; DROP ROLE %s"
+                .formatted(user(LoginRole.REPLICATION), user(LoginRole.REWIND), users())));
         changes.onUndo(session::reload);
         keepOriginals();
         changes.extend(server.file("hba_file"), String.join("\n", agentLines(subnet)) + "\n", "");

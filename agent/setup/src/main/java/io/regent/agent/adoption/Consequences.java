@@ -1,5 +1,6 @@
 package io.regent.agent.adoption;
 
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.sql.ServerDescription;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What the operator must know about an adoption. */
@@ -33,16 +35,7 @@ record Consequences(Inventory server, AdoptedSettings settings) {
                 settings.hasSynchronousStandbys()
                         ? "synchronous_standby_names stays, so synchronous_mode is off: a failover can lose commits, and the new primary's commits wait until your synchronous standbys connect to it."
                         : "Commits will wait for one standby once a member has joined (quorum commit).");
-        listed(
-                notes,
-                "These slots become permanent slots: %s. Add any new slot to 'slots' with regentctl edit-config, or the agent drops it.",
-                server.description().slots().stream()
-                        .map(ServerDescription.Slot::name)
-                        .toList());
-        if (hasLogicalSlots()) {
-            notes.add(
-                    "hot_standby_feedback changes to on, so that logical slots survive a failover. It acts only on standbys.");
-        }
+        notes.addAll(slotNotes());
         listed(
                 notes,
                 "These do nothing on a primary, but would act on every standby, so they are disabled: %s. If the standbys need one, set it with regentctl edit-config.",
@@ -91,6 +84,32 @@ record Consequences(Inventory server, AdoptedSettings settings) {
         return notes;
     }
 
+    private List<String> slotNotes() {
+        var notes = new ArrayList<String>();
+        listed(notes, "These physical slots become permanent slots: %s.", slots(slot -> !slot.isLogical()));
+        notes.add(
+                "Add any new physical slot to 'slots' with regentctl edit-config, or the agent drops it when it is inactive.");
+        listed(
+                notes,
+                "These logical slots are kept on the standbys until their owners drop them, and so is every new one: %s.",
+                slots(ServerDescription.Slot::isLogical));
+        if (hasLogicalSlots() && hasFailoverSlots()) {
+            notes.add(
+                    "The consumer of a logical slot without the failover flag is disconnected once, so that the agent can set that flag. pg_recvlogical is not: restart it yourself.");
+        }
+        listed(notes, "For the logical slots, the agent sets %s.", parametersForSlots());
+        return notes;
+    }
+
+    private List<String> parametersForSlots() {
+        if (!hasLogicalSlots()) {
+            return List.of();
+        }
+        return hasFailoverSlots()
+                ? List.of("hot_standby_feedback", "sync_replication_slots", "synchronized_standby_slots")
+                : List.of("hot_standby_feedback");
+    }
+
     /** The parameters whose change {@link #notes} or {@link #pendingRestart} announces. */
     Set<String> changedParameters(String scope) {
         var names = new TreeSet<>(changesAtRestart(scope).keySet());
@@ -103,9 +122,7 @@ record Consequences(Inventory server, AdoptedSettings settings) {
         if (!settings.hasSynchronousStandbys()) {
             names.add("synchronous_standby_names");
         }
-        if (hasLogicalSlots()) {
-            names.add("hot_standby_feedback");
-        }
+        names.addAll(parametersForSlots());
         return names;
     }
 
@@ -158,6 +175,17 @@ record Consequences(Inventory server, AdoptedSettings settings) {
 
     private boolean hasLogicalSlots() {
         return server.description().slots().stream().anyMatch(ServerDescription.Slot::isLogical);
+    }
+
+    private boolean hasFailoverSlots() {
+        return server.description().majorVersion() >= SlotSync.SINCE;
+    }
+
+    private List<String> slots(Predicate<ServerDescription.Slot> kind) {
+        return server.description().slots().stream()
+                .filter(kind)
+                .map(ServerDescription.Slot::name)
+                .toList();
     }
 
     private List<String> configured(String... parameters) {

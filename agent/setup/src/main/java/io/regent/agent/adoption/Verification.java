@@ -2,6 +2,7 @@ package io.regent.agent.adoption;
 
 import io.regent.postgres.catalogue.SettingsTable;
 import io.regent.postgres.files.PostgresqlConf;
+import io.regent.postgres.files.SlotSyncRules;
 import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.parameters.ServerSetting;
 import java.io.IOException;
@@ -57,12 +58,17 @@ record Verification(OwnerSession session, Inventory before) {
             }
         }
         before.hbaRules()
-                .changeTo(LoginRules.hba(session).withoutFirst(agentRules))
+                .changeTo(LoginRules.hba(session).withoutFirst(slotSyncRules() + agentRules))
                 .ifPresent(change -> surprises.add(before.value("hba_file") + ": " + change));
         before.identRules()
                 .changeTo(LoginRules.ident(session, before.description()))
                 .ifPresent(change -> surprises.add(before.value("ident_file") + ": " + change));
         return surprises;
+    }
+
+    /** They match only the new replication role. */
+    private int slotSyncRules() throws IOException {
+        return SlotSyncRules.countIn(Files.readString(before.file("hba_file"), StandardCharsets.ISO_8859_1));
     }
 
     /** The parameters whose bytes have changed. Their text may look the same, because psql drops bytes that are not UTF-8. */

@@ -6,6 +6,7 @@ import io.regent.postgres.OwnParameters;
 import io.regent.postgres.sql.ServerDescription;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -66,8 +67,18 @@ public record KeptSettings(ServerDescription server) {
 
     /** The existing replication slots as permanent slots, because an agent drops those that it does not know. */
     public Map<String, Object> slots() {
+        return permanent(server.slots());
+    }
+
+    /** The same for a cluster with {@code regent.logical_slot_failover}, in which a logical slot lasts until its owner drops it. */
+    public Map<String, Object> physicalSlots() {
+        return permanent(
+                server.slots().stream().filter(slot -> !slot.isLogical()).toList());
+    }
+
+    private static Map<String, Object> permanent(List<ServerDescription.Slot> existing) {
         Map<String, Object> slots = new LinkedHashMap<>();
-        for (ServerDescription.Slot slot : server.slots()) {
+        for (ServerDescription.Slot slot : existing) {
             slots.put(
                     slot.name(),
                     new TreeMap<>(

@@ -63,7 +63,9 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
         plan.fact("Failover", "ttl %d s, quorum commit, failsafe mode, pg_rewind".formatted(ttl));
 
         Map<String, Object> file = MemberFile.member(host, server, cluster);
-        file.put("bootstrap", InitialCluster.bootstrap(host, cluster, ttl, clients, locale));
+        file.put(
+                "bootstrap",
+                InitialCluster.bootstrap(host, cluster, server.binaries().major(), ttl, clients, locale));
         server.planCreation(host, List.of(), plan);
         planFiles(host, cluster, file);
         plan.add(host.service().description(), undo -> host.start(server, undo));

@@ -32,6 +32,12 @@ public final class InitialCluster {
     /** Consul grants no short session by default. */
     private static final int CONSUL_TTL = 30;
 
+    /** Raising the limits needs a restart. They suffice for 20 subscriptions with their table synchronizations, beside members and backups. */
+    private static final int SENDERS_AND_SLOTS = 40;
+
+    /** From this version on, PostgreSQL enables logical decoding by itself while a logical slot exists. */
+    private static final int DECODES_ON_DEMAND = 19;
+
     private static final int ETCD_PORT = 2379;
     private static final int CONSUL_PORT = 8500;
 
@@ -76,6 +82,12 @@ public final class InitialCluster {
     /** The first dynamic configuration. */
     public static Map<String, Object> dynamic(int ttl, List<String> hba) {
         Map<String, Object> parameters = ordered(
+                "wal_level",
+                "logical",
+                "max_wal_senders",
+                SENDERS_AND_SLOTS,
+                "max_replication_slots",
+                SENDERS_AND_SLOTS,
                 "password_encryption",
                 "scram-sha-256",
                 "logging_collector",
@@ -94,9 +106,18 @@ public final class InitialCluster {
                 true,
                 "synchronous_mode",
                 "quorum",
+                "regent",
+                ordered("logical_slot_failover", true),
                 "postgresql",
                 ordered("use_pg_rewind", true, "basebackup", basebackup, "parameters", parameters, "pg_hba", hba)));
         return dynamic;
+    }
+
+    /** The same for a known major version. */
+    static Map<String, Object> dynamic(int ttl, List<String> hba, int majorVersion) {
+        return majorVersion < DECODES_ON_DEMAND
+                ? dynamic(ttl, hba)
+                : DocumentPatch.set(dynamic(ttl, hba), List.of("postgresql", "parameters", "wal_level"), "replica");
     }
 
     /** A short lease sets its own waits. An ordinary one has to fit {@code loop_wait} and twice {@code retry_timeout}. */
@@ -109,10 +130,11 @@ public final class InitialCluster {
 
     /** The section {@code bootstrap} for a new server. */
     static Map<String, Object> bootstrap(
-            NewHost host, ClusterProfile cluster, int ttl, List<String> clients, String locale) throws IOException {
+            NewHost host, ClusterProfile cluster, int majorVersion, int ttl, List<String> clients, String locale)
+            throws IOException {
         String owner = host.user().name();
         Map<String, Object> dynamic =
-                dynamic(ttl, HbaRules.initial(host.address().subnet(), clients, owner));
+                dynamic(ttl, HbaRules.initial(host.address().subnet(), clients, owner), majorVersion);
         List<String> ident = HbaRules.ident(owner);
         return ordered(
                 "dcs",

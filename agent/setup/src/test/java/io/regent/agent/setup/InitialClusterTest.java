@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.settings.LeaseTiming;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InitialClusterTest {
@@ -20,5 +22,17 @@ class InitialClusterTest {
     @ValueSource(ints = {3, 19, 30})
     void other_leases_need_no_second_setting(int ttl) {
         assertThat(InitialCluster.dynamic(ttl, List.of())).doesNotContainKeys("loop_wait", "retry_timeout");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, logical", "18, logical", "19, replica"})
+    void logical_replication_needs_no_preparation(int version, String walLevel) {
+        Map<String, Object> dynamic = InitialCluster.dynamic(InitialCluster.TTL, List.of(), version);
+
+        assertThat(dynamic).containsEntry("regent", Map.of("logical_slot_failover", true));
+        assertThat(dynamic)
+                .extractingByKey("postgresql")
+                .extracting("parameters.wal_level")
+                .isEqualTo(walLevel);
     }
 }

@@ -109,6 +109,15 @@ groups:
           description: "Add or free space or inodes, but never delete files in pg_wal. `regentctl doctor` shows the volume, the time left and what retains WAL."
           manual: troubleshooting.md#disk-full
 
+      - alert: RegentSlotGap
+        expr: max by (scope) (regent_findings{id="slot-gap"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The consumer of a logical slot of {{ $labels.scope }} has lost changes"
+          description: "`regentctl list` names the slot, the cause and the next step. The consumer must be resynchronized."
+          manual: monitoring.md#regentslotgap
+
       - alert: RegentArchiveFails
         expr: regent_archive_failing == 1
         for: 10m

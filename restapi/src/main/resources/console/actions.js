@@ -16,7 +16,7 @@ export function clusterActions(cluster) {
   const actions = [];
   const standbys = cluster.members.filter(member => member.name !== cluster.leader && isReachable(member));
   if (standbys.length && !isLeaderUnreachable(cluster) && !cluster.taking_over) actions.push({ label: 'Switchover', open: () => switchover(cluster, standbys) });
-  if (standbys.length && !cluster.leader && may('admin')) actions.push({ label: 'Failover', open: () => failover(standbys) });
+  if (standbys.length && !cluster.leader && may('admin')) actions.push({ label: 'Failover', open: () => failover(cluster, standbys) });
   if (cluster.scheduled_switchover) actions.push({ label: 'Cancel scheduled switchover', open: () => cancelSwitchover(cluster) });
   actions.push(cluster.pause ? { label: 'Resume', open: resume } : { label: 'Pause', open: pause });
   actions.push({ label: 'Settings', open: settings }, ...(mayDelegate('operate') ? rolloutActions(cluster) : []));
@@ -36,6 +36,8 @@ export function memberActions(cluster, member) {
   return actions;
 }
 
+const lackedSlots = standbys => standbys.map(member => member.lacks_slots).filter(Boolean);
+
 function switchover(cluster, standbys) {
   const fit = standbys.filter(member => !member.no_switchover);
   ask({
@@ -44,6 +46,7 @@ function switchover(cluster, standbys) {
       `${cluster.leader} is demoted. The candidate receives the remaining WAL and is promoted. No commit is lost.`,
       `Clients of ${cluster.leader} are disconnected. They can reconnect to the new leader after a few seconds.`,
       ...standbys.filter(member => member.unfit).map(member => `${member.unfit}.`),
+      ...lackedSlots(standbys),
     ],
     fields: [
       choice('candidate', 'New leader', [
@@ -59,12 +62,14 @@ function switchover(cluster, standbys) {
   });
 }
 
-function failover(standbys) {
+function failover(cluster, standbys) {
   ask({
     title: 'Manual failover',
     what: [
       'The cluster has no leader. Unless it is paused, a standby is promoted automatically as soon as one is eligible.',
       'The member you choose is promoted even if it lags. Commits that it has not received are lost.',
+      ...(cluster.slot_risks ?? []),
+      ...lackedSlots(standbys),
     ],
     fields: [choice('candidate', 'New leader', standbys.map(member =>
       [member.name, member.may_not_lead ? `${member.name} – ${member.may_not_lead}` : member.name]))],

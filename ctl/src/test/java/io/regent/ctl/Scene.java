@@ -15,6 +15,7 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
 
     private static final String STANDBY_CLUSTER = "'standby_cluster':{'host':'far'}";
     private static final String TIME = "'2027-01-03T02:30:00Z'";
+    private static final String PRIMARY = "'primary':{'member':'pg-2','system':'7','timeline':3}";
 
     public static final List<Scene> ALL = List.of(
             of("healthy", _ -> {}),
@@ -44,6 +45,19 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
                     backup("'archive':{'before':1,'stuck_since':" + TIME + ",'words':'cp: denied'}"),
                     "archive-stuck"),
             of("unfit standby", standby("'unfit':{'disk':'its disk is nearly full'}"), "standby-unfit"),
+            of("logical slot that is safe", slot("'copied':true")),
+            of("ignored slot", slot("'risk':'ignored'"), "slot-at-risk"),
+            of("slot without use_slots", slot("'risk':'not-copyable'"), "slot-at-risk"),
+            of("unmanaged slot", slot("'risk':'unmanaged'"), "slot-at-risk"),
+            of("slot before PostgreSQL 17", slot("'copied':true,'risk':'old-version'"), "slot-at-risk"),
+            of("slot without synchronous mode", slot("'copied':true,'risk':'asynchronous'"), "slot-at-risk"),
+            of("slot without failover flag", slot("'copied':true,'risk':'no-failover-flag'"), "slot-at-risk"),
+            of("standby without a slot", slot("'copied':true").andThen(standby("'logical_slots':[]")), "slot-at-risk"),
+            of("standby without a permanent slot", standby("'missing_slots':['orders','feed']"), "slot-at-risk"),
+            of("invalidated logical slot", slot("'invalidated':'wal_removed'"), "slot-gap"),
+            of("lost slot", gap("lost"), "slot-gap"),
+            of("consumer ahead of the new primary", gap("consumer-ahead"), "slot-gap"),
+            of("slot that was created again", gap("invalidated"), "slot-gap"),
             of("stopped voter of the quorum", standby("'state':'stopped'"), "no-candidate", "server-down"),
             of("no synchronous standby", patch("sync", "'quorum':0,'sync_standby':null"), "no-candidate"),
             of("missing member", patch("status", "'retain_slots':['pg_4']"), "member-missing"),
@@ -109,6 +123,21 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
     private static Consumer<Cli> standbyLeader(String replication) {
         return patch("config", STANDBY_CLUSTER)
                 .andThen(patch("members/pg-2", "'role':'standby_leader','replication_state':" + replication));
+    }
+
+    /** A logical slot that both standbys have. */
+    private static Consumer<Cli> slot(String fields) {
+        return put(
+                        "logical_slots",
+                        "{%s,'slots':{'orders':{'database':'shop','plugin':'pgoutput',%s}}}".formatted(PRIMARY, fields))
+                .andThen(patch("members/pg-1", "'logical_slots':['orders']"))
+                .andThen(standby("'logical_slots':['orders']"));
+    }
+
+    private static Consumer<Cli> gap(String cause) {
+        return put(
+                "logical_slots",
+                "{%1$s,'gaps':{'orders':{'cause':'%2$s','database':'shop',%1$s}}}".formatted(PRIMARY, cause));
     }
 
     private static Consumer<Cli> catalogue(String fields) {

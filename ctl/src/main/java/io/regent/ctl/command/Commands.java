@@ -31,6 +31,7 @@ public final class Commands {
             new ReinitCommand(),
             new ReloadCommand(),
             new RemoveCommand(),
+            new ResolveSlotCommand(),
             new RestartCommand(),
             new RestoreCommand(),
             new PauseCommand(Direction.RESUME),

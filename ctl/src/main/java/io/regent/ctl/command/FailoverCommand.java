@@ -1,9 +1,11 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.SlotRisks;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import java.util.Optional;
@@ -39,6 +41,10 @@ final class FailoverCommand implements Command {
                     .orElseThrow(() -> new Refusal(
                             "Failover could be performed only to a specific candidate",
                             "Name one with --candidate: " + String.join(", ", leaderChange.candidates())));
+            Cluster cluster = leaderChange.cluster();
+            SlotRisks.of(cluster)
+                    .atFailoverTo(cluster.member(candidate).stream().toList())
+                    .forEach(leaderChange.terminal()::warn);
             if (!forced
                     && leaderChange.isAsynchronous(candidate)
                     && !leaderChange

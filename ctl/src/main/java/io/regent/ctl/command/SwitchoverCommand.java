@@ -7,6 +7,7 @@ import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.Fitness;
 import io.regent.dcs.MemberName;
 import java.time.OffsetDateTime;
 import java.util.List;
@@ -44,11 +45,9 @@ final class SwitchoverCommand implements Command {
             Optional<MemberName> candidate = leaderChange.candidate(arguments.text("--candidate"), forced);
             Optional<OffsetDateTime> at = when(leaderChange, arguments.text("--scheduled"), forced);
             var request = new FailoverRequest(Optional.of(leader), candidate, at).toSite(arguments.text("--site"));
-            List<String> unfit = Successors.warnings(leaderChange.cluster(), request);
-            unfit.forEach(leaderChange.terminal()::warn);
-            if (!forced
-                    && !unfit.isEmpty()
-                    && !leaderChange.terminal().confirm("Are you sure you want to promote an unfit member?")) {
+            List<String> warnings = Successors.warnings(leaderChange.cluster(), request);
+            warnings.forEach(leaderChange.terminal()::warn);
+            if (!forced && !warnings.isEmpty() && !leaderChange.terminal().confirm(question(leaderChange, request))) {
                 throw leaderChange.aborting();
             }
             if (!forced) {
@@ -56,6 +55,12 @@ final class SwitchoverCommand implements Command {
             }
             leaderChange.perform(request);
         }
+    }
+
+    private static String question(LeaderChange leaderChange, FailoverRequest request) {
+        return Successors.of(leaderChange.cluster(), request).stream().anyMatch(Fitness::isUnfit)
+                ? "Are you sure you want to promote an unfit member?"
+                : "Are you sure you want to promote a member that lacks logical slots?";
     }
 
     private static MemberName leader(LeaderChange leaderChange, Optional<String> given, boolean forced) {

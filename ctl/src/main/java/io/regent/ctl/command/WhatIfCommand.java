@@ -24,7 +24,6 @@ import io.regent.dcs.raft.RaftStatus;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.transport.json.Json;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +95,7 @@ final class WhatIfCommand implements Command {
                     .toList();
             List<Scenario> scenarios = scenarios(arguments, hosts);
             List<DecisionStep> cycles = cycles(cluster, context);
-            var predictions = new LinkedHashMap<String, Prediction>();
+            var predictions = new ArrayList<PredictionText>();
             for (Scenario scenario : scenarios) {
                 boolean losesQuorum = !scenario.dcs()
                         && voters > 0
@@ -111,9 +110,11 @@ final class WhatIfCommand implements Command {
                                 .map(Member::name)
                                 .collect(Collectors.toSet()),
                         scenario.dcs() || losesQuorum);
-                predictions.put(
+                Prediction prediction = Forecast.of(cycles, loss).orElseThrow(() -> withoutLeader(recorded));
+                predictions.add(new PredictionText(
                         scenario.words() + (losesQuorum ? ", and with it the DCS quorum" : ""),
-                        Forecast.of(cycles, loss).orElseThrow(() -> withoutLeader(recorded)));
+                        prediction,
+                        SlotForecast.of(cluster, loss, prediction)));
             }
             print(predictions, arguments, context.terminal());
             if (voters == 0) {
@@ -124,13 +125,12 @@ final class WhatIfCommand implements Command {
         }
     }
 
-    private static void print(Map<String, Prediction> predictions, Given arguments, Terminal terminal) {
+    private static void print(List<PredictionText> predictions, Given arguments, Terminal terminal) {
         if (arguments.text("--format").flatMap(Format::of).orElse(Format.PRETTY) == Format.JSON) {
-            terminal.say(Json.compact(predictions.entrySet().stream()
-                    .map(each -> PredictionText.fields(each.getKey(), each.getValue()))
-                    .toList()));
+            terminal.say(Json.compact(
+                    predictions.stream().map(PredictionText::fields).toList()));
         } else {
-            predictions.forEach((lost, prediction) -> terminal.print(PredictionText.pretty(lost, prediction)));
+            predictions.forEach(prediction -> terminal.print(prediction.pretty()));
         }
     }
 

@@ -129,12 +129,8 @@ record SharedFindings(Observations seen) {
     }
 
     private List<RemedyStep> makeFit(Member member) {
-        return Stream.concat(
-                        Fitness.of(member).findings().keySet().stream().map(cause -> makeFit(member, cause)),
-                        Fitness.missingSlots(member).stream()
-                                .map(_ -> new RemedyStep(
-                                        "on the host of %s, see why".formatted(member.name()),
-                                        "journalctl -u regent | grep 'logical slots'")))
+        return Fitness.of(member).findings().keySet().stream()
+                .map(cause -> makeFit(member, cause))
                 .toList();
     }
 

@@ -11,13 +11,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The result of {@code what-if}, for people and as JSON. */
-public final class PredictionText {
-
-    private PredictionText() {}
+/**
+ * One scenario of {@code what-if}, for people and as JSON.
+ *
+ * @param lost what is lost, in words
+ * @param slotRisks a sentence for each risk to logical slots
+ */
+public record PredictionText(String lost, Prediction prediction, List<String> slotRisks) {
 
     /** A paragraph, each line ended. */
-    public static String pretty(String lost, Prediction prediction) {
+    public String pretty() {
         List<String> lines = switch (prediction) {
             case Prediction.Stays(var leader, var commits) ->
                 List.of(leader + " remains the leader. No commit is lost.", words(commits));
@@ -31,7 +34,7 @@ public final class PredictionText {
                                 reasons.entrySet().stream().map(reason -> reason.getKey() + ": " + reason.getValue()))
                         .toList();
         };
-        return lines.stream()
+        return Stream.concat(lines.stream(), slotRisks.stream())
                 .filter(line -> !line.isEmpty())
                 .collect(Collectors.joining("\n  ", "Loss of %s:\n  ".formatted(lost), "\n"));
     }
@@ -66,7 +69,7 @@ public final class PredictionText {
     }
 
     /** The fields of one scenario. */
-    public static Map<String, Object> fields(String lost, Prediction prediction) {
+    public Map<String, Object> fields() {
         var fields = new LinkedHashMap<String, Object>(Map.of("loss", lost));
         switch (prediction) {
             case Prediction.Stays(var leader, var commits) -> led(fields, "unchanged", leader, commits);
@@ -84,6 +87,9 @@ public final class PredictionText {
                 fields.put("result", "no_leader");
                 fields.put("reasons", byName);
             }
+        }
+        if (!slotRisks.isEmpty()) {
+            fields.put("slot_risks", slotRisks);
         }
         return fields;
     }

@@ -118,9 +118,9 @@ class DiagnosisTest {
                         "pg-2: PgBouncer at h:6432 is paused",
                         "systemctl status pgbouncer"),
                 new Ill(
-                        Check.STANDBY_UNFIT,
+                        Check.SLOT_AT_RISK,
                         ill -> ill.member(PG_2, "missing_slots", List.of("cdc")),
-                        "pg-2 is unfit for promotion: it has no copy of the logical slots [cdc]",
+                        "pg-2 has no usable copy of the logical slot cdc",
                         "journalctl"),
                 new Ill(
                         Check.STANDBY_UNFIT,

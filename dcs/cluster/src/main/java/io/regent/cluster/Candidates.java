@@ -99,9 +99,11 @@ public final class Candidates {
     }
 
     private Comparator<Member> bestFirst() {
+        var slots = SlotRisks.of(cluster);
         Comparator<Member> healthyAndNear = Comparator.comparing(
                         (Member member) -> member.leaderVipProblem().isPresent())
                 .thenComparing(member -> Fitness.isUnfit(member))
+                .thenComparingInt(member -> slots.lackedBy(member).size())
                 .thenComparing(member -> !member.matchesSite(cluster.status().currentSite()));
         return purpose == Purpose.FULL_DISK
                 ? healthyAndNear.thenComparingLong(

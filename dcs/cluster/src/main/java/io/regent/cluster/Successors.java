@@ -5,7 +5,9 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Whom a requested switchover is going to promote. */
 public final class Successors {
@@ -27,15 +29,25 @@ public final class Successors {
         List<Candidate> ready = preferring(
                 allowed,
                 candidate -> candidate.isEligible() && candidate.member().isStreaming());
-        return preferring(ready, candidate -> !Fitness.isUnfit(candidate.member())).stream()
+        List<Member> fit = preferring(ready, candidate -> !Fitness.isUnfit(candidate.member())).stream()
                 .map(Candidate::member)
+                .toList();
+        var slots = SlotRisks.of(cluster);
+        int fewest = fit.stream()
+                .mapToInt(member -> slots.lackedBy(member).size())
+                .min()
+                .orElse(0);
+        return fit.stream()
+                .filter(member -> slots.lackedBy(member).size() == fewest)
                 .toList();
     }
 
     /** What an operator has to accept before that switchover. */
     public static List<String> warnings(Cluster cluster, FailoverRequest request) {
+        var slots = SlotRisks.of(cluster);
         return of(cluster, request).stream()
-                .flatMap(member -> Fitness.sentence(member).stream())
+                .flatMap(member -> Stream.of(Fitness.sentence(member), slots.atSwitchoverTo(member)))
+                .flatMap(Optional::stream)
                 .toList();
     }
 

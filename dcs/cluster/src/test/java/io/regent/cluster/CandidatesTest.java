@@ -95,6 +95,24 @@ class CandidatesTest {
                 .containsExactly("b");
     }
 
+    @Test
+    void fewer_lacking_slots_rank_after_fitness_and_before_site_and_priority() {
+        Keys keys = Keys.withStandbys(4)
+                .logicalSlots("x", "'copied':true", "y", "'copied':true")
+                .put("status", "{'optime':1,'current_site':'here'}")
+                .member("b", "'site':'here','logical_slots':['x','y'],'unfit':{'disk':'full'}")
+                .member("c", "'site':'here','logical_slots':[],'tags':{'failover_priority':9}")
+                .member("d", "'site':'here','logical_slots':['x']")
+                .member("e", "'site':'there','logical_slots':['x','y']");
+
+        assertThat(eligible(keys, Purpose.SWITCHOVER)).containsExactly("e", "d", "c", "b");
+        assertThat(Successors.warnings(keys.read(), TO_ANY)).isEmpty();
+        assertThat(Successors.warnings(keys.without("members/e").read(), TO_ANY))
+                .singleElement()
+                .asString()
+                .startsWith("d has no usable copy of the logical slot y:");
+    }
+
     private static List<String> eligible(Keys keys, Purpose purpose) {
         return names(Candidates.of(keys.read(), purpose).eligible());
     }

@@ -51,11 +51,24 @@ public final class Keys {
                 .put("sync", "{'leader':'a','sync_standby':'%s','quorum':%d}".formatted(standbys, quorum));
     }
 
+    /** Writes the registry of the primary a: the name of each slot, followed by its fields. */
+    public Keys logicalSlots(String... namesAndFields) {
+        member("a", "'regent':'1'").put("logical_slots", "{'primary':{'member':'a','system':'7','timeline':1}}");
+        for (int i = 0; i < namesAndFields.length; i += 2) {
+            patch(
+                    "logical_slots",
+                    "'slots':{'%s':{'database':'d','plugin':'p',%s}}"
+                            .formatted(namesAndFields[i], namesAndFields[i + 1]));
+        }
+        return this;
+    }
+
     public Cluster read() {
         return ClusterReader.read(keys, 1);
     }
 
-    private Keys patch(String key, String fields) {
+    /** Merges fields into a key. */
+    public Keys patch(String key, String fields) {
         String stored = Objects.requireNonNull(keys.get(new ClusterKey(key))).value();
         return put(
                 key,

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Why a standby would be a bad primary, as it publishes that in its member key. This never forbids a
@@ -56,16 +55,9 @@ public record Fitness(Map<Cause, String> findings) {
         return cluster.member(member).filter(Fitness::isUnfit).isPresent();
     }
 
-    /** Only a warning: each new slot is missing for a moment, which must not move the synchronous role. */
-    public static Optional<String> missingSlots(Member member) {
-        return Optional.of(member.data().missingSlots())
-                .filter(names -> !names.isEmpty())
-                .map("it has no copy of the logical slots %s, whose consumers would miss changes"::formatted);
-    }
-
-    /** All findings and missing slots of the member in one sentence; empty without any. */
+    /** All findings of the member in one sentence; empty without any. */
     public static Optional<String> sentence(Member member) {
-        return Stream.concat(of(member).findings.values().stream(), missingSlots(member).stream())
+        return of(member).findings.values().stream()
                 .reduce((one, other) -> one + "; " + other)
                 .map(text -> "%s is unfit for promotion: %s".formatted(member.name(), text));
     }

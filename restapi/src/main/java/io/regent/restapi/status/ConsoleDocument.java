@@ -4,6 +4,7 @@ import io.regent.cluster.Candidate;
 import io.regent.cluster.Candidates;
 import io.regent.cluster.FaultTolerance;
 import io.regent.cluster.Purpose;
+import io.regent.cluster.SlotRisks;
 import io.regent.cluster.finding.Finding;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
@@ -44,6 +45,7 @@ public final class ConsoleDocument {
 
     private final Candidates inFailover;
     private final Candidates inSwitchover;
+    private final SlotRisks slots;
 
     private ConsoleDocument(StatusSnapshot status, MemberReports others, ClusterHistory history, long nowNanos) {
         this.status = status;
@@ -53,6 +55,7 @@ public final class ConsoleDocument {
         this.cluster = observed.evidence().cluster();
         this.inFailover = Candidates.of(cluster, Purpose.FAILOVER);
         this.inSwitchover = Candidates.of(cluster, Purpose.SWITCHOVER);
+        this.slots = SlotRisks.of(cluster);
     }
 
     /** The document at the given reading of the monotonic clock. */
@@ -78,6 +81,11 @@ public final class ConsoleDocument {
         }
         document.put("troubles", findings(Finding::isProblem));
         document.put("notices", findings(finding -> !finding.isProblem()));
+        if (!slots.groups().isEmpty()) {
+            document.put(
+                    "slot_risks",
+                    slots.groups().stream().map(SlotRisks.Group::sentence).toList());
+        }
         putLeader(document);
         putModes(document);
         BackupSummary.of(cluster, status.node().scope())
@@ -247,6 +255,9 @@ public final class ConsoleDocument {
                     .flatMap(Candidate::reason)
                     .ifPresent(words -> document.put("no_switchover", words));
             Fitness.sentence(member).ifPresent(words -> document.put(Fitness.FIELD, words));
+            slots.atSwitchoverTo(member)
+                    .filter(_ -> dcsReachable && member.tags().mayLead())
+                    .ifPresent(words -> document.put("lacks_slots", words));
         }
         return document;
     }

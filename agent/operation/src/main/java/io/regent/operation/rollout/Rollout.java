@@ -41,6 +41,7 @@ public final class Rollout implements Operation<RolloutRun> {
         return Exclusion.obstacle(kind(), facts.name(), facts.cluster())
                 .<Move<RolloutRun>>map(Move.Stop::new)
                 .or(new LateReports(run, facts)::move)
+                .or(new SlotWait(run, facts)::move)
                 .orElseGet(() -> switch (run.stage()) {
                     case PLAN -> stages.plan();
                     case PREPARE ->

@@ -104,7 +104,7 @@ public record RolloutPreview(
         return text.toString();
     }
 
-    /** A line for each member that is known but absent, and for each successor if none is fit. */
+    /** A line for each member that is known but absent, and for each successor if all are unfit or lack logical slots. */
     public List<String> warnings() {
         var toAny = new FailoverRequest(facts.cluster().leader(), Optional.empty(), Optional.empty());
         return steps().isEmpty()

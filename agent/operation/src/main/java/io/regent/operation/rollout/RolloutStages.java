@@ -1,5 +1,6 @@
 package io.regent.operation.rollout;
 
+import io.regent.cluster.SlotRisks;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
@@ -199,7 +200,11 @@ record RolloutStages(RolloutRun run, Facts facts) {
                             leader(),
                             "switchover",
                             request,
-                            reported,
+                            cluster()
+                                    .member(candidate)
+                                    .flatMap(SlotRisks.of(cluster())::atSwitchoverTo)
+                                    .map(reported::warn)
+                                    .orElse(reported),
                             refusal -> new Move.Retry<>(
                                     "the switchover to %s has failed: %s".formatted(candidate, words(refusal))));
                 })

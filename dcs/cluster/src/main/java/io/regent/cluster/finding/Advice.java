@@ -28,7 +28,11 @@ public record Advice(String program, String scope, Optional<Integer> group) {
     }
 
     String command(String name, MemberName member) {
-        return command(name) + " " + quoted(member.value());
+        return command(name, member.value());
+    }
+
+    String command(String name, String argument) {
+        return command(name) + " " + quoted(argument);
     }
 
     /** It takes the group from the configuration. */

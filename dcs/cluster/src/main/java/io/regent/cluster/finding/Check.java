@@ -22,6 +22,7 @@ public enum Check {
     PGBOUNCER_PROBLEM(CRITICAL, "A PgBouncer is unreachable, paused or not connected to the primary"),
     VIP_PROBLEM(CRITICAL, "A virtual IP cannot be added or removed"),
     NO_CANDIDATE(CRITICAL, "No standby is eligible for failover"),
+    SLOT_GAP(CRITICAL, "The consumer of a logical slot has lost changes"),
     UNSAFE_WRITES(CRITICAL, "An operating system crash can corrupt the database"),
     RESTORE_FAILS(CRITICAL, "The newest base backup cannot be restored"),
     RESTORE_IMPOSSIBLE(CRITICAL, "A base backup or WAL is missing for a restore to the present"),
@@ -66,6 +67,7 @@ public enum Check {
     DCS_TOGETHER(WARNING, "The loss of one host stops the DCS"),
     REWIND_IMPOSSIBLE(WARNING, "A former primary cannot be rewound"),
     STANDBY_UNFIT(WARNING, "A standby is unfit for promotion"),
+    SLOT_AT_RISK(WARNING, "A logical slot would not survive a failover exactly"),
     DISK_SPACE_LOW(WARNING, "A data, WAL or tablespace volume is nearly full"),
     SLOT_HOLDS_LOG(WARNING, "A replication slot retains too much WAL or is invalidated"),
     RESTORE_UNSUPPORTED(WARNING, "regentctl restore would refuse this cluster"),
@@ -149,6 +151,8 @@ public enum Check {
             case VIP_PROBLEM, VIP_SHORT_LEASE -> "client-routing.md#vip-problems";
             case NO_CANDIDATE, LAG_LIMIT -> "failover.md#which-standby-is-eligible";
             case STANDBY_UNFIT -> "failover.md#unfit-standbys";
+            case SLOT_AT_RISK -> "logical-replication.md#findings";
+            case SLOT_GAP -> "logical-replication.md#resolve-a-gap";
             case FAILSAFE_OFF -> "failover.md#failsafe-mode";
             case LEASE_TIMING -> "failover.md#leader-lease-and-ha-cycle";
             case HOST_PAUSES, LEASE_LONG -> "failover.md#short-lease";

@@ -14,13 +14,15 @@ public final class Findings {
     /** All that is wrong, the worst first. */
     public static List<Finding> of(Evidence evidence, Advice advice) {
         Cluster cluster = evidence.cluster();
+        var slots = new SlotFindings(evidence, advice);
         Stream<Finding> ofServers = OperationFindings.stopsServers(cluster)
                 ? Stream.empty()
                 : Stream.of(
                                 new LeaderFindings(evidence, advice).all(),
                                 new MemberFindings(evidence, advice).all(),
                                 new ReplicationFindings(evidence, advice).all(),
-                                new FailoverFindings(evidence, advice).all())
+                                new FailoverFindings(evidence, advice).all(),
+                                slots.risks())
                         .flatMap(Function.identity());
         return Stream.of(
                         LeaderFindings.splitBrain(evidence).stream(),
@@ -31,6 +33,7 @@ public final class Findings {
                                 .flatMap(quorum -> DcsFindings.singleVoter(cluster, quorum, advice.program()))
                                 .stream(),
                         ofServers,
+                        slots.gaps(),
                         DiskFindings.of(evidence),
                         new BackupFindings(cluster, advice).all(),
                         new OperationFindings(cluster, advice).all())

@@ -1,5 +1,6 @@
 package io.regent.cluster.finding;
 
+import io.regent.cluster.SlotRisks;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Drain;
 import io.regent.dcs.Fitness;
@@ -50,8 +51,11 @@ public record MemberFindings(Evidence evidence, Advice advice) {
     /** The faults that a member has published itself, for output without advice. */
     public static List<String> causesReportedBy(Member member) {
         var alone = Evidence.of(Cluster.EMPTY.with(member), Optional.empty(), Optional.empty());
-        return new MemberFindings(alone, new Advice("", Optional.empty()))
-                .reportedBy(member).stream().map(Finding::cause).toList();
+        return Stream.concat(
+                        new MemberFindings(alone, new Advice("", Optional.empty()))
+                                .reportedBy(member).stream().map(Finding::cause),
+                        SlotRisks.of(alone.cluster()).missingCopies(member).stream())
+                .toList();
     }
 
     /** Whether a finding of this class says why the member does not replicate. */

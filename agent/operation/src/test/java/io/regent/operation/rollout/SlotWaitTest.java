@@ -1,0 +1,86 @@
+package io.regent.operation.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.Versioned;
+import io.regent.dcs.operation.Execution;
+import io.regent.dcs.operation.RolloutRun;
+import io.regent.dcs.operation.RolloutRun.Stage;
+import io.regent.dcs.wire.ClusterReader;
+import io.regent.operation.model.Facts;
+import io.regent.operation.model.Move;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The next step of a rolling restart is the switchover from a to b, and no standby has the slot orders yet. */
+class SlotWaitTest {
+
+    private static final String HAS_SLOT = "{'state':'running','logical_slots':['orders']}";
+
+    private final Map<ClusterKey, Versioned<String>> keys = new HashMap<>();
+    private final RolloutRun run = RolloutRun.in(Cluster.EMPTY)
+            .with(Execution.begin("order", Optional.empty(), Duration.ofMinutes(5), ZoneOffset.UTC, List.of()))
+            .planned(
+                    List.of(new RolloutStep.SwitchOver(new MemberName("a"), new MemberName("b")).recorded()), List.of())
+            .at(Stage.PREPARE);
+
+    SlotWaitTest() {
+        key("leader", "a");
+        key("members/a", "{'state':'running','regent':'1'}");
+        key("members/b", "{'state':'running'}");
+        key("members/c", "{'state':'running'}");
+        registry("'copied':true");
+    }
+
+    @Test
+    void the_switchover_waits_until_the_candidate_lists_its_slots() {
+        assertThat(next(119))
+                .isInstanceOfSatisfying(
+                        Move.Wait.class, wait -> assertThat(wait.reason()).contains("b has no", "orders"));
+
+        key("members/b", HAS_SLOT);
+
+        assertThat(next(0)).isInstanceOf(Move.Probe.class);
+    }
+
+    @Test
+    void it_does_not_wait_for_a_slot_that_is_never_copied() {
+        registry("'risk':'unmanaged'");
+
+        assertThat(next(0)).isInstanceOf(Move.Probe.class);
+    }
+
+    @Test
+    void after_the_limit_it_goes_on_unless_another_standby_has_the_slots() {
+        assertThat(next(120)).isInstanceOf(Move.Probe.class);
+
+        key("members/c", HAS_SLOT);
+
+        assertThat(next(120)).isEqualTo(new Move.Save<>(run.at(Stage.PLAN)));
+    }
+
+    private Move<RolloutRun> next(int waitedSeconds) {
+        var facts = new Facts("demo", ClusterReader.read(keys, 1), Instant.EPOCH, Duration.ofSeconds(waitedSeconds));
+        return new Rollout().next(run, facts);
+    }
+
+    private void registry(String fields) {
+        key(
+                "logical_slots",
+                "{'primary':{'member':'a','system':'7','timeline':1},'slots':{'orders':{'database':'d','plugin':'p',%s}}}"
+                        .formatted(fields));
+    }
+
+    private void key(String path, String value) {
+        keys.put(new ClusterKey(path), new Versioned<>(value.replace('\'', '"'), 1));
+    }
+}

@@ -1,0 +1,107 @@
+package io.regent.ctl.command;
+
+import io.regent.cluster.SlotRisks;
+import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.RecordedCluster;
+import io.regent.ctl.session.Refusal;
+import io.regent.ctl.session.Terminal;
+import io.regent.ctl.usage.Given;
+import io.regent.ctl.usage.Syntax;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.SlotRegistry.Gap;
+import io.regent.dcs.WriteAnswer;
+import java.util.Optional;
+import java.util.Set;
+
+/** {@code resolve-slot}: an operator has dealt with the gap of a logical slot. */
+final class ResolveSlotCommand implements Command {
+
+    private static final String SLOT = "SLOT";
+
+    /** The primary writes the same key whenever its slots change. */
+    private static final int ATTEMPTS = 5;
+
+    @Override
+    public String name() {
+        return "resolve-slot";
+    }
+
+    @Override
+    public String purpose() {
+        return "Mark the gap of a logical replication slot as resolved";
+    }
+
+    @Override
+    public void describe(Syntax syntax) {
+        CommonArguments.optionalCluster(syntax);
+        syntax.argument(SLOT, "1");
+        CommonArguments.group(syntax);
+        CommonArguments.force(syntax);
+        syntax.remarks(
+                "This ends the finding slot-gap, and lets the primary create a missing permanent slot again. It recovers no changes: resynchronize the slot's consumer.");
+    }
+
+    @Override
+    public void run(Given arguments, CommandContext context) {
+        String slot = arguments.argument(SLOT).orElseThrow();
+        Terminal terminal = context.terminal();
+        try (var recorded = ClusterNames.open(arguments, context)) {
+            Cluster cluster = recorded.read();
+            Gap gap = gap(cluster, slot).orElseThrow(() -> withoutGap(recorded, cluster, slot));
+            if (!arguments.has(CommonArguments.FORCE)
+                    && !terminal.confirm(
+                            "The consumer of %s has wrong or missing rows until you resynchronize it. Are you sure you want to mark the gap as resolved?"
+                                    .formatted(slot))) {
+                throw new Refusal("Aborting resolve-slot");
+            }
+            SlotRegistry after = resolve(recorded, slot, gap);
+            terminal.say("The gap of the logical slot %s is resolved.".formatted(slot));
+            terminal.say(after.slots().containsKey(slot) ? "The slot exists on the primary, and keeps its LSN." : """
+                            The primary has no such slot. It creates a permanent slot again in its next HA cycle, at the current LSN; any other slot is for its consumer to create.
+                            Take the consumer's new snapshot after the slot exists.""");
+        }
+    }
+
+    /** Resolves only the gap that the operator has confirmed. */
+    private static SlotRegistry resolve(RecordedCluster recorded, String slot, Gap confirmed) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            Cluster cluster = recorded.read();
+            SlotRegistry after = SlotRegistry.in(cluster).resolved(slot);
+            Optional<Gap> gap = gap(cluster, slot);
+            if (gap.isEmpty()) {
+                return after;
+            }
+            if (!gap.get().equals(confirmed)) {
+                throw new Refusal(
+                        "The logical slot %s has got another gap meanwhile, so nothing was changed. See: regentctl doctor %s"
+                                .formatted(slot, recorded.name()));
+            }
+            if (recorded.write(ClusterKey.LOGICAL_SLOTS, after.text(), SlotRegistry.unchanged(cluster))
+                    instanceof WriteAnswer.Done) {
+                return after;
+            }
+        }
+        throw new Refusal("The DCS key %s keeps changing, so the gap of %s is not resolved. Run the command again"
+                .formatted(ClusterKey.LOGICAL_SLOTS.path(), slot));
+    }
+
+    private static Optional<Gap> gap(Cluster cluster, String slot) {
+        return Optional.ofNullable(SlotRegistry.in(cluster).gaps().get(slot));
+    }
+
+    private static Refusal withoutGap(RecordedCluster recorded, Cluster cluster, String slot) {
+        if (SlotRisks.of(cluster).invalidated().containsKey(slot)) {
+            return new Refusal(
+                    "The logical slot %1$s is invalidated. Drop it on the primary with SELECT pg_drop_replication_slot('%1$s'), then resynchronize its consumer"
+                            .formatted(slot));
+        }
+        Set<String> gaps = SlotRegistry.in(cluster).gaps().keySet();
+        return new Refusal("Cluster %s has no gap for the logical slot '%s'. %s"
+                .formatted(
+                        recorded.name(),
+                        slot,
+                        gaps.isEmpty() ? "No slot has a gap" : "Slots with a gap: " + String.join(", ", gaps)));
+    }
+}

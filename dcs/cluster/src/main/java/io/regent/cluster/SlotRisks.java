@@ -1,0 +1,139 @@
+package io.regent.cluster;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.Member;
+import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.SlotRegistry.Risk;
+import io.regent.dcs.SlotRegistry.Slot;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** What a change of the leader would do to the logical slots, in the sentences that all reports and questions share. */
+public final class SlotRisks {
+
+    private static final String INEXACT =
+            "a consumer may keep rows that a failover discards, and miss acknowledged ones";
+    private static final String LOST =
+            "a switchover or failover can lose the slot, and its consumer then misses changes";
+
+    private final SlotRegistry registry;
+
+    private SlotRisks(SlotRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** Slots that have the same risk for the same reason. */
+    public record Group(Risk risk, String sentence) {}
+
+    private record Kind(Risk risk, boolean copied) {}
+
+    /** Ignores a registry that the leader does not maintain. Without a leader, the last one's registry is what its successor is measured by. */
+    public static SlotRisks of(Cluster cluster) {
+        SlotRegistry registry = SlotRegistry.in(cluster);
+        boolean isMaintained = registry.isByLeaderOf(cluster)
+                && cluster.leaderMember().map(Member::isRegent).orElse(true);
+        boolean isCurrent = (isMaintained || cluster.leader().isEmpty())
+                && !ClusterModes.of(cluster).standbyCluster();
+        return new SlotRisks(isCurrent ? registry : SlotRegistry.NONE);
+    }
+
+    /** The slots that a promotion of this member would lose. A former primary has its own, even while it cannot list them. */
+    public SortedSet<String> lackedBy(Member member) {
+        boolean isOwner = member.data().logicalSlots().isEmpty()
+                && registry.primary()
+                        .filter(primary -> primary.member().equals(member.name().value()))
+                        .isPresent();
+        return isOwner ? Collections.emptySortedSet() : registry.lackedBy(member);
+    }
+
+    /** Those of them that standbys are meant to get. */
+    public SortedSet<String> awaitedBy(Member member) {
+        var awaited = new TreeSet<>(lackedBy(member));
+        awaited.removeIf(name -> slot(name)
+                .filter(slot -> !slot.copied() && slot.risk().isPresent())
+                .isPresent());
+        return awaited;
+    }
+
+    /** PostgreSQL's reason for each invalidated slot of the primary. */
+    public SortedMap<String, String> invalidated() {
+        var reasons = new TreeMap<String, String>();
+        registry.slots().forEach((name, slot) -> slot.invalidated().ifPresent(reason -> reasons.put(name, reason)));
+        return reasons;
+    }
+
+    /** The valid slots that are at risk whichever standby is promoted. */
+    public List<Group> groups() {
+        var names =
+                new TreeMap<Kind, List<String>>(Comparator.comparing(Kind::risk).thenComparing(Kind::copied));
+        registry.slots()
+                .forEach((name, slot) -> slot.risk()
+                        .filter(_ -> slot.invalidated().isEmpty())
+                        .ifPresent(risk -> names.computeIfAbsent(new Kind(risk, slot.copied()), _ -> new ArrayList<>())
+                                .add(name)));
+        return names.entrySet().stream()
+                .map(group -> new Group(group.getKey().risk(), sentence(group.getKey(), group.getValue())))
+                .toList();
+    }
+
+    /** Names the slots that the member still awaits; {@link #groups} has the others that it lacks. */
+    public Optional<String> missingCopies(Member member) {
+        return lack(member, awaitedBy(member));
+    }
+
+    /** A switchover is exact for every slot that the candidate has. */
+    public Optional<String> atSwitchoverTo(Member candidate) {
+        return lack(candidate, lackedBy(candidate));
+    }
+
+    /** All that can go wrong if one of these members is promoted without the primary's help. */
+    public List<String> atFailoverTo(List<Member> candidates) {
+        return Stream.concat(
+                        groups().stream().map(Group::sentence),
+                        candidates.stream().flatMap(candidate -> missingCopies(candidate).stream()))
+                .toList();
+    }
+
+    private Optional<Slot> slot(String name) {
+        return Optional.ofNullable(registry.slots().get(name));
+    }
+
+    private static Optional<String> lack(Member member, SortedSet<String> names) {
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("%s has no usable copy of the %s: if %1$s is promoted, %s changes."
+                        .formatted(
+                                member.name(),
+                                named(names),
+                                names.size() == 1
+                                        ? "that slot is lost and its consumer misses"
+                                        : "those slots are lost and their consumers miss"));
+    }
+
+    private static String sentence(Kind kind, List<String> names) {
+        String cause = switch (kind.risk()) {
+            case IGNORED -> "ignore_slots applies, so Regent keeps no copy on the standbys";
+            case NOT_COPYABLE -> "use_slots is off or PostgreSQL is older than 11, so standbys keep no copy";
+            case UNMANAGED -> "regent.logical_slot_failover is off";
+            case OLD_VERSION -> "PostgreSQL before 17 sends changes to consumers before a standby has them";
+            case ASYNCHRONOUS -> "replication is asynchronous";
+            case NO_FAILOVER_FLAG -> "the failover flag cannot be set while the consumer is connected";
+        };
+        return "The %s %s at risk: %s. The cause: %s."
+                .formatted(named(names), names.size() == 1 ? "is" : "are", kind.copied() ? INEXACT : LOST, cause);
+    }
+
+    private static String named(Collection<String> names) {
+        return (names.size() == 1 ? "logical slot " : "logical slots ") + String.join(", ", names);
+    }
+}

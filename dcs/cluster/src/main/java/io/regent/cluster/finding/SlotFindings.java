@@ -1,0 +1,113 @@
+package io.regent.cluster.finding;
+
+import io.regent.cluster.Candidates;
+import io.regent.cluster.SlotRisks;
+import io.regent.dcs.Member;
+import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.SlotRegistry.Gap;
+import io.regent.dcs.SlotRegistry.Risk;
+import io.regent.postgres.SlotInvalidation;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Logical slots whose consumers have lost changes, or would at a change of the leader. */
+record SlotFindings(Evidence evidence, Advice advice) {
+
+    /** What has happened, and stays until an operator acts. */
+    Stream<Finding> gaps() {
+        return Stream.concat(
+                SlotRegistry.in(evidence.cluster()).gaps().entrySet().stream()
+                        .map(gap -> gap(gap.getKey(), gap.getValue())),
+                SlotRisks.of(evidence.cluster()).invalidated().entrySet().stream()
+                        .map(slot -> invalidated(slot.getKey(), slot.getValue())));
+    }
+
+    /** What can happen. Without the DCS it is unknown which slots the standbys have. */
+    Stream<Finding> risks() {
+        List<Member> successors = Candidates.permitted(evidence.cluster());
+        if (successors.isEmpty() || !evidence.isCurrent()) {
+            return Stream.empty();
+        }
+        var risks = SlotRisks.of(evidence.cluster());
+        return Stream.concat(
+                risks.groups().stream()
+                        .map(group -> new Finding(Check.SLOT_AT_RISK, group.sentence(), remedy(group.risk()))),
+                successors.stream()
+                        .filter(Member::isRunning)
+                        .flatMap(standby -> missingCopies(risks, standby).stream()));
+    }
+
+    private static Optional<Finding> missingCopies(SlotRisks risks, Member standby) {
+        Remedy remedy = standby.isRegent()
+                ? new Remedy(
+                        "A copy normally arrives by itself within about 90 s. If not, read the agent log on the host of %s:"
+                                .formatted(standby.name()),
+                        "journalctl -u regent | grep -i slot")
+                : new Remedy(
+                        "Patroni copies only permanent slots. List the slot in the setting slots, or replace Patroni with Regent on %s."
+                                .formatted(standby.name()));
+        return risks.missingCopies(standby)
+                .map(cause -> new Finding(Check.SLOT_AT_RISK, cause, remedy).about(standby.name()));
+    }
+
+    private Remedy remedy(Risk risk) {
+        String edit = advice.command("edit-config");
+        return switch (risk) {
+            case IGNORED ->
+                new Remedy("Unless another tool keeps the slot on the standbys, remove it from ignore_slots:", edit);
+            case NOT_COPYABLE ->
+                new Remedy(
+                        "Use PostgreSQL 11 or later, and turn use_slots on:", edit + " -s postgresql.use_slots=true");
+            case UNMANAGED ->
+                new Remedy(
+                        "Let Regent keep every logical slot on the standbys, which may restart one at a time for that:",
+                        edit + " -s regent.logical_slot_failover=true");
+            case OLD_VERSION ->
+                new Remedy(
+                        "A switchover is safe. For failovers, upgrade to PostgreSQL 17 or later:",
+                        advice.command("upgrade plan") + " --to 18");
+            case ASYNCHRONOUS ->
+                new Remedy(
+                        "A switchover is safe. For failovers, turn synchronous replication on:",
+                        edit + " -s synchronous_mode=quorum");
+            case NO_FAILOVER_FLAG ->
+                new Remedy(
+                        "Stop the consumer until the agent has set the flag, then start it again. To see both, on the primary:",
+                        "SELECT slot_name, failover, application_name, client_addr FROM pg_replication_slots"
+                                + " LEFT JOIN pg_stat_replication ON pid = active_pid WHERE slot_type = 'logical';");
+        };
+    }
+
+    private Finding gap(String slot, Gap gap) {
+        String cause = switch (gap.cause()) {
+            case LOST ->
+                "%s had no usable copy of it on becoming the primary (timeline %s), so its consumer misses changes";
+            case CONSUMER_AHEAD ->
+                "its consumer had confirmed WAL that %s never received before its promotion (timeline %s), so the consumer may hold rows that the failover discarded, and miss acknowledged ones";
+            case INVALIDATED ->
+                "PostgreSQL invalidated it and %s created it again (timeline %s), so its consumer misses changes";
+        };
+        return new Finding(
+                Check.SLOT_GAP,
+                "The logical slot %s of database %s has a gap: %s."
+                        .formatted(
+                                slot,
+                                gap.database(),
+                                cause.formatted(
+                                        gap.primary().member(), gap.primary().timeline())),
+                new Remedy(
+                        "Resynchronize the consumer, then resolve the gap. If the slot is permanent and missing, resolve first, which creates it:",
+                        advice.command("resolve-slot", slot)));
+    }
+
+    private static Finding invalidated(String slot, String reason) {
+        return new Finding(
+                Check.SLOT_GAP,
+                "The logical slot %s is invalidated: %s. Its consumer cannot continue."
+                        .formatted(slot, SlotInvalidation.words(reason)),
+                new Remedy(
+                        "Drop the slot on the primary, then resynchronize its consumer from a new one:",
+                        "SELECT pg_drop_replication_slot('%s');".formatted(slot.replace("'", "''"))));
+    }
+}

@@ -15,6 +15,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
+import io.regent.cluster.SlotRisks;
 import io.regent.cluster.TakeoverObstacle;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Fitness;
@@ -24,9 +25,11 @@ import io.regent.postgres.ShutdownCheckpoint;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -155,10 +158,13 @@ public final class LeaseHandOver {
 
     /**
      * The best eligible member that has all WAL. In order of importance: it can hold the virtual IP, is fit, has no large
-     * replay lag, is in the leader's site, has the highest {@code failover_priority}, and has replayed most.
+     * replay lag, lacks the fewest logical slots, is in the leader's site, has the highest {@code failover_priority}, and
+     * has replayed most.
      */
     public static Optional<MemberName> successor(View view, Peers.Asked asked, ShutdownCheckpoint shutDownAt) {
-        boolean passOverUnfit = hasFitCandidate(view, asked);
+        ToIntFunction<MemberName> lackedSlots = lackedSlots(view);
+        OptionalInt fewestOfFit =
+                fitCandidates(view, asked).mapToInt(lackedSlots).min();
         boolean passOverLagging = hasReplayedCandidate(view, asked);
         boolean needsVip = candidates(view, asked).anyMatch(member -> Takeover.canHoldVip(view, member));
         return asked
@@ -167,11 +173,14 @@ public final class LeaseHandOver {
                 .stream()
                 .filter(member -> isWanted(view, member) && SyncEntitlement.mayBeNext(view, member))
                 .filter(member -> !needsVip || Takeover.canHoldVip(view, member))
-                .filter(member -> !passOverUnfit || !Fitness.isUnfit(view.cluster(), member))
+                .filter(member -> fewestOfFit.isEmpty()
+                        || (!Fitness.isUnfit(view.cluster(), member)
+                                && lackedSlots.applyAsInt(member) <= fewestOfFit.getAsInt()))
                 .max(Comparator.comparing((MemberName member) -> Takeover.canHoldVip(view, member))
                         .thenComparing(member -> !Fitness.isUnfit(view.cluster(), member))
                         .thenComparing(member ->
                                 asked.of(member).orElseThrow().replayLag().isEmpty())
+                        .thenComparingInt(member -> -lackedSlots.applyAsInt(member))
                         .thenComparing(member -> Sites.isPreferred(view, member))
                         .thenComparing(member -> asked.of(member).orElseThrow(), PREFERENCE));
     }
@@ -185,10 +194,18 @@ public final class LeaseHandOver {
                 .anyMatch(member -> asked.of(member).orElseThrow().replayLag().isEmpty());
     }
 
-    /** Whether a candidate is fit, and not passed over for another reason. The handover waits for that one, too. */
-    private static boolean hasFitCandidate(View view, Peers.Asked asked) {
+    private static ToIntFunction<MemberName> lackedSlots(View view) {
+        var slots = SlotRisks.of(view.cluster());
+        return name -> view.cluster()
+                .member(name)
+                .map(member -> slots.lackedBy(member).size())
+                .orElse(0);
+    }
+
+    /** The candidates that are fit, and not passed over for another reason. The handover waits for one of those that lack the fewest slots, too. */
+    private static Stream<MemberName> fitCandidates(View view, Peers.Asked asked) {
         return candidates(view, asked)
-                .anyMatch(member -> !Fitness.isUnfit(view.cluster(), member)
+                .filter(member -> !Fitness.isUnfit(view.cluster(), member)
                         && Takeover.canHoldVip(view, member)
                         && asked.of(member).orElseThrow().replayLag().isEmpty());
     }

@@ -14,6 +14,7 @@ import io.regent.agent.decision.Views;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
@@ -21,6 +22,7 @@ import io.regent.postgres.ControlData;
 import io.regent.postgres.Role;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -82,6 +84,30 @@ class NamedSuccessorTest {
         is(switchover.withPeer("pg-3", 3, "0/3000000"), third, Rule.NAME_SUCCESSOR);
         is(withoutVipOnFirst().withPeer("pg-3", 3, "0/3000000"), third, Rule.NAME_SUCCESSOR);
         is(withoutVipOnFirst(), new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-1")), Rule.NAME_SUCCESSOR);
+    }
+
+    @Test
+    void the_logical_slots_count_more_than_the_priority_and_than_who_has_the_shutdown_checkpoint_first() {
+        var third = new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-3"));
+        Views switchover = withSlotOnThird().withFailover("pg-2", "");
+
+        isWait(switchover.withPeer("pg-3", 3, "0/2FFFF00"), Rule.STEPPING_DOWN);
+        is(switchover.withPeer("pg-3", 3, "0/3000000"), third, Rule.NAME_SUCCESSOR);
+        is(withSlotOnThird().withPeer("pg-3", 3, "0/3000000"), third, Rule.NAME_SUCCESSOR);
+        is(
+                withSlotOnThird().withFailover("pg-2", "pg-1").withPeer("pg-3", 3, "0/3000000"),
+                new Action.NameSuccessor(Requests.handedOver("pg-2", "pg-1")),
+                Rule.NAME_SUCCESSOR);
+    }
+
+    private static Views withSlotOnThird() {
+        return stopped()
+                .withKey(ClusterKey.LOGICAL_SLOTS, """
+                        {"primary": {"member": "pg-2", "system": "7", "timeline": 3},
+                         "slots": {"orders": {"database": "shop", "plugin": "pgoutput", "copied": true}}}""")
+                .withMember("pg-2", Map.of("regent", "1"))
+                .withMember("pg-3", Map.of("logical_slots", List.of("orders")))
+                .withPeer("pg-1", Servers.peer(3, "0/3000000", new Tags(Map.of("failover_priority", 5))));
     }
 
     private static Views withoutVipOnFirst() {

@@ -98,7 +98,16 @@ groups:
         annotations:
           summary: "Replication slot {{ $labels.slot }} retains {{ $value | humanize1024 }}B of WAL on {{ $labels.name }} of {{ $labels.scope }}"
           description: "The WAL can fill the disk. Start the slot's consumer. Drop the slot only if its consumer is gone permanently."
-          manual: troubleshooting.md#disk-full
+          manual: troubleshooting.md#replication-slot-retains-wal
+
+      - alert: RegentSlotProblem
+        expr: label_replace(max by (scope, subject) (regent_findings{id="slot-holds-log"}), "name", "$1", "subject", "(.*)")
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replication slot on {{ $labels.name }} of {{ $labels.scope }} retains WAL, holds back VACUUM, or is invalidated"
+          description: "`regentctl list` names the slot, the amount and the cause. Drop the slot only if its consumer is gone permanently."
+          manual: troubleshooting.md#replication-slot-retains-wal
 
       - alert: RegentDiskSpaceLow
         expr: label_replace(max by (scope, subject) (regent_findings{id=~"disk-space-low|disk-full"}), "name", "$1", "subject", "(.*)")

@@ -44,6 +44,16 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
                     "failing archive",
                     backup("'archive':{'before':1,'stuck_since':" + TIME + ",'words':'cp: denied'}"),
                     "archive-stuck"),
+            of(
+                    "slot with a stopped consumer",
+                    patch(
+                            "members/pg-2",
+                            "'slot_concerns':{'cdc':{'cause':'consumer-stopped','wal_bytes':8589934592,'free_bytes':21474836480,'xmin_age':55000000}}"),
+                    "slot-holds-log"),
+            of(
+                    "invalidated slot on a standby",
+                    standby("'slot_concerns':{'cdc':{'cause':'invalidated','invalidated':'rows_removed'}}"),
+                    "slot-holds-log"),
             of("unfit standby", standby("'unfit':{'disk':'its disk is nearly full'}"), "standby-unfit"),
             of("logical slot that is safe", slot("'copied':true")),
             of("ignored slot", slot("'risk':'ignored'"), "slot-at-risk"),

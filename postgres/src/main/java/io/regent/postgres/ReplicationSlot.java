@@ -58,7 +58,9 @@ public record ReplicationSlot(
         /** It has the flag {@code synced}. On a standby, only the slot synchronization worker can advance or drop it. */
         SYNCED,
         /** Its consumer is {@code pg_recvlogical}, which may run with {@code --no-loop} and then ends when it is disconnected. */
-        MAY_NOT_RECONNECT
+        MAY_NOT_RECONNECT,
+        /** It retains more WAL than {@code max_wal_size} (known from version 13 on). */
+        BEYOND_MAX_WAL_SIZE
     }
 
     /**

@@ -11,6 +11,7 @@ import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.SlotInvalidation;
 import io.regent.postgres.sql.survey.SlotUse;
 import io.regent.postgres.sql.survey.Survey;
 import io.regent.postgres.wal.ByteCount;
@@ -99,42 +100,53 @@ final class ServerRules {
         return DoctorFinding.ifAny(check, List.copyOf(evidence.values()), remedy.apply(evidence.keySet()));
     }
 
-    /** The log that a server keeps anyway is no trouble, whatever a slot says. */
+    /** Only for members whose agents do not publish this themselves: Patroni and older releases. A server keeps {@code max_wal_size} anyway. */
     private static Optional<DoctorFinding> slots(Observations seen) {
         var evidence = new ArrayList<String>();
         var remedy = new ArrayList<RemedyStep>();
         seen.surveys().forEach((member, server) -> {
             long usual = Long.parseLong(server.settings().getOrDefault("max_wal_size", "0"));
             server.slots().stream()
-                    .filter(slot -> slot.lost() || slot.retainedBytes() > usual)
+                    .filter(slot -> slot.invalidation().isPresent() || slot.retainedBytes() > usual)
+                    .filter(_ -> !checksItsSlots(member, seen))
                     .forEach(slot -> {
                         evidence.add(use(slot, member));
                         remedy.add(relief(slot, member));
                     });
         });
-        if (evidence.isEmpty()) {
-            return Optional.empty();
-        }
+        remedy.addAll(limitRetainedWal(seen));
+        return DoctorFinding.ifAny(SLOT_HOLDS_LOG, evidence, remedy);
+    }
+
+    private static boolean checksItsSlots(MemberName name, Observations seen) {
+        return seen.cluster()
+                .seen()
+                .flatMap(cluster -> cluster.member(name))
+                .flatMap(member -> member.data().slotConcerns())
+                .isPresent();
+    }
+
+    /** The steps for the servers on which slots may retain any amount of WAL. */
+    static List<RemedyStep> limitRetainedWal(Observations seen) {
         List<MemberName> unlimited = seen.surveys().entrySet().stream()
                 .filter(server -> "-1".equals(server.getValue().settings().get("max_slot_wal_keep_size")))
                 .map(Map.Entry::getKey)
                 .toList();
-        new ParameterRemedy(seen, "max_slot_wal_keep_size", "64GB")
-                .on(unlimited)
-                .forEach(step -> remedy.add(new RemedyStep(
-                        "to limit retained WAL to a size that fits your disk, " + step.where(), step.change())));
-        return Optional.of(new DoctorFinding(SLOT_HOLDS_LOG, evidence, remedy));
+        return new ParameterRemedy(seen, "max_slot_wal_keep_size", "64GB")
+                .on(unlimited).stream()
+                        .map(step -> new RemedyStep(
+                                "to invalidate a slot before it fills your disk, " + step.where(), step.change()))
+                        .toList();
     }
 
     private static String use(SlotUse slot, MemberName member) {
-        return slot.lost()
-                ? "slot %s on %s is invalidated: the WAL that it needs has been removed".formatted(slot.name(), member)
-                : "slot %s on %s retains %s of WAL, %s"
+        String state = slot.invalidation()
+                .map(reason -> "is invalidated: " + SlotInvalidation.words(reason))
+                .orElseGet(() -> "retains %s of WAL, %s"
                         .formatted(
-                                slot.name(),
-                                member,
                                 ByteCount.words(slot.retainedBytes()),
-                                slot.active() ? "and its consumer lags" : "and is inactive");
+                                slot.active() ? "and its consumer lags" : "and is inactive"));
+        return "slot %s on %s %s".formatted(slot.name(), member, state);
     }
 
     private static RemedyStep relief(SlotUse slot, MemberName member) {

@@ -75,6 +75,9 @@ record SharedFindings(Observations seen) {
             case NO_CANDIDATE -> makeEligible();
             case READ_ONLY -> allowWrites();
             case DISK_FULL -> List.of(RemedyStep.of(DiskFindings.FREE_SPACE));
+            case SLOT_HOLDS_LOG ->
+                Stream.concat(Stream.of(RemedyStep.of(finding.remedy())), ServerRules.limitRetainedWal(seen).stream())
+                        .toList();
             case STANDBY_UNFIT -> makeFit(subject.orElseThrow());
             case AGENT_LOGIN_REFUSED, AGENT_TLS_FAILS -> repairLogin(subject.orElseThrow());
             default -> List.of(RemedyStep.of(finding.remedy()));

@@ -5,6 +5,7 @@ import io.regent.cluster.finding.Evidence;
 import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.Findings;
 import io.regent.cluster.finding.MemberFindings;
+import io.regent.cluster.finding.RetentionFindings;
 import io.regent.ctl.output.MemberSheet.Extent;
 import io.regent.ctl.output.MemberSheet.Style;
 import io.regent.ctl.output.NamedCluster.Part;
@@ -27,6 +28,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The members of a cluster in any format, with its title and what is to be known of it as a whole. */
 public final class ClusterText {
@@ -158,8 +160,9 @@ public final class ClusterText {
     }
 
     private static String reportedByMembers(Cluster cluster) {
-        return cluster.members().stream()
-                .flatMap(member -> MemberFindings.causesReportedBy(member).stream())
+        return Stream.concat(
+                        cluster.members().stream().flatMap(member -> MemberFindings.causesReportedBy(member).stream()),
+                        RetentionFindings.of(cluster).map(Finding::cause))
                 .map(cause -> " " + onOneLine(cause) + "\n")
                 .collect(Collectors.joining());
     }

@@ -505,13 +505,21 @@ class DiagnosisTest {
                         "-s postgresql.use_pg_rewind=true"),
                 new Ill(
                         Check.SLOT_HOLDS_LOG,
-                        ill -> ill.slot(new SlotUse("etl", false, 5L << 30, false)),
+                        ill -> ill.slot(new SlotUse("etl", false, 5L << 30, Optional.empty())),
                         "slot etl on pg-1 retains 5 GB of WAL, and is inactive",
                         "SELECT pg_drop_replication_slot('etl');"),
                 new Ill(
                         Check.SLOT_HOLDS_LOG,
-                        ill -> ill.slot(new SlotUse("etl", false, 0, true)),
-                        "slot etl on pg-1 is invalidated",
+                        ill -> ill.slot(new SlotUse("etl", false, 0, Optional.of("rows_removed"))),
+                        "slot etl on pg-1 is invalidated: VACUUM on the primary removed catalog rows",
+                        "SELECT pg_drop_replication_slot('etl');"),
+                new Ill(
+                        Check.SLOT_HOLDS_LOG,
+                        ill -> ill.member(
+                                PG_1,
+                                "slot_concerns",
+                                Map.of("etl", Map.of("cause", "consumer-stalled", "wal_bytes", 5L << 30))),
+                        "slot etl on pg-1 retains about 5 GB of WAL: its consumer is connected",
                         "max_slot_wal_keep_size"),
                 new Ill(
                         Check.PARAMETERS_DIFFER,
@@ -742,6 +750,15 @@ class DiagnosisTest {
                         .map(Check::id)
                         .toList());
         assertThat(Arrays.stream(Check.values()).map(Check::id)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void an_agent_that_checks_its_slots_overrules_the_query() {
+        var patient = new Patient()
+                .slot(new SlotUse("etl", true, 5L << 30, Optional.empty()))
+                .member(PG_1, "slot_concerns", Map.of());
+
+        assertThat(Diagnosis.of(patient.seen())).noneMatch(found -> found.check() == Check.SLOT_HOLDS_LOG);
     }
 
     /** Of the URLs of etcd that of the proxy counts. */

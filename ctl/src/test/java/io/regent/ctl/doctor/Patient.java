@@ -76,7 +76,7 @@ final class Patient {
             "local all all peer",
             "host replication replicator 10.0.0.0/24 scram-sha-256",
             "hostssl all all 10.0.0.0/8 scram-sha-256"));
-    private final List<SlotUse> slots = new ArrayList<>(List.of(new SlotUse("pg_2", true, 1 << 20, false)));
+    private final List<SlotUse> slots = new ArrayList<>(List.of(new SlotUse("pg_2", true, 1 << 20, Optional.empty())));
     private final List<SecretFile> secrets =
             new ArrayList<>(List.of(new SecretFile("/etc/regent/regent.yml", "the configuration", "rw-r-----", false)));
     private final List<ServiceUnit> units = new ArrayList<>(List.of(

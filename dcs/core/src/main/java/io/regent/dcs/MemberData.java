@@ -34,6 +34,7 @@ import java.util.Optional;
  * @param replicationState {@code streaming} or {@code in archive recovery}
  * @param missingSlots the leader's logical slots of which this standby has no copy
  * @param logicalSlots the slots of the {@link SlotRegistry} that could be used after a promotion of this standby; absent while that lists none
+ * @param slotConcerns its replication slots that need an operator, by name; absent if it has no slots, or does not check them
  * @param pendingRestartReason by parameter
  * @param stuck why this running standby makes no progress by itself
  * @param failoverObstacles why its own agent would not enter the leader race, one word for each cause; absent if it does not check that
@@ -83,6 +84,7 @@ public record MemberData(
         Optional<Timeline> timeline,
         List<String> missingSlots,
         Optional<List<String>> logicalSlots,
+        Optional<Map<String, SlotConcern>> slotConcerns,
         boolean pendingRestart,
         Map<String, PendingChange> pendingRestartReason,
         Optional<String> stuck,
@@ -152,6 +154,7 @@ public record MemberData(
         missingSlots = List.copyOf(missingSlots);
         logicalSlots = logicalSlots.map(
                 names -> names.stream().filter(Objects::nonNull).toList());
+        slotConcerns = slotConcerns.map(MemberData::copy);
         pendingRestartReason = copy(pendingRestartReason);
         stuck = text(stuck);
         failoverObstacles = failoverObstacles.map(

@@ -27,7 +27,8 @@ class MemberDataTest {
             "api_url":"http://10.0.0.2:8008/patroni","pgbouncer":"10.0.0.2:6432","vip":{"10.0.0.100/24":"leader"},\
             "state":"running","role":"replica","version":"4.1.0","regent":"0.3.0","site":"b","knows_survive":true,"short_lease":true,\
             "xlog_location":5000000000,"receive_lsn":83886080,"replay_lsn":0,"replay_delay":"1h","replay_paused":true,\
-            "replication_state":"streaming","timeline":3,"missing_slots":["cdc"],"logical_slots":["orders"],"pending_restart":true,\
+            "replication_state":"streaming","timeline":3,"missing_slots":["cdc"],"logical_slots":["orders"],"slot_concerns":{"cdc":{"cause":"consumer-stopped",\
+            "wal_bytes":33554432,"free_bytes":0,"xmin_age":50000000},"old":{"cause":"invalidated","invalidated":"wal_removed"}},"pending_restart":true,\
             "pending_restart_reason":{"wal_level":{"old_value":"replica","new_value":"logical"},"cluster_name":{"old_value":"","new_value":"a"}},\
             "stuck":"WAL is missing","failover_obstacles":["watchdog"],"problem":"f\\u00fcr","commits_wait":true,\
             "writes_blocked":{"cause":"disk_full","detail":"full"},"unreachable_leader":"pg-1",\
@@ -58,6 +59,7 @@ class MemberDataTest {
             strings = {
                 "{}",
                 "{\"failover_obstacles\":[]}",
+                "{\"slot_concerns\":{}}",
                 "{\"backup\":{}}",
                 "{\"role\":\"master\"}",
                 "{\"state\":\"running\",\"later\":{\"a\":[1,null]},\"nothing\":null}",
@@ -91,13 +93,14 @@ class MemberDataTest {
     @Test
     void an_invalid_entry_costs_that_entry_only() {
         String text = """
-                {"vip":{"a":null,"b":"leader","c":1},"failover_obstacles":[null,"lag"],"reaches":[" ",null,"pg-3"],\
+                {"vip":{"a":null,"b":"leader","c":1},"slot_concerns":{"a":null,"b":{"cause":"later"},"c":{},"d":{"cause":"copy-stalled"}},\
+                "failover_obstacles":[null,"lag"],"reaches":[" ",null,"pg-3"],\
                 "writes_blocked":{"cause":"later","detail":"x"},"leader_writes_blocked":{"pg-1":{"cause":"later","detail":"x"}},\
                 "backup":{"claims":true,"failure":{"at":"2027-01-03T11:59:00Z","words":1},"taken":{"at":"2027-01-03T02:41:10Z","timeline":0,"lsn":7},\
                 "archive":{},"catalogue":{"asked_at":"2027-01-03T11:55:00Z","newest":"today"}}}""";
 
         assertThat(Wire.member(read(text))).isEqualTo("""
-                {"vip":{"b":"leader"},"failover_obstacles":["lag"],"reaches":["pg-3"],\
+                {"vip":{"b":"leader"},"slot_concerns":{"d":{"cause":"copy-stalled"}},"failover_obstacles":["lag"],"reaches":["pg-3"],\
                 "backup":{"claims":true,"failure":{"at":"2027-01-03T11:59:00Z","words":""},\
                 "catalogue":{"tool":"the tool","asked_at":"2027-01-03T11:55:00Z"}}}""");
     }

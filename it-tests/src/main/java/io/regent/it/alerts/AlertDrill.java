@@ -162,6 +162,9 @@ public final class AlertDrill {
         execute(leader, "ALTER ROLE replicator LOGIN");
 
         awaitSilence();
+        invalidateSlot(leader);
+
+        awaitSilence();
         Path backups = Files.createDirectory(workspace.path("backups"));
         String watching =
                 "backup: {tool: directory, watch_only: true, restore_command: 'false %%f %%p', directory: %s}\nwatchdog:"
@@ -245,6 +248,24 @@ public final class AlertDrill {
             session.close();
         }
         assertThat(cluster.awaitLeader()).isEqualTo(leader);
+    }
+
+    /** The other causes of this finding take an hour, or a quarter of the disk. */
+    private void invalidateSlot(Node leader) throws Exception {
+        cluster.configure("{\"ignore_slots\":[{\"name\":\"drill\"}]}");
+        parameter("max_slot_wal_keep_size", "\"64MB\"");
+        execute(leader, "SELECT pg_create_physical_replication_slot('drill', true)");
+        String status = "SELECT wal_status FROM pg_replication_slots WHERE slot_name = 'drill'";
+        fires(
+                "RegentSlotProblem",
+                () -> WaitFor.until("the slot to be invalidated", PATIENCE, () -> {
+                    writeSegments(leader, 1);
+                    execute(leader, "CHECKPOINT");
+                    return Sql.query(leader, status).equals(List.of("lost"));
+                }));
+        awaitListed("slot drill on %s is invalidated: the WAL that it needs was removed".formatted(leader));
+        execute(leader, "SELECT pg_drop_replication_slot('drill')");
+        parameter("max_slot_wal_keep_size", "\"-1\"");
     }
 
     private void awaitListed(String report) {

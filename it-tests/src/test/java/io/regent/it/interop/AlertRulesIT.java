@@ -59,6 +59,7 @@ class AlertRulesIT {
                     "RegentConnectionsExhausted",
                     2,
                     Map.of("regent_connections" + PG_1, "97" + LATER)),
+            new Fault("a slot has a finding", "RegentSlotProblem", 7, finding("slot-holds-log", "pg-1")),
             new Fault("a volume is nearly full", "RegentDiskSpaceLow", 7, finding("disk-space-low", "pg-2")),
             new Fault("a volume is full", "RegentDiskSpaceLow", 7, finding("disk-full", "pg-2")),
             new Fault("a finding has no alert", NOBODY, 120, finding("member-drained", "pg-2")),

@@ -13,15 +13,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@code pg_replication_slots}, whose columns grew with the versions: what a version does not have is read as null. */
-final class SlotRows {
+public final class SlotRows {
+
+    /** Why the slot {@code s} is invalidated, or null. PostgreSQL 16 also calls a logical slot conflicting whose WAL was removed. */
+    public static final String INVALIDATION = """
+        coalesce(to_jsonb(s) ->> 'invalidation_reason',
+                 CASE WHEN to_jsonb(s) ->> 'conflicting' = 'true' AND s.restart_lsn IS NOT NULL THEN 'conflicting'
+                      WHEN to_jsonb(s) ->> 'wal_status' = 'lost' THEN 'wal_removed' END)\
+        """;
 
     /** Gives one array of arrays of text, or null. */
     static final String QUERY = """
         SELECT array_agg(ARRAY[s.slot_name::text, s.database::text, s.plugin::text, s.restart_lsn::text,
                                s.confirmed_flush_lsn::text, greatest(age(s.xmin), age(s.catalog_xmin))::text,
-                               coalesce(to_jsonb(s) ->> 'invalidation_reason',
-                                        CASE WHEN to_jsonb(s) ->> 'conflicting' = 'true' AND s.restart_lsn IS NOT NULL THEN 'conflicting'
-                                             WHEN to_jsonb(s) ->> 'wal_status' = 'lost' THEN 'wal_removed' END),
+                               %s,
                                s.active::text, coalesce(to_jsonb(s) ->> 'temporary', 'false'),
                                (to_jsonb(s) ->> 'wal_status' = 'lost'
                                 OR coalesce((to_jsonb(s) ->> 'conflicting')::boolean, false)
@@ -36,10 +41,11 @@ final class SlotRows {
                                (pg_is_in_recovery() AND now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz
                                 > nullif(current_setting('idle_replication_slot_timeout', true), '0')::interval / 2)::text,
                                to_jsonb(s) ->> 'failover', to_jsonb(s) ->> 'synced',
-                               (SELECT application_name = 'pg_recvlogical' FROM pg_stat_replication WHERE pid = s.active_pid)::text]
+                               (SELECT application_name = 'pg_recvlogical' FROM pg_stat_replication WHERE pid = s.active_pid)::text,
+                               (to_jsonb(s) ->> 'wal_status' IN ('extended', 'unreserved'))::text]
                          ORDER BY s.slot_name)
           FROM pg_replication_slots s
-        """;
+        """.formatted(INVALIDATION);
 
     /** The traits, in the order of their columns. */
     private static final List<Trait> TRAITS = List.of(
@@ -52,7 +58,8 @@ final class SlotRows {
             Trait.EXPIRING,
             Trait.FAILOVER,
             Trait.SYNCED,
-            Trait.MAY_NOT_RECONNECT);
+            Trait.MAY_NOT_RECONNECT,
+            Trait.BEYOND_MAX_WAL_SIZE);
 
     private static final int FIRST_TRAIT = 7;
 

@@ -160,6 +160,21 @@ class LocalPostgresServerTest {
     }
 
     @ParameterizedTest
+    @MethodSource("versionsWithOtherSlotColumns")
+    void slots_show_what_they_retain_and_why_they_are_invalidated(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
+        lives(InvalidatedSlots.class, version);
+    }
+
+    static Stream<Integer> versionsWithOtherSlotColumns() {
+        return Stream.concat(
+                        Stream.of(9, 13, 16, 17)
+                                .filter(PostgresVersions.servers().keySet()::contains),
+                        versions())
+                .distinct();
+    }
+
+    @ParameterizedTest
     @MethodSource("versions")
     @Spec({"LES-075", "LES-083", "LES-096", "LES-136"})
     void what_an_administrator_prescribes_for_applications_does_not_hinder_the_agent(int version) throws Exception {

@@ -44,14 +44,14 @@ final class SurveyedServers {
         assertThat(files.isSetByAgent("fsync")).isTrue();
         assertThat(files.autoConf("fsync")).isEmpty();
         assertThat(survey.slots()).extracting(SlotUse::name).contains("surveyed");
-        assertThat(survey.slots()).noneMatch(SlotUse::lost);
+        assertThat(survey.slots()).allMatch(slot -> slot.invalidation().isEmpty());
         assertThat(survey.clock().aheadOf(survey.clock())).isZero();
         run(settings, "SELECT pg_drop_replication_slot('surveyed')");
         assertThat(Survey.take(at(settings, 1), settings.database(), superuser(settings), LIMIT))
                 .isInstanceOf(SurveyAnswer.Silent.class);
     }
 
-    private static Survey survey(PostgresSettings settings) {
+    static Survey survey(PostgresSettings settings) {
         SurveyAnswer answer =
                 Survey.take(at(settings, settings.listen().port()), settings.database(), superuser(settings), LIMIT);
         assertThat(answer).isInstanceOf(SurveyAnswer.Told.class);

@@ -83,7 +83,7 @@ public final class ActionExecutor implements Performer {
         this.endOfTurnWrites = new EndOfTurnWrites(agentComponents, leadership, dynamicFile, usableSlots);
         this.sync = new SyncSteps(agentComponents);
         this.takeovers = new TakeoverCount(agentComponents.clocks().wall());
-        this.memberKey = new MemberKey(agentComponents, checkpoint::isPending, background);
+        this.memberKey = new MemberKey(agentComponents, checkpoint::isPending, background, endOfTurnWrites.slotAlarm());
         this.endOfCycle = new EndOfCycle(
                 agentComponents,
                 leadership,

@@ -124,6 +124,10 @@ final class EndOfTurnWrites {
         slotAlarm.look(view);
     }
 
+    SlotAlarm slotAlarm() {
+        return slotAlarm;
+    }
+
     /** The last word of a leader that steps down: its position, the slots as they were. */
     WriteAnswer publishEnd(View view, Lsn endOfLog) {
         return publish(view, view.cluster().status().at(endOfLog));

@@ -59,11 +59,17 @@ public final class MemberKey {
     private final AgentComponents agentComponents;
     private final BooleanSupplier owesCheckpoint;
     private final Supplier<Background> background;
+    private final SlotAlarm slotAlarm;
 
-    MemberKey(AgentComponents agentComponents, BooleanSupplier owesCheckpoint, Supplier<Background> background) {
+    MemberKey(
+            AgentComponents agentComponents,
+            BooleanSupplier owesCheckpoint,
+            Supplier<Background> background,
+            SlotAlarm slotAlarm) {
         this.agentComponents = agentComponents;
         this.owesCheckpoint = owesCheckpoint;
         this.background = background;
+        this.slotAlarm = slotAlarm;
     }
 
     /** The value for a write before the end of the HA cycle. */
@@ -115,6 +121,7 @@ public final class MemberKey {
                         .orElse(List.of()),
                 /* logicalSlots= */ server.filter(_ -> !view.isPrimary())
                         .flatMap(facts -> LogicalSlots.usable(view, facts)),
+                /* slotConcerns= */ slotAlarm.concerns(view),
                 /* pendingRestart= */ !pending.isEmpty(),
                 /* pendingRestartReason= */ PublishedValues.pendingChanges(pending),
                 /* stuck= */ StuckStandby.of(view).map(stuck -> stuck.reason()),

@@ -1,7 +1,12 @@
 package io.regent.agent.execution;
 
-import io.regent.agent.decision.slots.IdleSlots;
+import io.regent.agent.decision.slots.SlotRetention;
 import io.regent.agent.view.View;
+import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.RetentionFindings;
+import io.regent.dcs.SlotConcern;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,29 +14,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells an operator of each replication slot that needs one, once for as long as it does, and once more when a pause
- * begins or ends, because what comes of the slot is another thing then.
+ * Follows the replication slots that need an operator, for the member key and the agent log. It logs each once, and again when a pause begins or
+ * ends, because Regent drops no slot in a pause.
  */
 final class SlotAlarm {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotAlarm.class);
 
-    private Set<String> told = Set.of();
+    private SlotRetention retention = SlotRetention.NONE;
+    private Set<String> logged = Set.of();
     private boolean paused;
 
+    /** Once in each HA cycle. */
     void look(View view) {
-        news(view).forEach((slot, concern) -> LOG.warn("Replication slot {} {}", slot, concern));
+        news(view).forEach((slot, concern) -> {
+            Finding finding = RetentionFindings.of(view.me(), slot, concern);
+            LOG.warn(
+                    "{} {}{}",
+                    finding.cause(),
+                    finding.remedy().words(),
+                    finding.remedy().command().map(command -> " " + command).orElse(""));
+        });
     }
 
-    /** What has not been told yet, a sentence by each slot's name. */
-    SortedMap<String, String> news(View view) {
-        SortedMap<String, String> concerns = IdleSlots.concerns(view);
+    /** The value for the member key. */
+    Optional<Map<String, SlotConcern>> concerns(View view) {
+        return retention.after(view).concerns(view);
+    }
+
+    /** What has not been logged yet, by slot name. */
+    SortedMap<String, SlotConcern> news(View view) {
+        retention = retention.after(view);
+        Map<String, SlotConcern> concerns = retention.concerns(view).orElse(Map.of());
         var news = new TreeMap<>(concerns);
         if (view.paused() == paused) {
-            news.keySet().removeAll(told);
+            news.keySet().removeAll(logged);
         }
         paused = view.paused();
-        told = Set.copyOf(concerns.keySet());
+        logged = Set.copyOf(concerns.keySet());
         return news;
     }
 }

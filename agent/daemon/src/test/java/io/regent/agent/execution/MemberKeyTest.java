@@ -15,6 +15,8 @@ import io.regent.dcs.wire.Wire;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
 import io.regent.transport.json.Json;
 import io.regent.transport.json.JsonBinding;
@@ -58,6 +60,17 @@ class MemberKeyTest {
 
         node.dcs.put(FakeNode.PREFIX + "status", "{\"optime\":1,\"slots\":{\"cdc\":1}}");
         assertThat(record()).contains("\"missing_slots\":[\"cdc\"]");
+    }
+
+    @Test
+    void a_member_with_slots_publishes_those_that_need_an_operator() {
+        ServerFacts facts = ((PostgresState.Running) Samples.primary(3)).facts();
+        node.postgres.is(Samples.withSlots(facts, List.of(ReplicationSlot.physical("theirs", Optional.empty()))));
+        assertThat(record()).contains("\"slot_concerns\":{}");
+
+        var lost = ReplicationSlot.physical("theirs", Optional.empty(), ReplicationSlot.Trait.LOST);
+        node.postgres.is(Samples.withSlots(facts, List.of(lost)));
+        assertThat(record()).contains("\"slot_concerns\":{\"theirs\":{\"cause\":\"invalidated\"}}");
     }
 
     @Test
@@ -121,8 +134,8 @@ class MemberKeyTest {
             tagged.postgres.is(Samples.primary(2));
             tagged.dcs.put(FakeNode.PREFIX + "config", "{\"pause\":true}");
 
-            String record = Wire.member(
-                    new MemberKey(tagged.agentComponents, () -> true, () -> IDLE).early(tagged.view(), false));
+            String record = Wire.member(new MemberKey(tagged.agentComponents, () -> true, () -> IDLE, new SlotAlarm())
+                    .early(tagged.view(), false));
 
             assertThat(record)
                     .endsWith("\"checkpoint_after_promote\":false,\"tags\":{\"nofailover\":true,\"zone\":\"b\"},"
@@ -165,8 +178,8 @@ class MemberKeyTest {
                 Optional.of(
                         new WorkProgress(WorkProgress.Work.RESTORE, Optional.empty(), "fetching", Optional.empty())));
 
-        assertThat(Wire.member(
-                        new MemberKey(node.agentComponents, () -> false, () -> background).early(node.view(), true)))
+        assertThat(Wire.member(new MemberKey(node.agentComponents, () -> false, () -> background, new SlotAlarm())
+                        .early(node.view(), true)))
                 .endsWith("""
                         "timeline":3,"replaces_data":true,"backup":{"offers":true},"collations":{"libc":"2.36"},"cannot_follow":{"node-2":"refused"},\
                         "unfit":{"disk":"nearly full"},"restore":{"work":"restore","phase":"fetching"}}""");
@@ -238,7 +251,8 @@ class MemberKeyTest {
     }
 
     private static Map<String, Object> record(FakeNode of) {
-        return JsonBinding.plain(new MemberKey(of.agentComponents, () -> false, () -> IDLE).early(of.view(), false));
+        return JsonBinding.plain(
+                new MemberKey(of.agentComponents, () -> false, () -> IDLE, new SlotAlarm()).early(of.view(), false));
     }
 
     @Spec("CFG-089")

@@ -35,8 +35,9 @@ class SlotAlarmTest extends PerformerUnderTest {
 
         assertThat(log.texts())
                 .hasSize(2)
-                .containsOnly(
-                        "Replication slot theirs is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
+                .allSatisfy(line -> assertThat(line)
+                        .matches("Replication slot theirs on \\S+ is invalidated: .*")
+                        .endsWith("SELECT pg_drop_replication_slot('theirs');"));
     }
 
     @Test

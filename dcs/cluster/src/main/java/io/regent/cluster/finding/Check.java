@@ -69,7 +69,7 @@ public enum Check {
     STANDBY_UNFIT(WARNING, "A standby is unfit for promotion"),
     SLOT_AT_RISK(WARNING, "A logical slot would not survive a failover exactly"),
     DISK_SPACE_LOW(WARNING, "A data, WAL or tablespace volume is nearly full"),
-    SLOT_HOLDS_LOG(WARNING, "A replication slot retains too much WAL or is invalidated"),
+    SLOT_HOLDS_LOG(WARNING, "A replication slot retains WAL, holds back VACUUM, or is invalidated"),
     RESTORE_UNSUPPORTED(WARNING, "regentctl restore would refuse this cluster"),
     ARCHIVE_FOREIGN_TIMELINE(WARNING, "The WAL archive has a timeline that this cluster never had"),
     BACKUP_OLD(WARNING, "The newest base backup is too old"),
@@ -130,7 +130,8 @@ public enum Check {
             case NO_LEADER -> "troubleshooting.md#no-leader";
             case COMMITS_WAIT -> "troubleshooting.md#commits-hang";
             case WRITES_BLOCKED, READ_ONLY, CONNECTIONS_EXHAUSTED -> "troubleshooting.md#clients-cannot-connect";
-            case DISK_FULL, DISK_SPACE_LOW, SLOT_HOLDS_LOG, LOG_NOT_ROTATED -> "troubleshooting.md#disk-full";
+            case DISK_FULL, DISK_SPACE_LOW, LOG_NOT_ROTATED -> "troubleshooting.md#disk-full";
+            case SLOT_HOLDS_LOG -> "troubleshooting.md#replication-slot-retains-wal";
             case ARCHIVE_STUCK -> "troubleshooting.md#wal-archiving-fails";
             case REPLICATION_REFUSED, MEMBER_STUCK, STANDBY_NOT_STREAMING, STANDBY_LEADER_STALLED ->
                 "troubleshooting.md#replica-does-not-stream";

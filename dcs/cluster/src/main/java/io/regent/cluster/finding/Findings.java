@@ -21,6 +21,7 @@ public final class Findings {
                                 new LeaderFindings(evidence, advice).all(),
                                 new MemberFindings(evidence, advice).all(),
                                 new ReplicationFindings(evidence, advice).all(),
+                                RetentionFindings.of(cluster),
                                 new FailoverFindings(evidence, advice).all(),
                                 slots.risks())
                         .flatMap(Function.identity());

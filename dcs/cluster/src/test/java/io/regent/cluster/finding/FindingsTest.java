@@ -3,6 +3,7 @@ package io.regent.cluster.finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cluster.Keys;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.Quorum.Absence;
@@ -46,6 +47,22 @@ class FindingsTest {
         assertThat(findings(keys, Optional.empty(), Map.of("c", new Absence.Unknown("timed out"))))
                 .extracting(Finding::check)
                 .containsExactly(Check.DCS_VOTER_UNKNOWN);
+    }
+
+    @Test
+    void an_invalidated_slot_that_the_registry_lists_is_not_reported_twice() {
+        String concerns = "'slot_concerns':{'cdc':{'cause':'invalidated'},'backup':{'cause':'invalidated'}}";
+        Cluster keys = Keys.withStandbys(2)
+                .member("a", concerns + ",'regent':'0.3.0'")
+                .member("b", concerns)
+                .put("logical_slots", """
+                {'primary':{'member':'a','system':'1','timeline':1},
+                'slots':{'cdc':{'database':'shop','plugin':'pgoutput','invalidated':'wal_removed'}}}""")
+                .read();
+
+        assertThat(RetentionFindings.of(keys).map(finding -> finding.cause().replaceFirst(" is invalidated.*", "")))
+                .containsExactlyInAnyOrder(
+                        "Replication slot backup on a", "Replication slot backup on b", "Replication slot cdc on b");
     }
 
     @Test

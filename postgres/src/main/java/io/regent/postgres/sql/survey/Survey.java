@@ -4,6 +4,7 @@ import io.regent.postgres.Credentials;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.sql.SessionFailure;
 import io.regent.postgres.sql.Sessions;
+import io.regent.postgres.sql.SlotRows;
 import io.regent.postgres.sql.SqlSession;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -42,14 +43,13 @@ public record Survey(
             "SELECT line_number, type, database, user_name, address, netmask, auth_method, error FROM"
                     + " pg_hba_file_rules";
 
-    /** Columns that only later versions have are read by way of JSON. */
     private static final String SLOTS = """
-        SELECT slot_name, active, coalesce(to_jsonb(slot)->>'wal_status', '') = 'lost',
+        SELECT slot_name, active, %s,
                greatest(0, coalesce(pg_wal_lsn_diff(
                    CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
                    restart_lsn), 0))::bigint
-          FROM pg_replication_slots slot ORDER BY slot_name\
-        """;
+          FROM pg_replication_slots s ORDER BY slot_name\
+        """.formatted(SlotRows.INVALIDATION);
 
     public Survey {
         settings = Map.copyOf(settings);
@@ -128,7 +128,8 @@ public record Survey(
         var slots = new ArrayList<SlotUse>();
         try (ResultSet row = statement.executeQuery(SLOTS)) {
             while (row.next()) {
-                slots.add(new SlotUse(row.getString(1), row.getBoolean(2), row.getLong(4), row.getBoolean(3)));
+                slots.add(new SlotUse(
+                        row.getString(1), row.getBoolean(2), row.getLong(4), Optional.ofNullable(row.getString(3))));
             }
         }
         return slots;

@@ -46,42 +46,16 @@ class IdleSlotsTest {
     }
 
     @Test
-    @Spec("LES-078")
-    void an_operator_is_told_before_that() {
-        assertThat(IdleSlots.concerns(leader(128 * MEGABYTE, slot("pg_3")).view()))
-                .isEmpty();
-        assertThat(IdleSlots.concerns(
-                        leader(100 * MEGABYTE, slot("pg_3"), slot("backup")).view()))
-                .containsEntry(
-                        "pg_3",
-                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; Regent frees this WAL when it exceeds the free space; the member then needs the WAL archive or regentctl reinit")
-                .containsEntry(
-                        "backup",
-                        "is inactive and retains 32 MB of WAL, with 100 MB left on the disk; if it is not needed, drop it with pg_drop_replication_slot()");
-    }
-
-    @Test
     @Spec({"LES-078", "HA-166"})
     void in_pause_it_keeps_the_log_and_operators_can_see_that() {
         View paused = leader(16 * MEGABYTE, slot("pg_3")).paused().view();
 
         assertThat(EndOfTurnTasks.of(paused).slots().orElseThrow().drops()).isFalse();
-        assertThat(IdleSlots.concerns(paused))
-                .containsEntry(
-                        "pg_3",
-                        "is inactive and retains 32 MB of WAL, with 16 MB left on the disk; the disk can fill up while the cluster is paused: run regentctl resume, or drop the slot");
+        assertThat(SlotRetention.NONE.after(paused).concerns(paused).orElseThrow())
+                .containsOnlyKeys("pg_3");
         assertThat(EndOfTurnTasks.of(paused).status().orElseThrow().slots())
                 .as("what regentctl list -e shows")
                 .containsEntry("pg_3", Lsn.parse("0/1000000"));
-    }
-
-    @Test
-    @Spec("LES-080")
-    void a_slot_without_its_log_is_told_of() {
-        assertThat(IdleSlots.concerns(
-                        leader(128 * MEGABYTE, slot("theirs", Trait.LOST)).view()))
-                .containsEntry(
-                        "theirs", "is invalidated: its WAL was removed, so its consumer may have to be reinitialized");
     }
 
     private static Iterable<String> discarded(long space, ReplicationSlot slot) {

@@ -1,0 +1,261 @@
+package io.regent.agent.decision.slots;
+
+import io.regent.agent.view.View;
+import io.regent.dcs.Member;
+import io.regent.dcs.SlotConcern;
+import io.regent.dcs.SlotConcern.Cause;
+import io.regent.dcs.SlotRegistry;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplayProgress;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.SlotName;
+import io.regent.postgres.wal.Lsn;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Decides which replication slots of this server need an operator. It is immutable, and remembers since when each slot has been behind, in
+ * nanoseconds of the monotonic clock.
+ */
+public final class SlotRetention {
+
+    /** No slot was observed yet. */
+    public static final SlotRetention NONE = new SlotRetention(Map.of(), Map.of());
+
+    /** Longer than a consumer's deployment or a usual batch job. */
+    private static final Duration TOLERATED = Duration.ofHours(1);
+
+    /** A working consumer confirms more often; Debezium does once a minute. */
+    private static final Duration BETWEEN_CONFIRMATIONS = Duration.ofMinutes(5);
+
+    /** A slot may retain a quarter of the free space. */
+    private static final int PART_OF_FREE_SPACE = 4;
+
+    /** A quarter of the default {@code autovacuum_freeze_max_age}. */
+    private static final long TOLERATED_XMIN_AGE = 50_000_000;
+
+    /** Ages that differ by less count as equal. */
+    private static final long XMIN_AGE_STEP = 5_000_000;
+
+    /** WAL is removed in whole segments, so less costs nothing. */
+    private static final long WAL_SEGMENT = 16 << 20;
+
+    private static final int HAS_WAL_STATUS = 130000;
+    private static final long DEFAULT_MAX_WAL_SIZE = 1 << 30;
+    private static final int SIGNIFICANT_BITS = 4;
+
+    /** A slot has stayed at this LSN although there was WAL to confirm. */
+    private record Stall(Lsn at, long since) {}
+
+    private final Map<String, Stall> stalls;
+    private final Map<String, Long> beyondMaxWalSizeSince;
+
+    private SlotRetention(Map<String, Stall> stalls, Map<String, Long> beyondMaxWalSizeSince) {
+        this.stalls = Map.copyOf(stalls);
+        this.beyondMaxWalSizeSince = Map.copyOf(beyondMaxWalSizeSince);
+    }
+
+    /** What is known after this HA cycle. The times go on while PostgreSQL restarts. */
+    public SlotRetention after(View view) {
+        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))) {
+            return this;
+        }
+        var stalled = new HashMap<String, Stall>();
+        var beyond = new HashMap<String, Long>();
+        for (Observed observed : observe(view, facts).values()) {
+            String name = observed.slot().name();
+            observed.lsn()
+                    .filter(observed::isBehind)
+                    .map(lsn -> Optional.ofNullable(stalls.get(name))
+                            .filter(stall -> stall.at().equals(lsn))
+                            .orElseGet(() -> new Stall(lsn, view.now())))
+                    .ifPresent(stall -> stalled.put(name, stall));
+            if (observed.isBeyondMaxWalSize()) {
+                beyond.put(name, beyondMaxWalSizeSince.getOrDefault(name, view.now()));
+            }
+        }
+        return new SlotRetention(stalled, beyond);
+    }
+
+    /**
+     * By slot name; absent unless the server runs and has slots.
+     *
+     * @param view the last that {@link #after} was given
+     */
+    public Optional<Map<String, SlotConcern>> concerns(View view) {
+        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))
+                || facts.slots().isEmpty()) {
+            return Optional.empty();
+        }
+        var concerns = new TreeMap<String, SlotConcern>();
+        observe(view, facts)
+                .forEach((name, observed) -> concern(observed).ifPresent(concern -> concerns.put(name, concern)));
+        return Optional.of(concerns);
+    }
+
+    private static SortedMap<String, Observed> observe(View view, ServerFacts facts) {
+        SlotRegistry registry = SlotRegistry.in(view.cluster());
+        var observed = new TreeMap<String, Observed>();
+        facts.slots().forEach(slot -> observed.put(slot.name(), new Observed(slot, view, facts, registry)));
+        return observed;
+    }
+
+    private Optional<SlotConcern> concern(Observed observed) {
+        ReplicationSlot slot = observed.slot();
+        Cause cause = cause(observed);
+        if (observed.isCopy() && observed.repeatsLeader(cause)) {
+            return Optional.empty();
+        }
+        if (cause == Cause.INVALIDATED) {
+            return Optional.of(new SlotConcern(cause, 0, Optional.empty(), Optional.empty(), slot.invalidation()));
+        }
+        Optional<Long> free = observed.scarceSpace();
+        Optional<Long> xminAge = observed.excessiveXminAge();
+        // the leader reports what is not a matter of this standby's disk
+        boolean isHarmful =
+                free.isPresent() || (cause != Cause.COPY_FOLLOWS && (xminAge.isPresent() || isBehindForLong(observed)));
+        return isHarmful
+                ? Optional.of(new SlotConcern(
+                        cause,
+                        rounded(observed.retained()),
+                        free.map(SlotRetention::rounded),
+                        xminAge.map(age -> age - age % XMIN_AGE_STEP),
+                        Optional.empty()))
+                : Optional.empty();
+    }
+
+    /** Nobody reads the slot of a table synchronization for hours, and that is in order. */
+    private boolean isBehindForLong(Observed observed) {
+        ReplicationSlot slot = observed.slot();
+        long now = observed.view().now();
+        boolean exceedsMaxWalSize = now - beyondMaxWalSizeSince.getOrDefault(slot.name(), now) >= TOLERATED.toNanos();
+        return slot.physical()
+                ? exceedsMaxWalSize
+                : slot.isPersistentLogical() && (exceedsMaxWalSize || isStalledFor(TOLERATED, observed));
+    }
+
+    private Cause cause(Observed observed) {
+        ReplicationSlot slot = observed.slot();
+        boolean isStalled = isStalledFor(BETWEEN_CONFIRMATIONS, observed);
+        if (slot.has(Trait.LOST)) {
+            return Cause.INVALIDATED;
+        }
+        if (observed.isCopy()) {
+            return isStalled ? Cause.COPY_STALLED : Cause.COPY_FOLLOWS;
+        }
+        if (!slot.has(Trait.ACTIVE)) {
+            return IdleSlots.isOfMember(slot, observed.view()) ? Cause.MEMBER_STOPPED : Cause.CONSUMER_STOPPED;
+        }
+        if (slot.physical() && observed.excessiveXminAge().isPresent()) {
+            return Cause.STANDBY_FEEDBACK;
+        }
+        return isStalled ? Cause.CONSUMER_STALLED : Cause.CONSUMER_LAGS;
+    }
+
+    private boolean isStalledFor(Duration time, Observed observed) {
+        Stall stall = stalls.get(observed.slot().name());
+        return stall != null && observed.view().now() - stall.since() >= time.toNanos();
+    }
+
+    /** Down, by at most an eighth. */
+    private static long rounded(long bytes) {
+        long step = Math.max(1, Long.highestOneBit(bytes) >> (SIGNIFICANT_BITS - 1));
+        return bytes - bytes % step;
+    }
+
+    /** What one HA cycle shows of a slot. */
+    private record Observed(ReplicationSlot slot, View view, ServerFacts facts, SlotRegistry registry) {
+
+        /** The LSN that the leader publishes for a slot of this kind. */
+        Optional<Lsn> lsn() {
+            return slot.physical() ? slot.restartLsn() : slot.confirmed();
+        }
+
+        long retained() {
+            return IdleSlots.kept(slot, facts);
+        }
+
+        boolean isBeyondMaxWalSize() {
+            return facts.version() >= HAS_WAL_STATUS
+                    ? slot.has(Trait.BEYOND_MAX_WAL_SIZE)
+                    : retained() > DEFAULT_MAX_WAL_SIZE;
+        }
+
+        /** A standby can also have slots with consumers of their own. A logical copy is active while it is being advanced. */
+        boolean isCopy() {
+            boolean isRead = slot.physical()
+                    && (slot.has(Trait.ACTIVE)
+                            || owner().filter(member -> WantedSlots.streamsFromMe(member, view))
+                                    .isPresent());
+            boolean isOnLeader = slot.has(Trait.SYNCED)
+                    || onLeader().isPresent()
+                    || registry.slots().containsKey(slot.name())
+                    || IdleSlots.isOfMember(slot, view);
+            return !view.isPrimary() && !view.leads() && !isRead && isOnLeader;
+        }
+
+        /** A consumer that polls by SQL is inactive most of the time, but leaves nothing unconfirmed on an idle server. */
+        boolean isBehind(Lsn lsn) {
+            Lsn end = facts.replay().map(ReplayProgress::replayed).orElse(facts.flushed());
+            if (isCopy()) {
+                return lsn.bytesBehind(onLeader().filter(end::isAfter).orElse(end)) > WAL_SEGMENT;
+            }
+            return lsn.bytesBehind(end) > (slot.has(Trait.ACTIVE) ? WAL_SEGMENT : 0);
+        }
+
+        /** Whether the leader reports this slot, and this copy is not known to be worse off. */
+        boolean repeatsLeader(Cause cause) {
+            Optional<SlotConcern> reported = view.cluster()
+                    .leaderMember()
+                    .flatMap(leader -> leader.data().slotConcerns())
+                    .map(concerns -> concerns.get(slot.name()));
+            return switch (cause) {
+                case INVALIDATED -> reported.map(SlotConcern::cause).equals(Optional.of(cause));
+                case COPY_STALLED -> reported.isPresent() && onLeader().isEmpty();
+                default -> reported.isPresent();
+            };
+        }
+
+        /** A slot in use is not to blame for a small disk while it retains no more than PostgreSQL does anyway. */
+        Optional<Long> scarceSpace() {
+            boolean isInUse = slot.has(Trait.ACTIVE) || isCopy();
+            boolean costsSpace = isInUse ? isBeyondMaxWalSize() : retained() > WAL_SEGMENT;
+            return view.vitals().spaceForLog().filter(free -> costsSpace && retained() > free / PART_OF_FREE_SPACE);
+        }
+
+        Optional<Long> excessiveXminAge() {
+            return slot.xminAge().filter(age -> age >= TOLERATED_XMIN_AGE && !echoesLogicalSlot(age));
+        }
+
+        /** With {@code hot_standby_feedback}, a standby's slot has the {@code catalog_xmin} of the logical slots on that standby. */
+        private boolean echoesLogicalSlot(long age) {
+            if (!slot.physical()) {
+                return false;
+            }
+            boolean isHere = facts.slots().stream()
+                    .filter(ReplicationSlot::isUsable)
+                    .flatMap(logical -> logical.xminAge().stream())
+                    .anyMatch(logical -> age - logical < XMIN_AGE_STEP);
+            boolean isReportedThere = owner().flatMap(member -> member.data().slotConcerns()).stream()
+                    .flatMap(concerns -> concerns.values().stream())
+                    .anyMatch(concern -> concern.xminAge().isPresent());
+            return isHere || isReportedThere;
+        }
+
+        private Optional<Lsn> onLeader() {
+            return Optional.ofNullable(view.cluster().status().slots().get(slot.name()));
+        }
+
+        private Optional<Member> owner() {
+            return view.cluster().members().stream()
+                    .filter(member -> SlotName.of(member.name().value()).equals(slot.name()))
+                    .findFirst();
+        }
+    }
+}

@@ -92,6 +92,22 @@ class RestoreTest {
     }
 
     @Test
+    void the_check_and_the_confirmation_name_each_logical_slot() {
+        cli.put("logical_slots", "{\"slots\":{\"debezium\":{\"database\":\"shop\",\"plugin\":\"pgoutput\"}}}");
+        cli.patch(
+                "config",
+                "\"regent\":{\"logical_slot_failover\":true},\"slots\":{\"feed\":{\"database\":\"shop\",\"plugin\":\"pgoutput\"}}");
+        String[] fates = {"loses these logical slots: debezium, feed.", "again after resolve-slot: feed."};
+
+        assertThat(cli.run("restore", "demo", "--to", "before:704", "--check").toString())
+                .contains(fates);
+
+        open("waiting", "");
+        assertThat(cli.answering("n").run("restore", "demo", "--confirm").toString())
+                .contains(fates);
+    }
+
+    @Test
     void members_of_the_last_release_check_through_the_record() {
         open("waiting", "");
         members.answering("POST /restore-check", 501, "");

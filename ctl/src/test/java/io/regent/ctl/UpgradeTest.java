@@ -180,9 +180,11 @@ class UpgradeTest {
     @Test
     void a_rollback_says_what_is_lost_and_asks() {
         upgraded();
+        cli.put("logical_slots", "{\"slots\":{\"debezium\":{\"database\":\"shop\",\"plugin\":\"pgoutput\"}}}");
         cli.answering("n");
 
         assertThat(refused("rollback").output())
+                .contains("their position before the upgrade: debezium.")
                 .contains("promotes pg-3", "2027-01-1", "LOST", "16 MB of WAL so far (1/0 to 1/1000000)");
     }
 

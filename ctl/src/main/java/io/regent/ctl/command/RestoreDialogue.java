@@ -13,6 +13,7 @@ import io.regent.operation.MemberCalls;
 import io.regent.operation.model.AbsentMembers;
 import io.regent.operation.model.Order;
 import io.regent.operation.model.Order.OnRestore;
+import io.regent.operation.model.SlotFates;
 import io.regent.operation.restore.MemberSurvey;
 import io.regent.operation.restore.RestoreText;
 import io.regent.operation.restore.SeparateCheck;
@@ -150,6 +151,7 @@ final class RestoreDialogue extends OperationDialogue {
                         cluster,
                         "When it returns it has to be rewound or reinitialized, and its old data are not kept.")
                 .forEach(terminal::warn);
+        new SlotFates(cluster).inRestore().forEach(terminal::warn);
         ask("Replace the cluster's data with the restored copy?");
         conclude(client.carryOut(OnRestore.CONFIRM));
     }

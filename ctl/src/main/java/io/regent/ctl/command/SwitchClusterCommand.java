@@ -25,7 +25,7 @@ final class SwitchClusterCommand implements Command {
     public void describe(Syntax syntax) {
         CommonArguments.optionalCluster(syntax);
         syntax.text("REST API of a member of the standby cluster, like https://10.1.0.11:8008", TO);
-        syntax.flag("Accept that permanent logical slots lose their position", LOGICAL);
+        syntax.flag("Accept that all logical slots are lost; permanent ones are created again", LOGICAL);
         CommonArguments.force(syntax);
         syntax.remarks("The agents run the switch. To follow, resume or abort it: regentctl operation.");
     }

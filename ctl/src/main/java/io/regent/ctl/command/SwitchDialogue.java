@@ -7,6 +7,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.operation.SwitchRecord;
 import io.regent.operation.model.Order;
+import io.regent.operation.model.SlotFates;
 import io.regent.operation.model.Submission;
 
 /** What the operator is shown and asked around a cluster switch. */
@@ -18,6 +19,7 @@ final class SwitchDialogue extends OperationDialogue {
 
     void start(Order.StartSwitch order) {
         client.check(order, cluster);
+        new SlotFates(cluster).inClusterSwitch().forEach(terminal::say);
         ask("Are you sure you want to demote %s and promote the cluster at %s? Writes stop meanwhile"
                 .formatted(name, order.url()));
         conclude(client.carryOut(order));

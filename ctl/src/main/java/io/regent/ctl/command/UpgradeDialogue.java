@@ -13,6 +13,7 @@ import io.regent.operation.MemberCalls;
 import io.regent.operation.model.Facts;
 import io.regent.operation.model.MemberStatuses;
 import io.regent.operation.model.Order;
+import io.regent.operation.model.SlotFates;
 import io.regent.operation.restore.OrderReply;
 import io.regent.operation.upgrade.UpgradePlan;
 import io.regent.operation.upgrade.UpgradeReply;
@@ -181,6 +182,7 @@ final class UpgradeDialogue extends OperationDialogue {
                 end,
                 new Facts(name, cluster, host.now(), Duration.ZERO),
                 ZoneId.systemDefault()));
+        new SlotFates(cluster).inRollback().forEach(terminal::say);
         ask("Roll back to PostgreSQL %d, and lose these transactions?"
                 .formatted(seen.goal().from()));
         conclude(client.carryOut(order), false);

@@ -187,12 +187,13 @@ final class HostCheck {
                 notes,
                 "SELECT name || ' = ' || setting FROM pg_settings WHERE name = 'max_prepared_transactions' AND setting <> '0'",
                 "A transaction that is prepared at the shutdown aborts the upgrade. Stop the applications that use two-phase commit first");
-        String slots = "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
+        String slots =
+                "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary AND NOT pg_is_in_recovery()";
         if (order.from() < MIGRATES_LOGICAL_STATE) {
             report(
                     notes,
                     slots,
-                    "Logical slots do not survive an upgrade from a version before 17. Their consumers lose the changes that they have not read");
+                    "Logical slots do not survive an upgrade from a version before 17. Their consumers lose the changes that they have not read, and need a new slot. Regent reports a gap for each of these until you run regentctl resolve-slot");
             report(
                     notes,
                     "SELECT subname FROM pg_subscription",
@@ -205,7 +206,7 @@ final class HostCheck {
             report(
                     notes,
                     slots,
-                    "Logical slots of the primary survive, but pg_upgrade fails unless their consumers have read all changes by the shutdown");
+                    "Logical slots of the primary survive, but pg_upgrade fails unless their consumers have read all changes by the shutdown. Keep the consumers of these slots running");
             report(
                     obstacles,
                     slots

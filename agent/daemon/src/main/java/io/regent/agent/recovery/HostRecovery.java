@@ -105,6 +105,8 @@ public final class HostRecovery {
                     .forEach(name -> out.printf("Subscription %s is disabled, and detached from its slot%n", name));
         } else {
             restore.refuseRunningSource(checked);
+            out.println(
+                    "A base backup has no replication slots. Consumers of logical slots must start over, also where a permanent slot is created again");
         }
         configure(restore);
         install(restore);

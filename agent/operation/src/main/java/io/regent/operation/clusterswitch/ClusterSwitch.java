@@ -103,16 +103,21 @@ public final class ClusterSwitch implements Operation<SwitchRecord> {
                         () -> other.config(config -> new Move.Probe<>(ours -> {
                             SwitchRecord planned = SwitchPlan.of(state, facts, remote, config);
                             Optional<Long> mark = facts.cluster().leader().map(ours.marks()::get);
-                            if (mark.isEmpty()) {
+                            Optional<Integer> version = facts.cluster()
+                                    .leader()
+                                    .map(ours.answers()::get)
+                                    .map(Status::majorVersion);
+                            if (mark.isEmpty() || version.isEmpty()) {
                                 return new Move.Wait<>("the primary does not report its LSN", TO_CATCH_UP);
                             }
+                            SwitchRecord checked = new WalLevels(facts, version.get(), remote, config).checked(planned);
                             return other.whenAll(
                                     remote.candidates(),
                                     status -> status.lsn() >= mark.get()
                                             && status.replication().isPresent(),
                                     "is behind, or does not replicate",
                                     TO_CATCH_UP,
-                                    new Move.Save<>(planned.at(Phase.DEMOTE).say("1/4  Demote " + facts.name())));
+                                    new Move.Save<>(checked.at(Phase.DEMOTE).say("1/4  Demote " + facts.name())));
                         }))));
     }
 

@@ -11,8 +11,9 @@ import io.regent.operation.model.Exclusion;
 import io.regent.operation.model.Facts;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Order;
+import io.regent.operation.model.SlotFates;
 import io.regent.settings.StandbyClusterSettings;
-import java.util.List;
+import java.util.Set;
 
 /** Turns an order into the next state of a cluster switch, or refuses it. */
 public record SwitchAdmission(Facts facts, String by, Execution execution) {
@@ -54,10 +55,10 @@ public record SwitchAdmission(Facts facts, String by, Execution execution) {
                     "PostgreSQL is not running on %s, so the end of the WAL could not be proven. Start it, or stop its agent"
                             .formatted(member.name()));
         }
-        List<String> logical = SwitchPlan.logicalSlots(facts);
+        Set<String> logical = new SlotFates(facts.cluster()).names();
         require(
                 logical.isEmpty() || order.recreateLogicalSlots(),
-                "The logical slots %s cannot keep their position: they would be created anew after the promotion, and their consumers would miss changes. To accept that, use --recreate-logical-slots"
+                "The logical slots %s cannot keep their position: their consumers would miss changes, and only permanent slots are created in the other cluster. To accept that, use --recreate-logical-slots"
                         .formatted(String.join(", ", logical)));
         return SwitchRecord.to(order.url(), execution.order());
     }

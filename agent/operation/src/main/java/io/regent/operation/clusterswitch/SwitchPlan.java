@@ -76,13 +76,6 @@ final class SwitchPlan {
         return Optional.of(slots(facts, true)).filter(slots -> !slots.isEmpty());
     }
 
-    static List<String> logicalSlots(Facts facts) {
-        return slots(facts, false).entrySet().stream()
-                .filter(slot -> slot.getValue() instanceof Map<?, ?> definition && definition.containsKey("plugin"))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
     private static Map<String, Object> slots(Facts facts, boolean ofMembers) {
         var slots = new TreeMap<String, Object>();
         if (facts.config().get("slots") instanceof Map<?, ?> permanent) {

@@ -3,6 +3,7 @@ package io.regent.operation.restore;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.HistoryEntry;
 import io.regent.dcs.Member;
+import io.regent.operation.model.SlotFates;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a passed check cannot rule out.
+ * What a passed check cannot rule out, and what the restore loses besides commits.
  *
  * @param timeline the one that the operator has named
  */
@@ -22,8 +23,10 @@ record CheckWarnings(RestorePlan plan, Optional<Timeline> timeline, Cluster clus
     private static final String PROMOTION = "no recovery target";
 
     List<String> all() {
-        return Stream.of(uncertainEnd(), abandonedWal(), pendingRestart())
-                .flatMap(Optional::stream)
+        return Stream.concat(
+                        Stream.of(uncertainEnd(), abandonedWal(), pendingRestart())
+                                .flatMap(Optional::stream),
+                        new SlotFates(cluster).inRestore().stream())
                 .toList();
     }
 

@@ -65,7 +65,7 @@ public final class UpgradeText {
         return """
                 The rollback promotes %s with the data of PostgreSQL %d as of %s (LSN %s).
                 LOST: every transaction committed on PostgreSQL %d since then. That is %s of WAL so far (%s to %s), and all that clients write until you confirm.
-                LOST, as in a failover: the rows of unlogged tables, and logical slots that only the primary had.
+                LOST, as in a failover: the rows of unlogged tables.
                 The other members delete their data and are cloned, which also replaces their ALTER SYSTEM settings. Until then %s.""".formatted(
                         member,
                         state.goal().from(),

@@ -27,12 +27,15 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SwitchAdmissionTest {
 
     private static final String URL = "https://10.1.0.11:8008";
     private static final Map<String, Object> STANDBY = Map.of("standby_cluster", Map.of("host", "east"));
+    private static final Map<String, Object> LOGICAL =
+            Map.of("postgresql", Map.of("parameters", Map.of("wal_level", "logical")));
 
     @Test
     void logical_slots_need_the_operators_consent() {
@@ -42,6 +45,23 @@ class SwitchAdmissionTest {
         assertThatThrownBy(() -> admission.admit(new Order.StartSwitch(URL, false)))
                 .hasMessageContainingAll("cdc", "--recreate-logical-slots");
         assertThat(admission.admit(new Order.StartSwitch(URL, true)).hasWork()).isTrue();
+    }
+
+    @Test
+    void a_lower_wal_level_of_the_target_is_refused_with_logical_slots_and_a_warning_without() {
+        Map<String, Object> withSlot = DocumentPatch.apply(
+                LOGICAL, Map.of("slots", Map.of("cdc", Map.of("database", "app", "plugin", "pgoutput"))));
+
+        assertThatThrownBy(() -> walLevels(withSlot, 18, Map.of(), ""))
+                .hasMessageContainingAll("cdc", "its wal_level is replica");
+        assertThatThrownBy(() -> walLevels(withSlot, 18, LOGICAL, "\"wal_level\":{}"))
+                .hasMessageContainingAll("cdc", "pending a restart of w1");
+        assertThat(walLevels(LOGICAL, 18, Map.of(), "")).contains("its wal_level is replica");
+        assertThat(List.of(
+                        walLevels(withSlot, 18, LOGICAL, "\"shared_buffers\":{}"),
+                        walLevels(withSlot, 19, Map.of(), ""),
+                        walLevels(Map.of(), 18, Map.of(), "")))
+                .noneMatch(said -> said.contains("wal_level"));
     }
 
     @Test
@@ -79,6 +99,16 @@ class SwitchAdmissionTest {
                 .hasMessageNotContaining("secret");
     }
 
+    private static String walLevels(Map<String, Object> ours, int version, Map<String, Object> theirs, String pending) {
+        RemoteCluster remote = RemoteCluster.parse("""
+                {"members":[{"name":"w1","role":"standby_leader","host":"w1","port":5432,"pending_restart_reason":{%s}}]}""".formatted(pending)).orElseThrow();
+        SwitchAdmission admission = with(ours);
+        return new WalLevels(admission.facts(), version, remote, theirs)
+                .checked(admission.admit(new Order.StartSwitch(URL, true)))
+                .execution()
+                .toString();
+    }
+
     private static SwitchAdmission with(Map<String, Object> config) {
         var leader = new Member(new MemberName("pg-1"), Map.of("state", "running"));
         Cluster cluster = Cluster.EMPTY
@@ -96,9 +126,9 @@ class SwitchAdmissionTest {
         Optional<String> site = Optional.of("west");
         var remote = new RemoteCluster(List.of(
                 new RemoteCluster.RemoteMember(
-                        "w1", "standby_leader", "streaming", URL, new HostPort("w1", 5432), site, Tags.NONE),
+                        "w1", "standby_leader", "streaming", URL, new HostPort("w1", 5432), site, Tags.NONE, Set.of()),
                 new RemoteCluster.RemoteMember(
-                        "w2", "replica", state, URL, new HostPort("w2", 5432), site, new Tags(tags))));
+                        "w2", "replica", state, URL, new HostPort("w2", 5432), site, new Tags(tags), Set.of())));
         return SwitchPlan.of(
                 SwitchRecord.to(URL, "id"), with(Map.of()).facts(), remote, DocumentPatch.apply(config, STANDBY));
     }

@@ -8,13 +8,25 @@ import io.regent.transport.json.OrEmpty;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Another cluster, as its {@code GET /cluster} shows it. */
 public record RemoteCluster(List<RemoteMember> members) {
 
-    /** One of its members. */
+    /**
+     * One of its members.
+     *
+     * @param pendingRestart the parameters whose change waits for a restart
+     */
     public record RemoteMember(
-            String name, String role, String state, String apiUrl, HostPort address, Optional<String> site, Tags tags) {
+            String name,
+            String role,
+            String state,
+            String apiUrl,
+            HostPort address,
+            Optional<String> site,
+            Tags tags,
+            Set<String> pendingRestart) {
 
         public boolean isStandbyLeader() {
             return role.equals("standby_leader");
@@ -31,7 +43,8 @@ public record RemoteCluster(List<RemoteMember> members) {
             String host,
             int port,
             Optional<String> site,
-            Map<String, Object> tags) {
+            Map<String, Object> tags,
+            Map<String, Object> pendingRestartReason) {
 
         RemoteMember member() {
             return new RemoteMember(
@@ -41,7 +54,8 @@ public record RemoteCluster(List<RemoteMember> members) {
                     apiUrl,
                     new HostPort(host, port),
                     site.filter(text -> !text.isBlank()),
-                    new Tags(tags));
+                    new Tags(tags),
+                    Set.copyOf(pendingRestartReason.keySet()));
         }
     }
 

@@ -1,0 +1,57 @@
+package io.regent.operation.clusterswitch;
+
+import io.regent.dcs.operation.RemoteCluster;
+import io.regent.dcs.operation.SwitchRecord;
+import io.regent.operation.model.Facts;
+import io.regent.operation.model.OperationFailure;
+import io.regent.operation.model.SlotFates;
+import io.regent.settings.ClusterSettings;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Compares {@code wal_level} of both clusters. A standby cluster replicates with a lower one, so only its promotion would show the difference. */
+record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, Map<String, Object> remoteConfig) {
+
+    private static final String PARAMETER = "wal_level";
+
+    /** From this version on, PostgreSQL enables logical decoding by itself while a logical slot exists. */
+    private static final int DECODES_ON_DEMAND = 19;
+
+    /** The state with a warning if the other cluster cannot have logical slots; a refusal if this one has some. */
+    SwitchRecord checked(SwitchRecord state) {
+        Optional<String> shortfall = shortfall();
+        if (shortfall.isEmpty()) {
+            return state;
+        }
+        Set<String> slots = new SlotFates(facts.cluster()).names();
+        if (!slots.isEmpty()) {
+            throw OperationFailure.refused("the logical slots %s could not be created in the other cluster: %s"
+                    .formatted(String.join(", ", slots), shortfall.get()));
+        }
+        return state.with(
+                state.execution().warn("No logical slot can be created in the other cluster: " + shortfall.get()));
+    }
+
+    private Optional<String> shortfall() {
+        if (majorVersion >= DECODES_ON_DEMAND || !isLogical(facts.config())) {
+            return Optional.empty();
+        }
+        if (!isLogical(remoteConfig)) {
+            return Optional.of(
+                    "its wal_level is replica, and that of %s is logical. Set postgresql.parameters.wal_level to logical there, and restart its members"
+                            .formatted(facts.name()));
+        }
+        return remote.candidates().stream()
+                .filter(member -> member.pendingRestart().contains(PARAMETER))
+                .findFirst()
+                .map(member ->
+                        "wal_level = logical is pending a restart of %s. Restart that member".formatted(member.name()));
+    }
+
+    private static boolean isLogical(Map<String, Object> config) {
+        return "logical"
+                .equalsIgnoreCase(
+                        ClusterSettings.lenient(config).server().parameters().get(PARAMETER));
+    }
+}

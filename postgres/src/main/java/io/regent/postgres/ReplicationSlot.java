@@ -44,8 +44,7 @@ public record ReplicationSlot(
          */
         LEFT_TO_SERVER,
         /**
-         * The slot of a former primary that the server should keep on its standbys, and cannot because this one is in its way: it has
-         * {@code failover} and is not {@code synced}, on a standby that synchronises slots.
+         * It is not {@code synced}, on a standby that synchronizes slots. The worker fails if the primary has a failover slot of this name.
          */
         IN_THE_WAY,
         /**

@@ -18,7 +18,10 @@ public sealed interface SlotChange {
     record Create(String name) implements SlotChange {}
 
     /** Makes a logical slot that has the changes from now on. */
-    record CreateLogical(String name, Decoder decoder) implements SlotChange {}
+    record CreateLogical(String name, Decoder decoder, boolean failover) implements SlotChange {}
+
+    /** Sets the {@code failover} flag of a logical slot, for which its consumer is disconnected. */
+    record SetFailover(String name) implements SlotChange {}
 
     /** Lets go what is before the position. */
     record Advance(String name, Lsn to) implements SlotChange {}
@@ -46,6 +49,9 @@ public sealed interface SlotChange {
                 continue;
             }
             kept.add(slot.name());
+            if (wanted.failover().contains(slot.name()) && slot.isUsable() && !slot.has(Trait.FAILOVER)) {
+                changes.add(new SetFailover(slot.name()));
+            }
             if (free && !isUseless(slot)) {
                 advance(slot, wanted).ifPresent(changes::add);
             }
@@ -56,7 +62,8 @@ public sealed interface SlotChange {
         if (wanted.makesLogical()) {
             wanted.logical().forEach((name, logical) -> {
                 if (!kept.contains(name)) {
-                    changes.add(new CreateLogical(name, logical.decoder()));
+                    changes.add(new CreateLogical(
+                            name, logical.decoder(), wanted.failover().contains(name)));
                 }
             });
         }

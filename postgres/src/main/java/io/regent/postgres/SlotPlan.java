@@ -14,6 +14,7 @@ import java.util.TreeSet;
  * @param physical the position up to which nothing need be kept, by name; {@link Lsn#NONE} for "do not advance". Other physical slots go
  * @param logical the same for logical slots; others stay
  * @param makesLogical whether a logical slot that is missing is made. Only a primary can make one from which no change is missing
+ * @param failover the logical slots that get the {@code failover} flag, or are created with it
  * @param discarded slots that go although they may be wanted: they are of no use or do harm as they are
  * @param drops whether slots may be dropped at all; in pause all stay
  */
@@ -21,6 +22,7 @@ public record SlotPlan(
         SortedMap<String, Lsn> physical,
         SortedMap<String, Logical> logical,
         boolean makesLogical,
+        SortedSet<String> failover,
         SortedSet<String> discarded,
         boolean drops) {
 
@@ -34,12 +36,18 @@ public record SlotPlan(
     public SlotPlan {
         physical = Collections.unmodifiableSortedMap(new TreeMap<>(physical));
         logical = Collections.unmodifiableSortedMap(new TreeMap<>(logical));
+        failover = Collections.unmodifiableSortedSet(new TreeSet<>(failover));
         discarded = Collections.unmodifiableSortedSet(new TreeSet<>(discarded));
     }
 
     /** A plan without logical slots. */
     public static SlotPlan physical(Map<String, Lsn> physical) {
         return new SlotPlan(
-                new TreeMap<>(physical), Collections.emptySortedMap(), false, Collections.emptySortedSet(), true);
+                new TreeMap<>(physical),
+                Collections.emptySortedMap(),
+                false,
+                Collections.emptySortedSet(),
+                Collections.emptySortedSet(),
+                true);
     }
 }

@@ -61,7 +61,8 @@ class SlotChangeTest {
     }
 
     private static SlotPlan plan(Map<String, Lsn> physical, Map<String, SlotPlan.Logical> logical) {
-        return new SlotPlan(new TreeMap<>(physical), new TreeMap<>(logical), false, new TreeSet<>(), true);
+        return new SlotPlan(
+                new TreeMap<>(physical), new TreeMap<>(logical), false, new TreeSet<>(), new TreeSet<>(), true);
     }
 
     @Test
@@ -72,6 +73,7 @@ class SlotChangeTest {
                 new TreeMap<>(Map.of("lost", NEW, "new", Lsn.NONE, "known", NEW)),
                 new TreeMap<>(Map.of("app", new SlotPlan.Logical(SHOP, NEW))),
                 true,
+                new TreeSet<>(),
                 new TreeSet<>(Set.of("old", "known")),
                 false);
         var another = logical("app", new Decoder("till", "pgoutput"));
@@ -128,11 +130,11 @@ class SlotChangeTest {
         SlotPlan wanted = plan(true, Set.of(), "app");
 
         assertThat(SlotChange.between(List.of(idle("app")), wanted, List.of()))
-                .containsExactly(new Drop("app"), new CreateLogical("app", SHOP));
+                .containsExactly(new Drop("app"), new CreateLogical("app", SHOP, false));
         assertThat(SlotChange.between(List.of(logical("app", new Decoder("shop", "wal2json"))), wanted, List.of()))
-                .containsExactly(new Drop("app"), new CreateLogical("app", SHOP));
+                .containsExactly(new Drop("app"), new CreateLogical("app", SHOP, false));
         assertThat(SlotChange.between(List.of(logical("app", new Decoder("till", "pgoutput"))), wanted, List.of()))
-                .containsExactly(new Drop("app"), new CreateLogical("app", SHOP));
+                .containsExactly(new Drop("app"), new CreateLogical("app", SHOP, false));
         assertThat(changes(List.of(logical("app")), Map.of("app", Lsn.NONE), List.of()))
                 .containsExactly(new Drop("app"), new Create("app"));
         assertThat(SlotChange.between(List.of(logical("app", Trait.ACTIVE)), plan(true, Set.of("app")), List.of()))
@@ -142,7 +144,7 @@ class SlotChangeTest {
     @Test
     void a_logical_slot_is_made_where_no_change_can_be_missed_and_moved_everywhere() {
         assertThat(SlotChange.between(List.of(), plan(true, Set.of(), "app"), List.of()))
-                .containsExactly(new CreateLogical("app", SHOP));
+                .containsExactly(new CreateLogical("app", SHOP, false));
         assertThat(SlotChange.between(List.of(), plan(false, Set.of(), "app"), List.of()))
                 .isEmpty();
         assertThat(SlotChange.between(List.of(logical("app")), plan(false, Set.of(), "app"), List.of()))
@@ -193,7 +195,7 @@ class SlotChangeTest {
     private static SlotPlan plan(boolean makes, Set<String> discarded, String... logical) {
         var wanted = new TreeMap<String, SlotPlan.Logical>();
         Stream.of(logical).forEach(name -> wanted.put(name, new SlotPlan.Logical(SHOP, NEW)));
-        return new SlotPlan(new TreeMap<>(), wanted, makes, new TreeSet<>(discarded), true);
+        return new SlotPlan(new TreeMap<>(), wanted, makes, new TreeSet<>(), new TreeSet<>(discarded), true);
     }
 
     private static ReplicationSlot logical(String name, Trait... traits) {

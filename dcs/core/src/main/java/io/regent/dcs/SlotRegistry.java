@@ -3,7 +3,6 @@ package io.regent.dcs;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.regent.postgres.Decoder;
 import io.regent.postgres.wal.Timeline;
 import io.regent.transport.json.JsonBinding;
 import java.util.Collections;
@@ -58,12 +57,7 @@ public record SlotRegistry(
             boolean copied,
             boolean failover,
             Optional<Risk> risk,
-            Optional<String> invalidated) {
-
-        public Decoder decoder() {
-            return new Decoder(database, plugin);
-        }
-    }
+            Optional<String> invalidated) {}
 
     /** What keeps a slot from surviving a failover exactly. A slot has the first that applies. */
     public enum Risk {

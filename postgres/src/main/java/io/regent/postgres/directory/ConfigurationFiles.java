@@ -410,6 +410,10 @@ public record ConfigurationFiles(
             parameters.put("hosts_file", hostsFile().toString());
         }
         standbySlots().ifPresent(slots -> parameters.put(STANDBY_SLOTS, slots));
+        settings.slotSync()
+                .synchronizes()
+                .filter(_ -> majorVersion >= SlotSync.SINCE)
+                .ifPresent(on -> parameters.put("sync_replication_slots", on ? "on" : "off"));
         recovery.forEach(parameters::put);
         return parameters;
     }

@@ -4,6 +4,7 @@ import io.regent.postgres.control.DataDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -12,6 +13,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** {@code pg_replslot} of a server that does not run: a directory with a state file for each slot. */
@@ -20,13 +22,15 @@ public record SlotDirectories(Path dataDir, boolean groupReads) {
     /** PostgreSQL deletes a directory of that ending when it starts, so that a slot is there as a whole or not at all. */
     private static final String DRAFT = ".tmp";
 
+    private static final String STATE = "state";
+
     /** Those of a data directory, for whom the rest of it is for. */
     public static SlotDirectories of(DataDirectory data) {
         return new SlotDirectories(data.path(), data.allowsGroup());
     }
 
     /**
-     * Adds slots, and the log that lies aside for them ({@link SpareLog}); one that is there already stays as it is. All of it is on the disk
+     * Adds slots, and the log that lies aside for them ({@link SpareLog}); one that is there already is replaced. All of it is on the disk
      * when this returns.
      *
      * @param states the content of each slot's state file, by the slot's name
@@ -37,19 +41,43 @@ public record SlotDirectories(Path dataDir, boolean groupReads) {
         Path all = all();
         for (var entry : states.entrySet()) {
             Path slot = all.resolve(entry.getKey());
-            if (!Files.exists(slot)) {
+            if (Files.exists(slot)) {
+                AtomicFile.write(slot.resolve(STATE), entry.getValue(), groupReads);
+            } else {
                 Path draft = all.resolve(entry.getKey() + DRAFT);
                 if (Files.exists(draft)) {
                     new DirectoryTree(draft).clear();
                     Files.delete(draft);
                 }
                 Files.createDirectory(draft, permissions("rwx------", "rwxr-x---"));
-                write(draft.resolve("state"), entry.getValue());
+                write(draft.resolve(STATE), entry.getValue());
                 flush(draft);
                 Files.move(draft, slot, StandardCopyOption.ATOMIC_MOVE);
             }
         }
         flush(all);
+    }
+
+    /**
+     * Hands the failover slots over to the synchronization worker, or takes them back from it. A former primary thus keeps its slots, which the
+     * worker would otherwise refuse, and could replace only after their consumers have advanced.
+     *
+     * @throws IOException when a file cannot be read or written
+     */
+    public void markSynced(boolean synced) throws IOException {
+        if (!Files.isDirectory(all())) {
+            return;
+        }
+        try (DirectoryStream<Path> slots = Files.newDirectoryStream(all())) {
+            for (Path slot : slots) {
+                Path file = slot.resolve(STATE);
+                Optional<byte[]> state =
+                        Files.exists(file) ? SlotState.withSynced(Files.readAllBytes(file), synced) : Optional.empty();
+                if (state.isPresent()) {
+                    AtomicFile.write(file, state.get(), groupReads);
+                }
+            }
+        }
     }
 
     /**

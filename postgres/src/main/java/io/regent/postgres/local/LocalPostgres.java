@@ -339,7 +339,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public ServerSlots slots() {
-        return new LocalSlots(settings);
+        return new LocalSlots(settings, process);
     }
 
     @Override
@@ -530,6 +530,10 @@ public final class LocalPostgres implements Postgres {
         }
         if (role instanceof StartAs.Standby) {
             new CommandArchive(settings).reportWalLeftByPrimary();
+            Optional<Boolean> synchronizes = settings.slotSync().synchronizes();
+            if (synchronizes.isPresent()) {
+                SlotDirectories.of(new DataDirectory(settings.dataDir())).markSynced(synchronizes.get());
+            }
         }
         RoleConfiguration.Start start = roleConfiguration.forStart(settings, role);
         start.warnings().forEach(LOG::warn);

@@ -8,8 +8,10 @@ import io.regent.postgres.SlotCopies;
 import io.regent.postgres.SlotPattern;
 import io.regent.postgres.SlotPlan;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.replication.SlotCopy;
 import io.regent.postgres.replication.SlotsInStep;
+import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.sql.Slots;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -17,12 +19,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The replication slots of the server with these settings. */
-record LocalSlots(PostgresSettings settings) implements ServerSlots {
+record LocalSlots(PostgresSettings settings, LinuxServerProcess process) implements ServerSlots {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalSlots.class);
 
@@ -35,11 +38,24 @@ record LocalSlots(PostgresSettings settings) implements ServerSlots {
     }
 
     @Override
-    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
+    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) {
         try {
-            return new SlotCopy(settings).fetch(leader, wanted);
+            return new SlotCopy(settings).fetch(leader, wanted, overdue);
         } catch (SQLException e) {
             return new SlotCopies(Collections.emptySortedMap(), List.of(), List.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    @Override
+    public void pushSynchronization() {
+        try {
+            if (new DataDirectory(settings.dataDir()).isStandby()) {
+                process.wakeSlotSyncWorker();
+            } else {
+                new Slots(settings).logSnapshot();
+            }
+        } catch (SQLException e) {
+            LOG.debug("Cannot write a snapshot record for the standbys' logical slots", e);
         }
     }
 

@@ -7,7 +7,9 @@ import io.regent.postgres.wal.WalPosition;
 import io.regent.postgres.wal.WalSegment;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -22,8 +24,16 @@ import java.util.TreeSet;
  * @param free how many slots it may have besides those that it has
  * @param segmentBytes the size of a segment of the log, in bytes
  * @param segments the segments that it has, named as their files without the timeline
+ * @param synced the {@code confirmed_flush_lsn} of each slot that its worker has completed
  */
-record Destination(String walLevel, boolean syncs, Lsn replayed, int free, int segmentBytes, Set<String> segments) {
+record Destination(
+        String walLevel,
+        boolean syncs,
+        Lsn replayed,
+        int free,
+        int segmentBytes,
+        Set<String> segments,
+        Map<String, Lsn> synced) {
 
     /** A file's name begins with its timeline. */
     static final int TIMELINE_DIGITS = 8;
@@ -37,7 +47,19 @@ record Destination(String walLevel, boolean syncs, Lsn replayed, int free, int s
                    coalesce((SELECT array_agg(substr(name, 9)) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'), '{}')
             """;
 
+    private static final String SYNCED = """
+            SELECT slot_name::text, confirmed_flush_lsn::text FROM pg_replication_slots s
+             WHERE to_jsonb(s) ->> 'synced' = 'true' AND NOT temporary AND confirmed_flush_lsn IS NOT NULL
+            """;
+
     static Destination of(SqlSession sqlSession) throws SQLException {
+        var synced = new HashMap<String, Lsn>();
+        try (var statement = sqlSession.createStatement();
+                var row = statement.executeQuery(SYNCED)) {
+            while (row.next()) {
+                synced.put(row.getString(1), Lsn.parse(row.getString(2)));
+            }
+        }
         try (var statement = sqlSession.createStatement();
                 var row = statement.executeQuery(QUESTION)) {
             row.next();
@@ -47,7 +69,8 @@ record Destination(String walLevel, boolean syncs, Lsn replayed, int free, int s
                     Lsn.parse(row.getString(3)),
                     row.getInt(4),
                     row.getInt(5),
-                    new HashSet<>(Arrays.asList((String[]) row.getArray(6).getArray())));
+                    new HashSet<>(Arrays.asList((String[]) row.getArray(6).getArray())),
+                    synced);
         }
     }
 

@@ -5,6 +5,7 @@ import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.directory.SlotState;
 import io.regent.postgres.directory.SpareLog;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.sql.Sessions;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
@@ -35,22 +37,25 @@ public record SlotCopy(PostgresSettings settings) {
             SELECT s.slot_name::text, s.database::text, s.plugin::text, coalesce(s.restart_lsn, '0/0')::text,
                    coalesce(to_jsonb(s) ->> 'failover', 'false')::boolean,
                    s.active OR coalesce(now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz < interval '15 s', false),
+                   coalesce(s.confirmed_flush_lsn, '0/0')::text,
                    pg_read_binary_file('pg_replslot/' || s.slot_name || '/state')
               FROM pg_replication_slots s
              WHERE NOT pg_is_in_recovery() AND s.slot_type = 'logical' AND NOT s.temporary AND s.slot_name = ANY (?)
             """;
 
     /** @param isMoving whether a consumer uses it, or did a moment ago */
-    private record Source(String name, Decoder decoder, Lsn restart, boolean failover, boolean isMoving) {}
+    private record Source(
+            String name, Decoder decoder, Lsn restart, boolean failover, boolean isMoving, Lsn confirmed) {}
 
     /**
      * The slots that can be copied now, and why the others cannot. Log that they need and that was never here lies aside then, for
      * {@link SpareLog#install()}.
      *
      * @param wanted what each of them has to read, by name
+     * @param overdue the failover slots that are copied even if their consumer is connected
      * @throws SQLException when one of the two servers does not answer
      */
-    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) throws SQLException {
+    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) throws SQLException {
         clearSpareLog();
         var files = new HashMap<String, byte[]>();
         List<Source> sources = sources(leader, wanted, files);
@@ -63,12 +68,12 @@ public record SlotCopy(PostgresSettings settings) {
                         sources.stream().noneMatch(source -> source.name().equals(name)))
                 .forEach(name -> delays.add("slot %s does not exist on %s".formatted(name, leader.name())));
         for (Source source : sources) {
-            Optional<byte[]> state = state(source, destination, files);
+            Optional<byte[]> state = state(source, destination, files, overdue.contains(source.name()));
             Optional<String> refusal = destination.refusal(states.size());
             Optional<String> delay =
                     mismatch(source, wanted, state.isPresent()).or(() -> destination.delay(source.restart()));
             if (refusal.isEmpty() && delay.isEmpty()) {
-                delay = missingLog(source, leader, destination);
+                delay = missingLog(source, leader);
             }
             if (refusal.isPresent()) {
                 refusals.add("slot %s %s".formatted(source.name(), refusal.get()));
@@ -82,14 +87,18 @@ public record SlotCopy(PostgresSettings settings) {
     }
 
     /**
-     * What the slot is to be here. One with {@code failover} is brought by PostgreSQL itself where it synchronises slots, and is empty here; but
-     * it can only do so once the consumer has got further than this standby was at its first start, and has no chance while nobody reads.
+     * The state file for this standby; empty for a failover slot that is left to PostgreSQL's worker. The worker can complete a slot only once its
+     * consumer has passed the LSN at which this standby began, and can continue only one that is not ahead of the primary's.
      */
-    private static Optional<byte[]> state(Source source, Destination destination, Map<String, byte[]> files) {
+    private static Optional<byte[]> state(
+            Source source, Destination destination, Map<String, byte[]> files, boolean overdue) {
         Optional<byte[]> file = Optional.ofNullable(files.get(source.name()));
-        return source.failover() && destination.syncs()
-                ? file.filter(_ -> !source.isMoving()).flatMap(SlotState::synced)
-                : file;
+        if (!source.failover() || !destination.syncs()) {
+            return file;
+        }
+        Lsn here = destination.synced().get(source.name());
+        return file.filter(_ -> (overdue || !source.isMoving()) && (here == null || here.isAfter(source.confirmed())))
+                .flatMap(state -> SlotState.withSynced(state, true));
     }
 
     /** The leader makes a slot anew that reads something else than it should. */
@@ -101,7 +110,13 @@ public record SlotCopy(PostgresSettings settings) {
         return isOurs ? Optional.empty() : Optional.of("is a failover slot, which PostgreSQL synchronizes itself");
     }
 
-    private Optional<String> missingLog(Source source, Upstream leader, Destination destination) throws SQLException {
+    /** A restartpoint comes first, because that of the shutdown would remove WAL that is here now and that no slot retains yet. */
+    private Optional<String> missingLog(Source source, Upstream leader) throws SQLException {
+        try (SqlSession sqlSession = Sessions.local(settings, Optional.empty());
+                var statement = sqlSession.createStatement()) {
+            statement.execute("CHECKPOINT");
+        }
+        Destination destination = destination();
         SortedSet<String> missing = destination.missing(source.restart());
         return missing.isEmpty()
                 ? Optional.empty()
@@ -132,8 +147,9 @@ public record SlotCopy(PostgresSettings settings) {
                             new Decoder(row.getString(2), row.getString(3)),
                             Lsn.parse(row.getString(4)),
                             row.getBoolean(5),
-                            row.getBoolean(6)));
-                    files.put(row.getString(1), row.getBytes(7));
+                            row.getBoolean(6),
+                            Lsn.parse(row.getString(7))));
+                    files.put(row.getString(1), row.getBytes(8));
                 }
             }
         }

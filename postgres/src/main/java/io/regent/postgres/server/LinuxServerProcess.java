@@ -178,6 +178,11 @@ public final class LinuxServerProcess implements ServerProcess {
                 .toList();
     }
 
+    /** Ends the sleep of the slot synchronization worker, if there is one. No other process reloads its configuration for this. */
+    public void wakeSlotSyncWorker() {
+        titled(ProcessTitle::isSlotSyncWorker).forEach(worker -> Kernel.signal(worker, Kernel.HUP));
+    }
+
     @Override
     public List<String> titles() {
         return living().stream()

@@ -30,6 +30,7 @@ final class ProcessTitle {
 
     private static final Pattern STARTUP = Pattern.compile("startup( .*)?");
     private static final Pattern RECEIVER = Pattern.compile("wal ?receiver( .*)?");
+    private static final Pattern SLOT_SYNC = Pattern.compile("slotsync worker( .*)?");
     private static final Pattern SENDER = Pattern.compile("wal ?sender .*");
     private static final Pattern ARCHIVER = Pattern.compile("archiver( .*)?");
 
@@ -54,6 +55,10 @@ final class ProcessTitle {
      */
     static boolean isAuxiliary(String title) {
         return matches(AUXILIARY, title);
+    }
+
+    static boolean isSlotSyncWorker(String title) {
+        return matches(SLOT_SYNC, title);
     }
 
     /** Whether it is the process that replays the log, and starts a receiver when it wants more. */

@@ -35,7 +35,7 @@ public final class SlotRows {
                                (to_jsonb(s) ->> 'failover' = 'true'
                                 AND (NOT pg_is_in_recovery() OR to_jsonb(s) ->> 'synced' = 'true'
                                      OR coalesce(current_setting('sync_replication_slots', true), 'off') = 'on'))::text,
-                               (to_jsonb(s) ->> 'failover' = 'true' AND to_jsonb(s) ->> 'synced' = 'false'
+                               (s.slot_type = 'logical' AND to_jsonb(s) ->> 'synced' = 'false'
                                 AND pg_is_in_recovery()
                                 AND coalesce(current_setting('sync_replication_slots', true), 'off') = 'on')::text,
                                (pg_is_in_recovery() AND now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz

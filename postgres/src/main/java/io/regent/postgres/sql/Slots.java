@@ -63,6 +63,13 @@ public final class Slots {
         return refusals;
     }
 
+    /** Has a primary write a snapshot record; does nothing on a standby. */
+    public void logSnapshot() throws SQLException {
+        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT))) {
+            run(sqlSession, "SELECT pg_log_standby_snapshot() WHERE NOT pg_is_in_recovery()");
+        }
+    }
+
     private interface Step {
         void run() throws SQLException;
     }
@@ -89,7 +96,9 @@ public final class Slots {
                 run(sqlSession, "SELECT pg_create_physical_replication_slot(?, true)", name);
                 LOG.info("Created the replication slot {}", name);
             }
-            case SlotChange.CreateLogical(String name, Decoder decoder) -> create(name, decoder);
+            case SlotChange.CreateLogical(String name, Decoder decoder, boolean failover) ->
+                create(name, decoder, failover);
+            case SlotChange.SetFailover(String name) -> new FailoverFlag(settings).set(sqlSession, name);
             case SlotChange.Drop(String name) -> {
                 drop(sqlSession, name);
                 LOG.info(
@@ -102,9 +111,13 @@ public final class Slots {
     }
 
     /** Waits for the transactions that are under way; when one takes long it is tried again (PostgreSQL manual, section 47.2.2). */
-    private void create(String name, Decoder decoder) throws SQLException {
+    private void create(String name, Decoder decoder, boolean failover) throws SQLException {
         try (var sqlSession = Sessions.local(settings, decoder.database(), Optional.of(LIMIT))) {
-            run(sqlSession, "SELECT pg_create_logical_replication_slot(?, ?)", name, decoder.plugin());
+            run(
+                    sqlSession,
+                    "SELECT pg_create_logical_replication_slot(?, ?%s)".formatted(failover ? ", failover => true" : ""),
+                    name,
+                    decoder.plugin());
             LOG.info("Created the logical replication slot {}", name);
         }
     }

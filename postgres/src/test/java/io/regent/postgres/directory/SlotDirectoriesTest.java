@@ -41,13 +41,13 @@ class SlotDirectoriesTest {
     }
 
     @Test
-    void a_slot_that_is_there_stays_as_it_is() throws IOException {
+    void a_slot_that_is_there_is_replaced() throws IOException {
         Path slot = Files.createDirectories(data.resolve("pg_replslot/app"));
         Files.writeString(slot.resolve("state"), "its own");
 
         new SlotDirectories(data, false).add(Map.of("app", bytes("state")));
 
-        assertThat(slot.resolve("state")).hasContent("its own");
+        assertThat(slot.resolve("state")).hasContent("state");
     }
 
     private static byte[] bytes(String text) {

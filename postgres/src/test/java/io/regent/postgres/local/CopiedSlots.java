@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -139,7 +140,7 @@ final class CopiedSlots {
     private void theSlotsComeWithTheLogThatTheyNeed() {
         var copies = new AtomicReference<SlotCopies>();
         until(() -> {
-            copies.set(b.slots().fetch(primary(), slots));
+            copies.set(b.slots().fetch(primary(), slots, Set.of()));
             return copies.get().delays().isEmpty();
         });
         assertThat(copies.get().refusals()).isEmpty();
@@ -164,6 +165,7 @@ final class CopiedSlots {
                 new TreeMap<>(),
                 new TreeMap<>(Map.of("app", new SlotPlan.Logical(DECODER, Lsn.NONE))),
                 false,
+                new TreeSet<>(),
                 new TreeSet<>(),
                 false);
         until(() -> {

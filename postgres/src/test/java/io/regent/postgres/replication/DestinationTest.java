@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.postgres.wal.Lsn;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +49,13 @@ class DestinationTest {
     @Test
     void the_segment_that_the_log_has_only_reached_is_not_asked_for() {
         var here = new Destination(
-                "logical", false, Lsn.parse("1/5000000"), 1, SEGMENT, Set.of("0000000100000003", "0000000100000004"));
+                "logical",
+                false,
+                Lsn.parse("1/5000000"),
+                1,
+                SEGMENT,
+                Set.of("0000000100000003", "0000000100000004"),
+                Map.of());
 
         assertThat(here.missing(Lsn.parse("1/4000000"))).isEmpty();
         assertThat(here.missing(Lsn.parse("1/5000000"))).isEmpty();
@@ -56,6 +63,6 @@ class DestinationTest {
 
     private static Destination destination(String walLevel, int free) {
         return new Destination(
-                walLevel, false, REPLAYED, free, SEGMENT, Set.of("0000000100000003", "0000000100000004"));
+                walLevel, false, REPLAYED, free, SEGMENT, Set.of("0000000100000003", "0000000100000004"), Map.of());
     }
 }

@@ -15,6 +15,7 @@ import io.regent.settings.WatchdogSettings;
 import io.regent.watchdog.WatchdogPlan;
 import io.regent.watchdog.WatchdogTiming;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,14 +46,7 @@ final class DecisionSettings {
                 cluster.standbyCluster().map(DecisionSettings::standbyCluster),
                 cluster.writeHold(),
                 cluster.maxTimelinesHistory(),
-                new Settings.Slots(
-                        cluster.server().useSlots(),
-                        cluster.memberSlotsTtl(),
-                        permanentSlots(cluster)
-                                .filter(slot -> slot.decoder().isEmpty())
-                                .map(PermanentSlot::name)
-                                .toList(),
-                        decoders(cluster)),
+                slots(cluster),
                 new Settings.Rejoining(
                         rewind.enabled(),
                         rewind.removeDataDirectoryOnDivergedTimelines(),
@@ -82,6 +76,25 @@ final class DecisionSettings {
         return wanted.safetyMargin()
                 .filter(margin -> margin.compareTo(fifth) < 0)
                 .or(() -> Optional.of(fifth));
+    }
+
+    private static Settings.Slots slots(ClusterSettings cluster) {
+        Map<String, String> parameters = cluster.server().parameters();
+        return new Settings.Slots(
+                cluster.server().useSlots(),
+                cluster.memberSlotsTtl(),
+                permanentSlots(cluster)
+                        .filter(slot -> slot.decoder().isEmpty())
+                        .map(PermanentSlot::name)
+                        .toList(),
+                decoders(cluster),
+                cluster.foreignSlots(),
+                cluster.regent().logicalSlotFailover(),
+                parameters.getOrDefault("sync_replication_slots", "").matches("(?i)on|true|yes|1"),
+                cluster.managesStandbySlots()
+                        || !parameters
+                                .getOrDefault("synchronized_standby_slots", "")
+                                .isBlank());
     }
 
     private static Stream<PermanentSlot> permanentSlots(ClusterSettings cluster) {

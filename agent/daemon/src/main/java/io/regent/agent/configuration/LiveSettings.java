@@ -6,6 +6,7 @@ import io.regent.dcs.Drain;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Tags;
 import io.regent.dcs.Versioned;
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.control.CloneMarker;
 import io.regent.postgres.upgrade.SelectedVersion;
 import io.regent.restapi.RestApiSettings;
@@ -51,12 +52,19 @@ public final class LiveSettings {
             ClusterSettings cluster,
             Optional<String> refusal) {}
 
+    /**
+     * What logical slots need of the local server.
+     *
+     * @param feedback {@code hot_standby_feedback}, so that the primary keeps the catalog rows that the slots of this standby need
+     */
+    public record SlotNeeds(boolean feedback, SlotSync sync) {}
+
     private final Optional<Path> source;
     private final Map<String, String> environment;
     private final SiteRelay relay = new SiteRelay();
     private final LeaseChoice leaseChoice = new LeaseChoice();
     private volatile InForce inForce;
-    private volatile boolean standbyFeedback;
+    private volatile SlotNeeds slotNeeds = new SlotNeeds(false, SlotSync.UNMANAGED);
     private volatile boolean hasCloneKey;
     private volatile boolean reliedOn;
     private volatile Optional<SelectedVersion> selectedVersion = Optional.empty();
@@ -188,14 +196,14 @@ public final class LiveSettings {
         refusedParameters = parameters.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parameters));
     }
 
-    /** Whether the server has to tell its primary which rows its logical slots need, whatever the settings say. */
-    public boolean standbyFeedback() {
-        return standbyFeedback;
+    /** What the logical slots need of the server's configuration, whatever the user's says. */
+    public SlotNeeds slotNeeds() {
+        return slotNeeds;
     }
 
-    /** Told in each cycle. */
-    public void standbyFeedback(boolean needed) {
-        standbyFeedback = needed;
+    /** Set in each HA cycle. */
+    public void slotNeeds(SlotNeeds needs) {
+        slotNeeds = needs;
     }
 
     /** What the decision may depend on. */

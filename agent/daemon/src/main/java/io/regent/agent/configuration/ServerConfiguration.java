@@ -30,7 +30,7 @@ public final class ServerConfiguration {
         PostgresSettings upgraded =
                 live.selectedVersion().map(version -> version.applyTo(written)).orElse(written);
         PostgresSettings settings =
-                live.standbyFeedback() ? upgraded.inEveryRole(ServerConfiguration::withFeedback) : upgraded;
+                live.slotNeeds().feedback() ? upgraded.inEveryRole(ServerConfiguration::withFeedback) : upgraded;
         return live.file().citus().isPresent() ? forCitus(settings) : settings;
     }
 
@@ -71,13 +71,22 @@ public final class ServerConfiguration {
                 server.pgHosts().orElse(List.of()),
                 server.forRoles(),
                 server.useSlots(),
-                new SlotSync(cluster.regent().logicalSlotFailover(), cluster.managesStandbySlots(), Optional.empty()),
+                slotSync(live),
                 server.useUnixSocket(),
                 server.useUnixSocketForReplication(),
                 cluster.standbyCluster().map(ServerConfiguration::remote),
                 cluster.regent().discardedWalLimit(),
                 server.pgCtlTimeout(),
                 statementTimeout(cluster.timing().retryTimeout()));
+    }
+
+    private static SlotSync slotSync(LiveSettings live) {
+        SlotSync needed = live.slotNeeds().sync();
+        ClusterSettings cluster = live.cluster();
+        return new SlotSync(
+                cluster.regent().logicalSlotFailover(),
+                needed.holdsBackConsumers() || cluster.managesStandbySlots(),
+                needed.synchronizes());
     }
 
     private static PostgresSettings forCitus(PostgresSettings settings) {

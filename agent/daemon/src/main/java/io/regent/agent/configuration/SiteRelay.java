@@ -5,6 +5,7 @@ import io.regent.dcs.CrossSiteMode;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
+import io.regent.dcs.SlotRegistry;
 import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.postgres.wal.Lsn;
@@ -53,6 +54,7 @@ final class SiteRelay {
         Optional<MemberName> chosen = cluster.leaderMember()
                 .filter(_ -> settings.regent().siteRelay()
                         && failedAt.isEmpty()
+                        && !hasFailoverSlots(cluster)
                         && cluster.leader().equals(lastLeader))
                 .flatMap(leader -> me.filter(own -> mayCascade(own, leader)
                                 && !isWantedAsSynchronous(cluster, own, leader, settings.synchronous()))
@@ -64,6 +66,11 @@ final class SiteRelay {
         }
         relay = chosen;
         lastLeader = cluster.leader();
+    }
+
+    /** PostgreSQL synchronizes them only from the primary. */
+    private static boolean hasFailoverSlots(Cluster cluster) {
+        return SlotRegistry.in(cluster).slots().values().stream().anyMatch(SlotRegistry.Slot::failover);
     }
 
     private static boolean mayCascade(Member me, Member leader) {

@@ -2,7 +2,7 @@ package io.regent.agent.execution;
 
 import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
-import io.regent.agent.decision.slots.LogicalSlots;
+import io.regent.agent.decision.slots.FailoverSlots;
 import io.regent.agent.decision.turn.EndOfTurnTasks;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Task;
@@ -14,6 +14,7 @@ import io.regent.dcs.DcsStore;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberData;
 import io.regent.dcs.Precondition;
+import io.regent.dcs.SlotRegistry;
 import io.regent.dcs.Status;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.Wire;
@@ -73,6 +74,7 @@ final class EndOfTurnWrites {
      */
     WriteAnswer fulfil(View view, EndOfTurnTasks endOfTurnTasks, MemberData key) {
         keepSlots(view, endOfTurnTasks);
+        endOfTurnTasks.registry().filter(_ -> leadership.isHeld()).ifPresent(registry -> publish(view, registry));
         endOfTurnTasks
                 .failsafe()
                 .filter(list -> leadership.isHeld())
@@ -119,7 +121,11 @@ final class EndOfTurnWrites {
                 .slots()
                 .filter(wanted -> differs(view, wanted, foreign()))
                 .ifPresent(this::keepSlots);
-        agentComponents.settings().standbyFeedback(LogicalSlots.needFeedback(view));
+        if (endOfTurnTasks.slots().isPresent()
+                && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                && FailoverSlots.needPush(view, facts)) {
+            slot.chore("slot synchronization", () -> postgres.slots().pushSynchronization());
+        }
         usableSlots.settle(view);
         slotAlarm.look(view);
     }
@@ -131,6 +137,21 @@ final class EndOfTurnWrites {
     /** The last word of a leader that steps down: its position, the slots as they were. */
     WriteAnswer publishEnd(View view, Lsn endOfLog) {
         return publish(view, view.cluster().status().at(endOfLog));
+    }
+
+    /** A write that fails, as after an operator's, is due again in the next HA cycle. */
+    private void publish(View view, SlotRegistry registry) {
+        if (store.write(ClusterKey.LOGICAL_SLOTS, registry.text(), SlotRegistry.unchanged(view.cluster()))
+                instanceof WriteAnswer.Done) {
+            SlotRegistry before = SlotRegistry.in(view.cluster());
+            registry.gaps().forEach((name, gap) -> {
+                if (!gap.equals(before.gaps().get(name))) {
+                    LOG.error(
+                            "Logical slot {} has a gap: its consumer may differ from this cluster. Run regentctl doctor for the cause and the remedy",
+                            name);
+                }
+            });
+        }
     }
 
     private WriteAnswer publish(View view, Status status) {

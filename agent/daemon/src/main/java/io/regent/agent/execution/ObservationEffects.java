@@ -1,8 +1,11 @@
 package io.regent.agent.execution;
 
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.configuration.LiveSettings.SlotNeeds;
 import io.regent.agent.cycle.ImmediateEffects;
 import io.regent.agent.cycle.Observer.DcsReading;
+import io.regent.agent.decision.slots.FailoverSlots;
+import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
@@ -12,6 +15,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Drain;
 import io.regent.dcs.RemovedMembers;
+import io.regent.postgres.PostgresState;
 import io.regent.settings.VipSettings;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
@@ -71,6 +75,16 @@ public final class ObservationEffects implements ImmediateEffects {
     @Override
     public void relaxFence(View view) {
         leadership.disarmIfSafe(view);
+    }
+
+    /** Without the DCS, a server that is down tells nothing of its slots, and the last answer stands. */
+    @Override
+    public void configureSlots(View view) {
+        if (view.dcs() instanceof DcsView.Seen || view.postgres() instanceof PostgresState.Running) {
+            agentComponents
+                    .settings()
+                    .slotNeeds(new SlotNeeds(LogicalSlots.needFeedback(view), FailoverSlots.configuration(view)));
+        }
     }
 
     @Override

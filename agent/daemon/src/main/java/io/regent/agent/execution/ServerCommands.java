@@ -5,7 +5,7 @@ import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.members.UpstreamChoice;
-import io.regent.agent.decision.slots.LogicalSlots;
+import io.regent.agent.decision.slots.SlotCopying;
 import io.regent.agent.member.RequestInbox;
 import io.regent.agent.pooler.Poolers;
 import io.regent.agent.program.OperatorPrograms;
@@ -229,7 +229,8 @@ final class ServerCommands {
     void copySlots(View view, Action.CopySlots copy) {
         Optional<Upstream> follows = upstream(view);
         slot.start(Task.COPY_SLOTS, from(view, new DataSource.Peer(copy.leader()), leader -> {
-            SlotCopies copies = postgres.slots().fetch(leader, LogicalSlots.decoders(view, copy.slots()));
+            SlotCopies copies = postgres.slots()
+                    .fetch(leader, SlotCopying.decoders(view, copy.slots()), SlotCopying.overdue(view, copy.slots()));
             boolean complete = copies.delays().isEmpty();
             Outcome rest = complete ? DONE : new Outcome.NotReady(String.join("; ", copies.delays()));
             if (copies.states().isEmpty()) {

@@ -8,6 +8,7 @@ import io.regent.dcs.MemberName;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Upstream;
@@ -56,10 +57,18 @@ final class UsableSlots {
             doubtful = Collections.emptySortedSet();
             return;
         }
-        var present = facts.slots().stream().map(ReplicationSlot::name).collect(Collectors.toSet());
+        var present = facts.slots().stream()
+                .filter(ReplicationSlot::isUsable)
+                .map(ReplicationSlot::name)
+                .collect(Collectors.toSet());
         var wanted = LogicalSlots.kept(view).keySet();
         var kept = new TreeSet<>(sound);
         kept.retainAll(present);
+        // Without hot_standby_feedback the primary may remove what a copy needs. The worker checks its own slots.
+        kept.retainAll(wanted);
+        facts.slots().stream()
+                .filter(synced -> synced.has(Trait.SYNCED) && synced.isUsable())
+                .forEach(synced -> kept.add(synced.name()));
         sound = kept;
         var open = new TreeSet<>(wanted);
         open.removeAll(sound);

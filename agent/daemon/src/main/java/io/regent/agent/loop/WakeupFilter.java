@@ -23,7 +23,8 @@ public final class WakeupFilter {
             ClusterKey.SWITCH);
 
     /** Who is told to be a synchronous standby, or not any more, says so to load balancers. */
-    private static final Set<ClusterKey> OF_THE_LEADER = Set.of(ClusterKey.STATUS, ClusterKey.SYNC);
+    private static final Set<ClusterKey> OF_THE_LEADER =
+            Set.of(ClusterKey.STATUS, ClusterKey.SYNC, ClusterKey.LOGICAL_SLOTS);
 
     /**
      * An operator's request is for the leader first, and a leader that steps down writes its position right before. The turn that counts is the one

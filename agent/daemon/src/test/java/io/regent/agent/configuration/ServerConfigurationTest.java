@@ -10,6 +10,7 @@ import io.regent.agent.fake.Samples;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ServerRole;
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.catalogue.SettingsTable;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.ConfigurationFiles;
@@ -65,7 +66,7 @@ class ServerConfigurationTest {
                 Samples.settings(Samples.yaml(data) + "  parameters_replica: {hot_standby_feedback: off}\n");
 
         assertThat(feedback(settings)).isEqualTo("off");
-        settings.standbyFeedback(true);
+        settings.slotNeeds(new LiveSettings.SlotNeeds(true, SlotSync.UNMANAGED));
         assertThat(feedback(settings)).isEqualTo("on");
     }
 

@@ -94,11 +94,11 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         assertThat(feedback()).isNotEqualTo("on");
         node.postgres.is(standby());
 
-        given.finish(node.view());
+        node.effects.configureSlots(node.view());
 
         assertThat(feedback()).isEqualTo("on");
         node.dcs.put(FakeNode.PREFIX + "config", "{}");
-        given.finish(node.view());
+        node.effects.configureSlots(node.view());
         assertThat(feedback()).isNotEqualTo("on");
     }
 

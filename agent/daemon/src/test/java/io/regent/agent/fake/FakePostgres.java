@@ -384,9 +384,14 @@ public final class FakePostgres implements Postgres {
             }
 
             @Override
-            public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
+            public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) {
                 call("fetchSlots", String.join(",", wanted.keySet()));
                 return copies;
+            }
+
+            @Override
+            public void pushSynchronization() {
+                call("pushSlots", "");
             }
 
             @Override

@@ -51,6 +51,7 @@ public final class HaCycle {
         // it must stay armed.
         effects.relaxFence(view);
         // Before the command, which may start PostgreSQL.
+        effects.configureSlots(view);
         effects.guardData(view);
         return decideAndPerform(FailsafeNotice.kept(view));
     }

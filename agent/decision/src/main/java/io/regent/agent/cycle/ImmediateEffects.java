@@ -14,6 +14,9 @@ public interface ImmediateEffects {
     /** Disarms the fence in pause, and when the view proves that PostgreSQL cannot accept writes. */
     void relaxFence(View view);
 
+    /** Sets the parameters that logical slots need, so that PostgreSQL never starts or reloads without them. */
+    void configureSlots(View view);
+
     /** Keeps the command of this cycle away from a data directory that an aborted restore has yet to put back. */
     default void guardData(View view) {}
 }

@@ -243,6 +243,7 @@ public enum Rule {
     PEER_AHEAD("D-152", "following a different leader because i am not the healthiest node"),
     PEER_PREFERRED("D-152", "another member with the same LSN has a higher failover_priority"),
     PEER_FITTER("D-152", "delaying the leader race: I am unfit for promotion, and another member is fit"),
+    PEER_HAS_SLOTS("D-152", "another member with the same LSN has logical slots that I lack"),
     PEER_IN_SITE("D-152", "another member with the same LSN is in the preferred site"),
     CROSS_SITE_DELAYED(
             "D-152",
@@ -352,6 +353,8 @@ public enum Rule {
     RESTART_UPDATED_STANDBY(
             "LES-074",
             "restarting PostgreSQL: a minor update was installed, and the running server cannot start a WAL receiver"),
+    RESTART_FOR_SLOTS(
+            "D-202", "restarting PostgreSQL to release logical slots that it no longer synchronizes from a primary"),
     COPY_SLOTS("D-202", "copying logical slots from {leader}"),
     STANDBY("D-180", "no action. I am ({me}), a secondary, and following a leader ({leader})"),
     STANDBY_SILENT_SERVER("D-180", "{no session}. I am ({me}), a secondary"),

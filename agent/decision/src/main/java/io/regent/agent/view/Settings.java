@@ -3,6 +3,8 @@ package io.regent.agent.view;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Tags;
 import io.regent.postgres.Decoder;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.SlotPattern;
 import io.regent.settings.CrossSiteFailover;
 import io.regent.settings.FencingSettings;
 import io.regent.settings.LeaseTiming;
@@ -89,12 +91,30 @@ public record Settings(
      * @param memberTtl how long the slot of a member that is away is kept; zero for not at all
      * @param permanent physical slots that are kept whoever leads
      * @param logical logical ones, by name
+     * @param ignored {@code ignore_slots}
+     * @param failover {@code regent.logical_slot_failover}
+     * @param userSynchronizes the user has enabled {@code sync_replication_slots}
+     * @param userHoldsBack the user has set {@code synchronized_standby_slots} or {@code manage_synchronized_standby_slots}
      */
-    public record Slots(boolean used, Duration memberTtl, List<String> permanent, SortedMap<String, Decoder> logical) {
+    public record Slots(
+            boolean used,
+            Duration memberTtl,
+            List<String> permanent,
+            SortedMap<String, Decoder> logical,
+            List<SlotPattern> ignored,
+            boolean failover,
+            boolean userSynchronizes,
+            boolean userHoldsBack) {
 
         public Slots {
             permanent = List.copyOf(permanent);
             logical = Collections.unmodifiableSortedMap(new TreeMap<>(logical));
+            ignored = List.copyOf(ignored);
+        }
+
+        /** Whether {@code ignore_slots} covers the slot. */
+        public boolean ignores(ReplicationSlot slot) {
+            return ignored.stream().anyMatch(pattern -> pattern.covers(slot));
         }
 
         /** Whether the slot is there for good, whatever it is for. */

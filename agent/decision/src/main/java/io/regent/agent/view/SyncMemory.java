@@ -18,19 +18,22 @@ import java.util.TreeMap;
  * @param releaseAskedAt when this member asked to be removed from the synchronous standbys, in nanoseconds of the
  *     monotonic clock
  * @param missingSince since when this primary has missed each standby that does not stream, on the same clock
+ * @param unflushed on a primary with failover slots, the oldest WAL that each standby has yet to flush
  */
 public record SyncMemory(
         Optional<Change> change,
         Optional<SyncState> promise,
         Optional<Long> releaseAskedAt,
-        SortedMap<MemberName, Long> missingSince) {
+        SortedMap<MemberName, Long> missingSince,
+        SortedMap<MemberName, UnconfirmedLog> unflushed) {
 
     /** Nothing is known. */
     public static final SyncMemory NONE =
-            new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>());
+            new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), new TreeMap<>());
 
     public SyncMemory {
         missingSince = Collections.unmodifiableSortedMap(new TreeMap<>(missingSince));
+        unflushed = Collections.unmodifiableSortedMap(new TreeMap<>(unflushed));
     }
 
     /**

@@ -214,6 +214,9 @@ class HaCycleTest {
         }
 
         @Override
+        public void configureSlots(View view) {}
+
+        @Override
         public void relaxFence(View seen) {
             beginning.add("relax the fence");
         }

@@ -76,6 +76,9 @@ public final class MemoryOfTest {
     public boolean paused;
     public final SortedMap<String, Long> slotsSeen = new TreeMap<>();
     public final SortedMap<String, Long> idleSlots = new TreeMap<>();
+    public final SortedMap<String, Long> pendingSlots = new TreeMap<>();
+    public final SortedMap<String, UnconfirmedLog> aheadSlots = new TreeMap<>();
+    public Optional<SlotMemory.AsStandby> asStandby = Optional.empty();
     public final SortedMap<String, Long> copiedSlots = new TreeMap<>();
     public SyncMemory sync = SyncMemory.NONE;
 
@@ -117,7 +120,7 @@ public final class MemoryOfTest {
                         waitingCommits),
                 new FailsafeMemory(firstTurnAgo.map(ago -> Views.NOW - ago.toNanos()), beganFree, underWay),
                 paused,
-                new SlotMemory(slotsSeen, idleSlots, copiedSlots),
+                new SlotMemory(slotsSeen, idleSlots, copiedSlots, pendingSlots, aheadSlots, asStandby),
                 sync);
     }
 

@@ -3,6 +3,7 @@ package io.regent.agent.decision;
 import io.regent.agent.view.Settings;
 import io.regent.dcs.Tags;
 import io.regent.postgres.Decoder;
+import io.regent.postgres.SlotPattern;
 import io.regent.settings.CrossSiteFailover;
 import io.regent.settings.FencingSettings;
 import io.regent.settings.FencingSettings.CrashBudget;
@@ -29,6 +30,10 @@ public final class SettingsOfTest {
     public Duration primaryStartTimeout = Duration.ofMinutes(5);
     public boolean useSlots = true;
     public Duration memberSlotsTtl = Duration.ofMinutes(30);
+    public List<SlotPattern> ignoredSlots = List.of();
+    public boolean slotFailover;
+    public boolean userSynchronizesSlots;
+    public boolean userHoldsBackConsumers;
     public List<String> permanentSlots = List.of();
     public final SortedMap<String, Decoder> logicalSlots = new TreeMap<>();
     public final Map<String, Object> tags = new LinkedHashMap<>();
@@ -73,7 +78,15 @@ public final class SettingsOfTest {
                 standbyCluster,
                 writeHold,
                 0,
-                new Settings.Slots(useSlots, memberSlotsTtl, permanentSlots, logicalSlots),
+                new Settings.Slots(
+                        useSlots,
+                        memberSlotsTtl,
+                        permanentSlots,
+                        logicalSlots,
+                        ignoredSlots,
+                        slotFailover,
+                        userSynchronizesSlots,
+                        userHoldsBackConsumers),
                 new Settings.Rejoining(
                         rewindAllowed, removeDivergedData, removeDataAfterFailedRewind, removeHalfRewound),
                 new Tags(tags),

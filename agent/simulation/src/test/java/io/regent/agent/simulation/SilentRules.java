@@ -102,7 +102,11 @@ final class SilentRules {
                 "a link to the DCS fails too seldom here (UnstableDcsLinkScenariosTest)",
                 Rule.YIELD_UNSTABLE_DCS,
                 Rule.HOLDS_BACK_UNSTABLE_DCS);
-        because("the cluster has no logical slots", Rule.COPY_SLOTS);
+        because(
+                "the cluster has no logical slots (SlotScenariosTest)",
+                Rule.COPY_SLOTS,
+                Rule.RESTART_FOR_SLOTS,
+                Rule.PEER_HAS_SLOTS);
         because("the simulated store has always room to forget (RowsOfRequests)", Rule.SUCCESSOR_KEPT);
         because("operators write times that can be read (SwitchoverRequestTest)", Rule.REQUEST_UNREADABLE);
         because("PostgreSQL is updated in scenarios only (StandbyScenariosTest)", Rule.RESTART_UPDATED_STANDBY);

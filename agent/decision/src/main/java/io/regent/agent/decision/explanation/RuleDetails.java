@@ -46,7 +46,7 @@ final class RuleDetails {
         return switch (rule) {
             case LAGGING, RACE_DESPITE_LAG -> lag(view);
             case BEHIND_TIMELINE, RELEASE_BEHIND_TIMELINE, OLD_PRIMARY, PAUSED_SUPERSEDED -> timelines(view);
-            case PEER_AHEAD, PEER_PREFERRED, PEER_IN_SITE -> rival(view, rule);
+            case PEER_AHEAD, PEER_PREFERRED, PEER_HAS_SLOTS, PEER_IN_SITE -> rival(view, rule);
             case RACE_LATER ->
                 facts(view)
                                 .filter(facts -> RaceBackoff.receivesWal(view, facts))
@@ -153,6 +153,9 @@ final class RuleDetails {
     /** Why the other member is preferred, in numbers. Alert rules match on these words. */
     static String against(View view, ServerFacts facts, Peers.Asked asked, MemberName member, Rule rule) {
         Optional<PeerAnswer.Reached> rival = asked.of(member);
+        if (rule == Rule.PEER_HAS_SLOTS) {
+            return "%s lacks fewer logical slots".formatted(member);
+        }
         if (rule == Rule.PEER_IN_SITE) {
             return "%s is in site %s".formatted(member, Sites.of(view, member).orElseThrow());
         }

@@ -11,6 +11,7 @@ import io.regent.agent.decision.members.Sites;
 import io.regent.agent.decision.server.CrashLoop;
 import io.regent.agent.decision.server.StandbyLeader;
 import io.regent.agent.decision.server.UnhealthyServer;
+import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.decision.sync.SyncEntitlement;
 import io.regent.agent.decision.takeover.NamedSuccessor;
 import io.regent.agent.decision.takeover.UnstableDcsLink;
@@ -298,8 +299,8 @@ public final class Candidacy {
     }
 
     /**
-     * With the same LSN fitness decides, then the site, then {@code failover_priority}. A member of the preferred site may answer and yet not take the lease,
-     * so it is waited for only for {@code ttl}.
+     * With the same LSN fitness decides, then the logical slots, the site and {@code failover_priority}. A member that is preferred for its slots or its
+     * site may answer and yet not take the lease, so it is waited for only for {@code ttl}.
      */
     private static Optional<Rule> amongEquals(View view, MemberName member, PeerAnswer.Reached peer) {
         boolean formerLeader = view.memory()
@@ -310,13 +311,18 @@ public final class Candidacy {
         if (formerLeader || FitFirst.outranks(view, member)) {
             return Optional.empty();
         }
+        Duration patience = view.settings()
+                .unhurried()
+                .ttl()
+                .plus(view.settings().failover().raceBackoff());
+        boolean mayWait = view.leaderless().compareTo(patience) < 0;
+        int slots = LogicalSlots.lackedMoreThan(view, member);
+        if (slots != 0) {
+            return when(slots > 0 && mayWait, Rule.PEER_HAS_SLOTS);
+        }
         boolean inSite = Sites.isPreferred(view, member);
         if (inSite != Sites.isPreferred(view, view.me())) {
-            Duration patience = view.settings()
-                    .unhurried()
-                    .ttl()
-                    .plus(view.settings().failover().raceBackoff());
-            return when(inSite && view.leaderless().compareTo(patience) < 0, Rule.PEER_IN_SITE);
+            return when(inSite && mayWait, Rule.PEER_IN_SITE);
         }
         return when(peer.tags().failoverPriority() > view.settings().tags().failoverPriority(), Rule.PEER_PREFERRED);
     }

@@ -7,7 +7,7 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.data.Rejoin;
 import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.members.UpstreamChoice;
-import io.regent.agent.decision.slots.LogicalSlots;
+import io.regent.agent.decision.slots.SlotCopying;
 import io.regent.agent.decision.takeover.NamedSuccessor;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
@@ -35,7 +35,7 @@ public final class RunningStandby {
                 .or(() -> diverged(view, facts))
                 .or(() -> redirected(view, facts))
                 .or(() -> restartAfterUpdate(view, facts))
-                .or(() -> LogicalSlots.copy(view, facts))
+                .or(() -> SlotCopying.decide(view, facts))
                 .or(() -> Decisions.waits(view.isStandbyLeader() ? Rule.STANDBY_LEADER : Rule.STANDBY));
     }
 

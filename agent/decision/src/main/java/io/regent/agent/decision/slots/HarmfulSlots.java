@@ -1,7 +1,10 @@
 package io.regent.agent.decision.slots;
 
+import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
+import io.regent.dcs.SlotRegistry;
+import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
@@ -22,7 +25,7 @@ final class HarmfulSlots {
                 .filter(slot -> !slot.has(Trait.ACTIVE))
                 .filter(slot -> slot.physical()
                         ? holdsRowsForNobody(slot, view, facts) || IdleSlots.exhaustsDisk(slot, view, facts)
-                        : isInTheWay(slot, view))
+                        : isAbandoned(slot, view) || isObsoleteCopy(slot, view, facts))
                 .forEach(slot -> harmful.add(slot.name()));
         return harmful;
     }
@@ -44,15 +47,24 @@ final class HarmfulSlots {
                 .orElse(standby);
     }
 
-    /**
-     * A logical slot that nobody has asked for goes when nobody has used it for as long as a member's slot is kept: until then its consumer
-     * may only be away. What keeps the server from looking after its own slots goes at once.
-     */
-    private static boolean isInTheWay(ReplicationSlot slot, View view) {
-        boolean forgotten = Optional.ofNullable(view.memory().slots().idle().get(slot.name()))
+    /** A logical slot that this member need not keep goes after {@code member_slots_ttl} without use: until then its consumer may only be away. */
+    private static boolean isAbandoned(ReplicationSlot slot, View view) {
+        return Optional.ofNullable(view.memory().slots().idle().get(slot.name()))
                 .filter(since ->
                         view.now() - since >= view.settings().memberSlotsTtl().toNanos())
                 .isPresent();
-        return slot.has(Trait.IN_THE_WAY) || forgotten;
+    }
+
+    /**
+     * A standby's copy goes at once if the leader has dropped the slot, or if it blocks the synchronization worker. Until this member streams from
+     * another, it may become the primary again, and its copy may be the only one.
+     */
+    private static boolean isObsoleteCopy(ReplicationSlot slot, View view, ServerFacts facts) {
+        boolean blocksWorker = slot.has(Trait.IN_THE_WAY)
+                && (slot.has(Trait.LEFT_TO_SERVER)
+                        || FailoverSlots.isListed(slot.name(), SlotRegistry.in(view.cluster())));
+        return view.lease() instanceof Lease.Theirs
+                && facts.replay().filter(ReplayProgress::streaming).isPresent()
+                && (blocksWorker || LogicalSlots.dropped(view).contains(slot.name()));
     }
 }

@@ -1,23 +1,20 @@
 package io.regent.agent.decision.slots;
 
-import io.regent.agent.decision.Action;
-import io.regent.agent.decision.Decision;
-import io.regent.agent.decision.Decisions;
-import io.regent.agent.decision.Rule;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Settings;
-import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
+import io.regent.cluster.SlotRisks;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.SlotRegistry.Risk;
 import io.regent.dcs.Tags;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotName;
 import java.util.Collections;
@@ -31,8 +28,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Logical slots that are there for good: made on the primary, copied to every standby that may lead, and moved along there with the
- * leader's.
+ * The logical slots that this member keeps: the permanent ones, and with {@code regent.logical_slot_failover} all others. They are created on the
+ * primary and copied to every standby that can be promoted, where they follow the primary's.
  */
 public final class LogicalSlots {
 
@@ -41,24 +38,63 @@ public final class LogicalSlots {
 
     private LogicalSlots() {}
 
-    /** What this member has to keep, by the slot's name. A name that is a member's slot stays that member's. */
+    /** The slots that this member has to keep, by name. A member's physical slot takes precedence over a permanent slot of that name. */
     public static SortedMap<String, Decoder> kept(View view) {
-        if (!areThere(view) || !keeps(view.settings().tags(), view.cluster(), view.lease() instanceof Lease.Mine)) {
+        if (!arePossible(view) || !keepsCopies(view)) {
             return Collections.emptySortedMap();
         }
-        var kept = new TreeMap<>(view.settings().slots().logical());
-        view.cluster()
-                .members()
-                .forEach(member -> kept.remove(SlotName.of(member.name().value())));
+        SortedMap<String, Decoder> kept = wanted(view);
+        if (!kept.isEmpty()) {
+            view.cluster()
+                    .members()
+                    .forEach(member -> kept.remove(SlotName.of(member.name().value())));
+        }
         return kept;
     }
 
-    /** A standby cluster has no logical slots of its own. */
-    private static boolean areThere(View view) {
-        Settings.Slots slots = view.settings().slots();
+    private static SortedMap<String, Decoder> wanted(View view) {
+        Settings.Slots settings = view.settings().slots();
+        var wanted = new TreeMap<>(settings.logical());
+        if (!settings.failover()) {
+            return wanted;
+        }
+        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts) && facts.role() == Role.PRIMARY) {
+            facts.slots().stream()
+                    .filter(slot -> slot.isUsable() && !settings.ignores(slot))
+                    .forEach(slot ->
+                            wanted.putIfAbsent(slot.name(), slot.decoder().orElseThrow()));
+        } else {
+            wanted.keySet().removeAll(dropped(view));
+            SlotRegistry.in(view.cluster()).slots().forEach((name, slot) -> {
+                if (!slot.risk().equals(Optional.of(Risk.IGNORED))
+                        && slot.invalidated().isEmpty()) {
+                    wanted.putIfAbsent(name, new Decoder(slot.database(), slot.plugin()));
+                }
+            });
+        }
+        return wanted;
+    }
+
+    /** The slots that the leader no longer has, so that this standby drops its copies. */
+    static List<String> dropped(View view) {
+        SlotRegistry registry = SlotRegistry.in(view.cluster());
+        return view.settings().slots().failover()
+                        && view.lease() instanceof Lease.Theirs
+                        && registry.isByLeaderOf(view.cluster())
+                ? registry.dropped()
+                : List.of();
+    }
+
+    /** Whether standbys can keep logical slots at all. Those of a standby cluster cannot. */
+    static boolean arePossible(View view) {
         boolean tooOld =
                 view.postgres() instanceof PostgresState.Running(ServerFacts facts) && facts.version() < COPIES_MOVE;
-        return slots.used() && !slots.logical().isEmpty() && !view.isStandbyCluster() && !tooOld;
+        return view.settings().useSlots() && !view.isStandbyCluster() && !tooOld;
+    }
+
+    /** Whether this member leads, or could be promoted and streams. */
+    static boolean keepsCopies(View view) {
+        return keeps(view.settings().tags(), view.cluster(), view.lease() instanceof Lease.Mine);
     }
 
     /** Whether logical slots are wanted of a server that could not move them on a standby. */
@@ -89,9 +125,15 @@ public final class LogicalSlots {
      * that such a standby streams through.
      */
     public static boolean needFeedback(View view) {
-        return areThere(view)
-                && (!kept(view).isEmpty()
-                        || view.cluster().members().stream().anyMatch(member -> reachesThrough(member, view)));
+        if (!arePossible(view)) {
+            return false;
+        }
+        boolean synchronizes = FailoverSlots.areSynchronized(view)
+                && SlotRegistry.in(view.cluster()).slots().values().stream().anyMatch(SlotRegistry.Slot::failover);
+        return synchronizes
+                || (!wanted(view).isEmpty()
+                        && (!kept(view).isEmpty()
+                                || view.cluster().members().stream().anyMatch(member -> reachesThrough(member, view))));
     }
 
     private static boolean reachesThrough(Member member, View view) {
@@ -117,35 +159,27 @@ public final class LogicalSlots {
         return SlotName.of(last.value());
     }
 
-    /** Those that this member has to keep and the server does not have. */
-    private static SortedSet<String> missing(View view, ServerFacts facts) {
-        var missing = new TreeSet<>(kept(view).keySet());
-        facts.slots().stream().map(ReplicationSlot::name).forEach(missing::remove);
-        return missing;
-    }
-
-    /**
-     * Slots with {@code failover} that the server itself tries to bring here. It does not get there where their consumer is away: then it has
-     * a temporary one, which goes at a promotion.
-     */
-    private static SortedMap<String, Decoder> unfinished(View view) {
-        var unfinished = new TreeMap<String, Decoder>();
-        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && view.settings().slots().used()
-                && !view.isStandbyCluster()
-                && keeps(view.settings().tags(), view.cluster(), false)) {
-            facts.slots().stream()
-                    .filter(slot -> slot.has(Trait.TEMPORARY) && slot.has(Trait.LEFT_TO_SERVER))
-                    .forEach(slot -> slot.decoder().ifPresent(decoder -> unfinished.put(slot.name(), decoder)));
-        }
-        return unfinished;
-    }
-
     /** The slots that the leader has published, and that this server should have but lacks. */
     public static SortedSet<String> notCopied(View view, ServerFacts facts) {
-        SortedSet<String> missing = missing(view, facts);
+        var missing = new TreeSet<>(kept(view).keySet());
+        facts.slots().stream()
+                .filter(slot -> !slot.has(Trait.TEMPORARY))
+                .map(ReplicationSlot::name)
+                .forEach(missing::remove);
         missing.retainAll(view.cluster().status().slots().keySet());
         return missing;
+    }
+
+    /** How many more slots a promotion of this member would lose than one of the other. Both count from the member keys, so they agree. */
+    public static int lackedMoreThan(View view, MemberName other) {
+        SlotRisks risks = SlotRisks.of(view.cluster());
+        return view.cluster()
+                .member(view.me())
+                .flatMap(me -> view.cluster()
+                        .member(other)
+                        .map(rival -> risks.lackedBy(me).size()
+                                - risks.lackedBy(rival).size()))
+                .orElse(0);
     }
 
     /** The slots of the primary that could be used after a promotion of this standby; empty if the primary has none. */
@@ -158,42 +192,5 @@ public final class LogicalSlots {
                         .filter(slot -> slot.isUsable() && listed.containsKey(slot.name()))
                         .map(ReplicationSlot::name)
                         .toList());
-    }
-
-    /** A standby that streams lacks slots that the leader has: they are copied, for which the server is restarted. */
-    public static Optional<Decision> copy(View view, ServerFacts facts) {
-        boolean streams = facts.replay().filter(ReplayProgress::streaming).isPresent();
-        Optional<MemberName> leader =
-                view.cluster().leaderMember().filter(Member::isRunning).map(Member::name);
-        if (!streams || view.paused() || view.holdsWrites() || leader.isEmpty() || makesWay(view)) {
-            return Decisions.nothing();
-        }
-        SortedSet<String> missing = notCopied(view, facts);
-        missing.addAll(unfinished(view).keySet());
-        missing.removeIf(name -> !SlotUse.mayCopy(name, view));
-        return missing.isEmpty()
-                ? Decisions.nothing()
-                : Decisions.does(new Action.CopySlots(leader.orElseThrow(), missing), Rule.COPY_SLOTS);
-    }
-
-    /**
-     * Small chores, such as to move the slots that are here, are not done while there is work. So slots that had to wait twice in a row leave
-     * them a turn.
-     */
-    private static boolean makesWay(View view) {
-        return SlotUse.hasWaited(view)
-                && view.memory()
-                        .server()
-                        .failure()
-                        .filter(failedWork -> failedWork.task() == Task.COPY_SLOTS)
-                        .isPresent();
-    }
-
-    /** The decoders of the slots, for who copies them. */
-    public static SortedMap<String, Decoder> decoders(View view, SortedSet<String> slots) {
-        var decoders = new TreeMap<>(unfinished(view));
-        decoders.putAll(kept(view));
-        decoders.keySet().retainAll(slots);
-        return decoders;
     }
 }

@@ -13,6 +13,7 @@ import io.regent.dcs.RemovedMembers;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotName;
 import java.time.Duration;
@@ -30,7 +31,13 @@ public final class SlotUse {
 
     /** What is known after a turn. */
     public static SlotMemory after(View view, Decision decision) {
-        return new SlotMemory(seen(view), idle(view), copied(view, decision));
+        return new SlotMemory(
+                seen(view),
+                idle(view),
+                copied(view, decision),
+                pending(view),
+                SlotCopying.ahead(view),
+                NextRegistry.asStandby(view));
     }
 
     /** Whether slots were to be copied in the last turn and have to wait for something. */
@@ -46,6 +53,26 @@ public final class SlotUse {
     /** Whether the copy of a slot may be tried now. */
     static boolean mayCopy(String slot, View view) {
         return !copied(view).containsKey(slot);
+    }
+
+    /** For how long the slot has not been ready for a failover; zero if that is new. */
+    static Duration pendingFor(String slot, View view) {
+        return Duration.ofNanos(view.now() - view.memory().slots().pending().getOrDefault(slot, view.now()));
+    }
+
+    /** The time does not count while nothing may be done about it, and begins again with each leader. */
+    private static SortedMap<String, Long> pending(View view) {
+        var pending = new TreeMap<String, Long>();
+        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                && !areAllKept(view)
+                && !view.leaderChanged()) {
+            SortedMap<String, Long> before = view.memory().slots().pending();
+            (facts.role() == Role.PRIMARY
+                            ? FailoverSlots.pendingOnPrimary(view, facts)
+                            : SlotCopying.pending(view, facts))
+                    .forEach(slot -> pending.put(slot, before.getOrDefault(slot, view.now())));
+        }
+        return pending;
     }
 
     public static SortedMap<String, Long> seen(View view) {
@@ -79,6 +106,9 @@ public final class SlotUse {
             return before;
         }
         var idle = new TreeMap<String, Long>();
+        if (facts.role() == Role.PRIMARY && view.settings().slots().failover()) {
+            return idle;
+        }
         facts.slots().stream()
                 .filter(slot -> !slot.physical() && !slot.has(Trait.ACTIVE))
                 .map(ReplicationSlot::name)
@@ -95,10 +125,10 @@ public final class SlotUse {
         return copied;
     }
 
-    /** A slot that could not be copied yet has cost no restart, and is looked at again in the next turn. */
+    /** A slot that could not be copied yet has cost no restart, and is checked again in the next HA cycle. A change of leader can cost a standby its copies. */
     private static SortedMap<String, Long> copied(View view) {
         var copied = new TreeMap<>(view.memory().slots().copied());
-        copied.values().removeIf(at -> view.now() - at >= COPY_PAUSE.toNanos());
+        copied.values().removeIf(at -> view.now() - at >= COPY_PAUSE.toNanos() || view.leaderChanged());
         if (hasWaited(view) && view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
             copied.keySet()
                     .retainAll(facts.slots().stream()

@@ -2,11 +2,13 @@ package io.regent.agent.decision.slots;
 
 import io.regent.agent.view.FailsafeVotes;
 import io.regent.agent.view.Lease;
+import io.regent.agent.view.Settings;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.ReplayProgress;
+import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotName;
@@ -24,15 +26,38 @@ public final class WantedSlots {
 
     public static SlotPlan of(View view, ServerFacts facts) {
         var logical = new TreeMap<String, SlotPlan.Logical>();
-        LogicalSlots.kept(view)
-                .forEach((slot, decoder) ->
-                        logical.put(slot, new SlotPlan.Logical(decoder, confirmed(view, facts, slot))));
+        LogicalSlots.kept(view).forEach((slot, decoder) -> {
+            if (facts.role() != Role.PRIMARY || mayCreate(slot, view, facts)) {
+                logical.put(slot, new SlotPlan.Logical(decoder, confirmed(view, facts, slot)));
+            }
+        });
         var physical = new TreeMap<String, Lsn>();
         physical(view, facts).stream()
                 .filter(slot -> !logical.containsKey(slot))
                 .forEach(slot -> physical.put(slot, position(view, facts, slot)));
         boolean primary = facts.role() == Role.PRIMARY;
-        return new SlotPlan(physical, logical, primary, HarmfulSlots.of(view, facts), !SlotUse.areAllKept(view));
+        return new SlotPlan(
+                physical,
+                logical,
+                primary,
+                FailoverSlots.toFlag(view, facts),
+                HarmfulSlots.of(view, facts),
+                !SlotUse.areAllKept(view));
+    }
+
+    /**
+     * A primary creates only permanent slots. With {@code regent.logical_slot_failover} it waits for an operator where a new slot would hide from
+     * its consumer that changes are missing.
+     */
+    private static boolean mayCreate(String slot, View view, ServerFacts facts) {
+        Settings.Slots settings = view.settings().slots();
+        if (!settings.logical().containsKey(slot)) {
+            return false;
+        }
+        return !settings.failover()
+                || (!NextRegistry.of(view, facts).gaps().containsKey(slot)
+                        && facts.slots().stream()
+                                .noneMatch(present -> present.name().equals(slot) && present.has(Trait.LOST)));
     }
 
     /**

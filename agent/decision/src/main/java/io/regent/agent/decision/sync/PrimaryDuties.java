@@ -54,11 +54,12 @@ public final class PrimaryDuties {
                 view.me(),
                 Synchronous.wanted(view),
                 syncState.filter(stored -> SyncSites.mayKeep(view, stored)),
-                SyncSites.choose(view, standbys));
+                StalledConsumers.withoutStalling(view, SyncSites.choose(view, standbys)));
         SortedSet<MemberName> reconnecting = ReconnectingStandbys.of(view, facts);
         if (!reconnecting.isEmpty() && wouldGiveUpCopies(view, facts, syncTarget)) {
             return awaitReconnect(view, reconnecting);
         }
+        reconnecting.removeIf(standby -> StalledConsumers.stalls(view, standby));
         if (wouldShrinkQuorum(view, facts, syncTarget, reconnecting)) {
             return Decisions.nothing();
         }

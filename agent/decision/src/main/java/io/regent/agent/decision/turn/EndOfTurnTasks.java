@@ -5,6 +5,7 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.failsafe.FailsafeMembers;
 import io.regent.agent.decision.slots.LogicalSlots;
+import io.regent.agent.decision.slots.NextRegistry;
 import io.regent.agent.decision.slots.SlotUse;
 import io.regent.agent.decision.slots.WantedSlots;
 import io.regent.agent.decision.sync.WaitingCommits;
@@ -13,6 +14,7 @@ import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Settings;
 import io.regent.agent.view.View;
+import io.regent.dcs.SlotRegistry;
 import io.regent.dcs.Status;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState.Running;
@@ -36,6 +38,7 @@ import java.util.TreeSet;
  *
  * @param status the LSN and slots for the status key; empty except on a leader with a confirmed lease
  * @param slots the replication slots to maintain; empty to leave them unchanged
+ * @param registry the slot registry to write; empty if no update is due
  * @param failsafe the failsafe topology to write; empty if no update is due
  * @param historyOf the timeline whose history has to be published; empty if the DCS has it
  * @param resumesReplay whether WAL replay is paused, and is to be resumed if PostgreSQL itself paused it
@@ -43,6 +46,7 @@ import java.util.TreeSet;
 public record EndOfTurnTasks(
         Optional<Status> status,
         Optional<SlotPlan> slots,
+        Optional<SlotRegistry> registry,
         Optional<SortedMap<String, String>> failsafe,
         Optional<Timeline> historyOf,
         boolean resumesReplay) {
@@ -53,8 +57,8 @@ public record EndOfTurnTasks(
      */
     private static final int STOPS_REPLAY = 140000;
 
-    private static final EndOfTurnTasks NONE =
-            new EndOfTurnTasks(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+    private static final EndOfTurnTasks NONE = new EndOfTurnTasks(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
     /** The duties of a cycle that ended with this view. */
     public static EndOfTurnTasks of(View view) {
@@ -73,6 +77,7 @@ public record EndOfTurnTasks(
                                 .acknowledgedUpTo(WaitingCommits.acknowledged(view, facts)))
                         : Optional.empty(),
                 slots(view, facts),
+                leads ? NextRegistry.toWrite(view, facts) : Optional.empty(),
                 FailsafeMembers.toPublish(view),
                 leads ? historyOf(view, facts) : Optional.empty(),
                 view.lease() instanceof Lease.Theirs && replayStandsStill(view, facts));
@@ -94,7 +99,13 @@ public record EndOfTurnTasks(
                                 .filter(notice -> notice.isActiveAt(view.now()))
                                 .isPresent());
         return failsafe
-                ? new EndOfTurnTasks(Optional.empty(), slots(view, facts), Optional.empty(), Optional.empty(), false)
+                ? new EndOfTurnTasks(
+                        Optional.empty(),
+                        slots(view, facts),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false)
                 : NONE;
     }
 
@@ -130,7 +141,10 @@ public record EndOfTurnTasks(
         boolean ofMembers = !wanted.memberTtl().isZero();
         SortedMap<String, Lsn> positions = slotPositions(view, facts);
         positions.put(SlotName.of(view.me().value()), end);
-        positions.keySet().removeIf(slot -> !ofMembers && !wanted.isPermanent(slot));
+        if (!ofMembers) {
+            SortedMap<String, Decoder> logical = LogicalSlots.kept(view);
+            positions.keySet().removeIf(slot -> !wanted.isPermanent(slot) && !logical.containsKey(slot));
+        }
         return new Status(end, positions, wanted.used() && ofMembers ? retained(view) : List.of());
     }
 

@@ -13,6 +13,7 @@ import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.server.UnusedLease;
 import io.regent.agent.decision.slots.SlotUse;
 import io.regent.agent.decision.sync.ReconnectingStandbys;
+import io.regent.agent.decision.sync.StalledConsumers;
 import io.regent.agent.decision.sync.SyncRelease;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
@@ -96,7 +97,8 @@ public final class NextMemory {
                         Synchronous.change(view),
                         Synchronous.isOn(view) ? Synchronous.syncState(view) : Optional.empty(),
                         SyncRelease.askedAt(view, decision),
-                        ReconnectingStandbys.missingSince(view)));
+                        ReconnectingStandbys.missingSince(view),
+                        StalledConsumers.unflushed(view)));
     }
 
     private static boolean leaseWon(View view) {

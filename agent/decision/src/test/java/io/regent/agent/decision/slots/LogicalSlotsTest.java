@@ -117,7 +117,7 @@ public class LogicalSlotsTest {
         Views standby = having(standby(), slot("app", "0/2000000"), unfinished);
 
         is(standby, copyOf("theirs"), Rule.COPY_SLOTS);
-        assertThat(LogicalSlots.decoders(standby.view(), new TreeSet<>(Set.of("theirs"))))
+        assertThat(SlotCopying.decoders(standby.view(), new TreeSet<>(Set.of("theirs"))))
                 .isEqualTo(Map.of("theirs", SHOP));
         isWait(standby.tagged("nofailover", true), Rule.STANDBY);
         isWait(

@@ -82,8 +82,8 @@ class PrimaryDutiesTest {
         var later = leader(ON)
                 .promising("pg-2", 0)
                 .waitingFor("\"pg-1\"", "pg-1/sync/0/2800000")
-                .remembering(past -> past.sync =
-                        new SyncMemory(Optional.of(since), Optional.empty(), Optional.empty(), new TreeMap<>()));
+                .remembering(past -> past.sync = new SyncMemory(
+                        Optional.of(since), Optional.empty(), Optional.empty(), new TreeMap<>(), new TreeMap<>()));
 
         writes(later, 0, "pg-1");
     }
@@ -358,8 +358,8 @@ class PrimaryDutiesTest {
     private static Views missedFor(Views views, int seconds) {
         var since = new TreeMap<>(Map.of(
                 new MemberName("pg-1"), Views.NOW - Duration.ofSeconds(seconds).toNanos()));
-        return views.remembering(
-                past -> past.sync = new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty(), since));
+        return views.remembering(past -> past.sync =
+                new SyncMemory(Optional.empty(), Optional.empty(), Optional.empty(), since, new TreeMap<>()));
     }
 
     private static void sets(Views views, String names) {

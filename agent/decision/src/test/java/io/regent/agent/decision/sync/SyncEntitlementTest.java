@@ -116,8 +116,12 @@ class SyncEntitlementTest {
         isWait(
                 standby(ON)
                         .withoutAnswers()
-                        .remembering(past -> past.sync =
-                                new SyncMemory(Optional.empty(), Optional.of(made), Optional.empty(), new TreeMap<>())),
+                        .remembering(past -> past.sync = new SyncMemory(
+                                Optional.empty(),
+                                Optional.of(made),
+                                Optional.empty(),
+                                new TreeMap<>(),
+                                new TreeMap<>())),
                 Rule.NOT_SYNC);
     }
 

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 /** What is done at the end of a cycle whatever it decided (T13). */
 class EndOfTurnTasksTest {
 
-    private static final EndOfTurnTasks NONE =
-            new EndOfTurnTasks(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+    private static final EndOfTurnTasks NONE = new EndOfTurnTasks(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
 
     @Test
     void the_leader_publishes_its_position() {

@@ -25,7 +25,7 @@ public final class Acknowledgements {
     private Optional<SyncNames> given = Optional.empty();
 
     /** Whom commits wait for. */
-    SyncNames names() {
+    public SyncNames names() {
         return given.orElse(new SyncNames.Nobody());
     }
 

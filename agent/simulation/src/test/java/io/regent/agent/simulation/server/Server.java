@@ -414,6 +414,9 @@ public final class Server {
 
     /** Starts the postmaster, which recovers and then accepts connections. */
     public void launch(Role as, Optional<Upstream> from) {
+        if (as == Role.STANDBY) {
+            simulatedSlots.beforeStandbyStart();
+        }
         if (phase != Phase.DOWN || hasSurvivor()) {
             return;
         }

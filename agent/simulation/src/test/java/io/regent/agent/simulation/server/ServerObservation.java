@@ -7,7 +7,6 @@ import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.Role;
-import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SyncFacts;
 import io.regent.postgres.Upstream;
@@ -26,6 +25,7 @@ public final class ServerObservation {
     public static final OffsetDateTime EPOCH = OffsetDateTime.of(2026, 1, 1, 0, 0, 0, 0, ZoneOffset.UTC);
 
     private static final int VERSION = 150004;
+    private static final int WITH_FAILOVER_SLOTS = 170004;
     public static final int PORT = 5432;
 
     private ServerObservation() {}
@@ -82,11 +82,10 @@ public final class ServerObservation {
                 replay.delay());
     }
 
-    private static List<ReplicationSlot> slots(Server server, Lsn end) {
+    private static List<ReplicationSlot> slots(Server server) {
         Stream<ReplicationSlot> physical = server.slots().physical().entrySet().stream()
                 .map(entry -> ReplicationSlot.physical(entry.getKey(), Optional.of(entry.getValue())));
-        Stream<ReplicationSlot> logical = server.slots().logical().entrySet().stream()
-                .map(entry -> SampleFacts.logicalSlot(entry.getKey(), entry.getValue(), end));
+        Stream<ReplicationSlot> logical = server.slots().rows(server.role() == Role.STANDBY).stream();
         return Stream.concat(physical, logical).toList();
     }
 
@@ -129,7 +128,7 @@ public final class ServerObservation {
         return new PostgresState.Running(new ServerFacts(
                 server.role(),
                 data.system(),
-                VERSION,
+                server.slots().hasFailoverSlots() ? WITH_FAILOVER_SLOTS : VERSION,
                 start(server),
                 log.timeline(),
                 standby ? Lsn.NONE : end,
@@ -137,7 +136,7 @@ public final class ServerObservation {
                 server.source(),
                 new SyncFacts(server.commits().names(), server.commits().isGiven(), CommitLevel.FLUSHED),
                 senders(server),
-                slots(server, end),
+                slots(server),
                 pendingRestart(server),
                 false,
                 Optional.empty()));

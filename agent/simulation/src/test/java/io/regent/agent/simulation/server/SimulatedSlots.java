@@ -1,21 +1,36 @@
 package io.regent.agent.simulation.server;
 
 import io.regent.postgres.Decoder;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.SampleFacts;
 import io.regent.postgres.SlotPlan;
+import io.regent.postgres.SlotSync;
 import io.regent.postgres.wal.Lsn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The replication slots of a server. */
+/** The replication slots of a server. Logical ones stay at one early LSN. */
 public final class SimulatedSlots {
 
-    private SortedMap<String, Lsn> physical = new TreeMap<>();
-    private final SortedMap<String, Decoder> logical = new TreeMap<>();
-    private final SortedSet<String> made = new TreeSet<>();
+    /** A logical slot with PostgreSQL's flags {@code failover} and {@code synced}. */
+    public record Logical(Decoder decoder, boolean failover, boolean synced) {}
 
-    /** Makes them what is wanted. Logical slots are made on a primary only; a standby gets them by a copy. */
+    private static final Lsn CONFIRMED = new Lsn(1);
+
+    private SortedMap<String, Lsn> physical = new TreeMap<>();
+    private final SortedMap<String, Logical> logical = new TreeMap<>();
+    private final SortedSet<String> made = new TreeSet<>();
+    private final SortedSet<String> stoppedConsumers = new TreeSet<>();
+    private SlotSync configured = SlotSync.UNMANAGED;
+    private boolean hasFailoverSlots;
+
+    /** Makes them what is wanted. Logical slots are made on a primary only; a standby gets them by a copy, and cannot drop a synchronized one. */
     public void keep(SlotPlan wanted) {
         var kept = new TreeMap<>(wanted.physical());
         if (!wanted.drops()) {
@@ -24,20 +39,95 @@ public final class SimulatedSlots {
         physical = kept;
         if (wanted.makesLogical()) {
             wanted.logical().forEach((name, slot) -> {
-                if (logical.put(name, slot.decoder()) == null) {
+                if (logical.putIfAbsent(name, new Logical(slot.decoder(), false, false)) == null) {
                     made.add(name);
                 }
             });
         }
+        wanted.failover()
+                .forEach(name ->
+                        logical.computeIfPresent(name, (_, slot) -> new Logical(slot.decoder(), true, slot.synced())));
         if (wanted.drops()) {
-            logical.keySet().removeAll(wanted.discarded());
+            logical.entrySet()
+                    .removeIf(slot -> wanted.discarded().contains(slot.getKey())
+                            && !slot.getValue().synced());
         }
     }
 
     /** A standby gets slots with the place of their consumers. */
-    public void copy(SortedMap<String, Decoder> copies) {
+    public void copy(SortedMap<String, Logical> copies) {
         logical.putAll(copies);
         made.removeAll(copies.keySet());
+    }
+
+    /** The server is PostgreSQL 17 from now on. */
+    public void supportFailoverSlots() {
+        hasFailoverSlots = true;
+    }
+
+    boolean hasFailoverSlots() {
+        return hasFailoverSlots;
+    }
+
+    /** Applies a reload. */
+    public void configure(SlotSync sync) {
+        configured = sync;
+    }
+
+    public SlotSync configured() {
+        return configured;
+    }
+
+    /** Whether {@code sync_replication_slots} is on. */
+    public boolean synchronizes() {
+        return hasFailoverSlots && configured.synchronizes().orElse(false);
+    }
+
+    /** What the agent does to the state files before it starts a standby. */
+    public void beforeStandbyStart() {
+        configured
+                .synchronizes()
+                .ifPresent(synced -> logical.replaceAll(
+                        (_, slot) -> new Logical(slot.decoder(), slot.failover(), slot.failover() && synced)));
+    }
+
+    /** One round of the worker. It fails at a slot of the same name that is not its own, and cannot complete one whose consumer is stopped. */
+    public void synchronizeFrom(SimulatedSlots primary) {
+        var remote = new TreeMap<>(primary.logical);
+        remote.values().removeIf(slot -> !slot.failover());
+        logical.entrySet().removeIf(slot -> slot.getValue().synced() && !remote.containsKey(slot.getKey()));
+        for (var slot : remote.entrySet()) {
+            if (Optional.ofNullable(logical.get(slot.getKey()))
+                    .filter(own -> !own.synced())
+                    .isPresent()) {
+                return;
+            }
+            if (!primary.stoppedConsumers.contains(slot.getKey())) {
+                logical.put(slot.getKey(), new Logical(slot.getValue().decoder(), true, true));
+            }
+        }
+    }
+
+    /** The rows of {@code pg_replication_slots} for the logical slots. */
+    List<ReplicationSlot> rows(boolean standby) {
+        var rows = new ArrayList<ReplicationSlot>();
+        logical.forEach((name, slot) -> {
+            var traits = new ArrayList<Trait>();
+            if (slot.failover()) {
+                traits.add(Trait.FAILOVER);
+            }
+            if (slot.synced()) {
+                traits.add(Trait.SYNCED);
+            }
+            if (slot.failover() && (!standby || slot.synced() || synchronizes())) {
+                traits.add(Trait.LEFT_TO_SERVER);
+            }
+            if (standby && synchronizes() && !slot.synced()) {
+                traits.add(Trait.IN_THE_WAY);
+            }
+            rows.add(SampleFacts.logicalSlot(name, slot.decoder(), CONFIRMED, traits.toArray(Trait[]::new)));
+        });
+        return rows;
     }
 
     /** The logical slots that began on this server, so that changes from before are missing from them. */
@@ -45,11 +135,16 @@ public final class SimulatedSlots {
         return made;
     }
 
+    /** The slots of this primary that do not advance. */
+    public SortedSet<String> stoppedConsumers() {
+        return stoppedConsumers;
+    }
+
     public SortedMap<String, Lsn> physical() {
         return physical;
     }
 
-    public SortedMap<String, Decoder> logical() {
+    public SortedMap<String, Logical> logical() {
         return logical;
     }
 }

@@ -142,6 +142,11 @@ public final class SimulatedAgent {
         }
 
         @Override
+        public void configureSlots(View view) {
+            effects.configureSlots(real.orElse(view));
+        }
+
+        @Override
         public void relaxFence(View distorted) {
             effects.relaxFence(real.orElseThrow());
         }

@@ -281,6 +281,7 @@ final class SimulatedPostgres implements Postgres {
             disk.await();
             pause(chance.millis(1, 50));
             server.parameters().configure(settings.parameters());
+            server.slots().configure(settings.slotSync());
             return DONE;
         });
     }

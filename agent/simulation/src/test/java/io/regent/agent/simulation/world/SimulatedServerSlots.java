@@ -1,8 +1,12 @@
 package io.regent.agent.simulation.world;
 
+import io.regent.agent.simulation.server.Server;
+import io.regent.agent.simulation.server.SimulatedSlots;
+import io.regent.agent.simulation.server.SimulatedSlots.Logical;
 import io.regent.agent.view.DataSource;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.Outcome;
+import io.regent.postgres.Role;
 import io.regent.postgres.ServerSlots;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.SlotPattern;
@@ -41,26 +45,44 @@ final class SimulatedServerSlots implements ServerSlots {
 
     /** The first time nothing can be copied, because the slot begins where this standby has not got to yet. */
     @Override
-    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
+    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) {
         DataSource origin = SimulatedPostgres.origin(leader);
         if (!world.isServing(origin, node.name())) {
             return new SlotCopies(new TreeMap<>(), List.of("the leader does not answer"), List.of());
         }
-        SortedMap<String, Decoder> there = world.server(origin).slots().logical();
+        SimulatedSlots there = world.server(origin).slots();
         var states = new TreeMap<String, byte[]>();
         var refusals = new ArrayList<String>();
         var delays = new ArrayList<String>();
         for (String name : wanted.keySet()) {
-            Decoder decoder = there.get(name);
-            if (decoder == null) {
+            Logical slot = there.logical().get(name);
+            if (slot == null) {
                 refusals.add("the leader has no slot " + name);
             } else if (seen.add(name)) {
                 delays.add(name + " is further than what is replayed here");
+            } else if (!slot.failover() || !node.server().slots().synchronizes()) {
+                states.put(name, written(slot));
+            } else if (!overdue.contains(name) && !there.stoppedConsumers().contains(name)) {
+                delays.add(name + " is left to the worker");
             } else {
-                states.put(name, written(decoder));
+                states.put(name, written(new Logical(slot.decoder(), true, true)));
             }
         }
         return new SlotCopies(states, refusals, delays);
+    }
+
+    /** The simulated worker runs only when it is woken. */
+    @Override
+    public void pushSynchronization() {
+        Server standby = node.server();
+        if (standby.runsAs(Role.STANDBY)
+                && standby.isStreaming()
+                && standby.slots().synchronizes()) {
+            standby.source()
+                    .map(upstream -> world.server(SimulatedPostgres.origin(upstream)))
+                    .filter(upstream -> upstream.runsAs(Role.PRIMARY))
+                    .ifPresent(primary -> standby.slots().synchronizeFrom(primary.slots()));
+        }
     }
 
     @Override
@@ -70,17 +92,24 @@ final class SimulatedServerSlots implements ServerSlots {
                 : Optional.empty();
     }
 
-    private static byte[] written(Decoder decoder) {
-        return (decoder.database() + " " + decoder.plugin()).getBytes(StandardCharsets.UTF_8);
+    private static byte[] written(Logical slot) {
+        return "%s %s %b %b"
+                .formatted(slot.decoder().database(), slot.decoder().plugin(), slot.failover(), slot.synced())
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** What the state files hold. */
-    static SortedMap<String, Decoder> read(SlotCopies copies) {
-        var decoders = new TreeMap<String, Decoder>();
+    static SortedMap<String, Logical> read(SlotCopies copies) {
+        var slots = new TreeMap<String, Logical>();
         copies.states().forEach((name, state) -> {
             String[] words = new String(state, StandardCharsets.UTF_8).split(" ", -1);
-            decoders.put(name, new Decoder(words[0], words[1]));
+            slots.put(
+                    name,
+                    new Logical(
+                            new Decoder(words[0], words[1]),
+                            Boolean.parseBoolean(words[2]),
+                            Boolean.parseBoolean(words[3])));
         });
-        return decoders;
+        return slots;
     }
 }

@@ -1,4 +1,4 @@
-package io.regent.postgres.replication;
+package io.regent.postgres.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ class SlotStateTest {
     void a_slot_with_failover_becomes_one_that_the_server_has_synchronised() {
         byte[] state = state(5, 1);
 
-        assertThat(SlotState.synced(state)).hasValueSatisfying(synced -> {
+        assertThat(SlotState.withSynced(state, true)).hasValueSatisfying(synced -> {
             byte[] expected = state.clone();
             expected[SYNCED] = 1;
             assertThat(synced).isEqualTo(summed(expected));
@@ -32,10 +32,16 @@ class SlotStateTest {
         byte[] broken = state(5, 1);
         broken[100] ^= 1;
 
-        assertThat(SlotState.synced(state(5, 0))).as("without failover").isEmpty();
-        assertThat(SlotState.synced(state(6, 1))).as("of a later version").isEmpty();
-        assertThat(SlotState.synced(broken)).as("with a wrong checksum").isEmpty();
-        assertThat(SlotState.synced(new byte[3])).as("too short").isEmpty();
+        assertThat(SlotState.withSynced(state(5, 0), true))
+                .as("without failover")
+                .isEmpty();
+        assertThat(SlotState.withSynced(state(6, 1), true))
+                .as("of a later version")
+                .isEmpty();
+        assertThat(SlotState.withSynced(broken, true))
+                .as("with a wrong checksum")
+                .isEmpty();
+        assertThat(SlotState.withSynced(new byte[3], true)).as("too short").isEmpty();
     }
 
     private static byte[] state(int version, int failover) {

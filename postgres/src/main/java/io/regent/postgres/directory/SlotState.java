@@ -1,4 +1,4 @@
-package io.regent.postgres.replication;
+package io.regent.postgres.directory;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * The state file of a slot as PostgreSQL 17 to 19 write it ({@code ReplicationSlotOnDisk} in {@code slot.c}): magic number, checksum,
  * version and length of four bytes each, and then the slot's data.
  */
-final class SlotState {
+public final class SlotState {
 
     private static final int MAGIC = 0x1051CA1;
     private static final int VERSION = 5;
@@ -25,10 +25,10 @@ final class SlotState {
     private SlotState() {}
 
     /**
-     * The same slot as one that the server of a standby has synchronised, so that it goes on with it; empty when this is no slot with
-     * {@code failover} in a format that is known.
+     * The same slot with the flag {@code synced} set or cleared. The worker of a standby continues a slot that has it, and only the worker can. Empty
+     * unless this is a failover slot in a known format.
      */
-    static Optional<byte[]> synced(byte[] state) {
+    public static Optional<byte[]> withSynced(byte[] state, boolean synced) {
         ByteBuffer file = ByteBuffer.wrap(state.clone()).order(ByteOrder.nativeOrder());
         boolean known = state.length == DATA_AT + DATA_BYTES
                 && file.getInt(0) == MAGIC
@@ -39,7 +39,7 @@ final class SlotState {
         if (!known) {
             return Optional.empty();
         }
-        file.put(SYNCED_AT, (byte) 1);
+        file.put(SYNCED_AT, (byte) (synced ? 1 : 0));
         file.putInt(CHECKSUM_AT, checksum(file.array()));
         return Optional.of(file.array());
     }

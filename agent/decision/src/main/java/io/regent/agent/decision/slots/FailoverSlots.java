@@ -1,0 +1,166 @@
+package io.regent.agent.decision.slots;
+
+import io.regent.agent.view.View;
+import io.regent.dcs.Member;
+import io.regent.dcs.SlotRegistry;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.Role;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.SlotSync;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * PostgreSQL's own failover slots, from version 17 on. The primary's agent sets the {@code failover} flag, each standby's worker synchronizes the
+ * slots, and {@code synchronized_standby_slots} keeps consumers from getting ahead of the synchronous standbys.
+ */
+public final class FailoverSlots {
+
+    /** For how long a consumer may be disconnected again and again if setting the flag fails. */
+    static final Duration FLAG_PATIENCE = Duration.ofSeconds(30);
+
+    private static final int MAJOR = 10_000;
+
+    private FailoverSlots() {}
+
+    static boolean existIn(ServerFacts facts) {
+        return facts.version() >= SlotSync.SINCE * MAJOR;
+    }
+
+    /** What this member's server has to be configured for. Nothing changes in a cluster without logical slots, except {@code pg_hba.conf}. */
+    public static SlotSync configuration(View view) {
+        boolean managed = areManaged(view);
+        boolean needed = managed
+                && (!SlotRegistry.in(view.cluster()).slots().isEmpty()
+                        || local(view).stream().anyMatch(ReplicationSlot::isPersistentLogical));
+        // Only the worker can advance or drop a synchronized slot, so it runs for as long as one is left.
+        boolean hasSynced = !view.isPrimary() && local(view).stream().anyMatch(slot -> slot.has(Trait.SYNCED));
+        Optional<Boolean> synchronizes = canSynchronize(view)
+                ? Optional.of(true).filter(_ -> hasSynced || (needed && LogicalSlots.keepsCopies(view)))
+                : Optional.of(false).filter(_ -> hasSynced || needed);
+        return new SlotSync(managed, needed, synchronizes);
+    }
+
+    private static boolean areManaged(View view) {
+        return view.settings().slots().failover() && view.settings().useSlots();
+    }
+
+    /** The worker needs a primary as its upstream. A member with {@code replicatefrom} uses copies even while it streams from the primary. */
+    private static boolean canSynchronize(View view) {
+        return view.settings().useSlots()
+                && !view.isStandbyCluster()
+                && !view.settings().tags().nostream()
+                && view.settings().tags().replicatefrom().isEmpty();
+    }
+
+    /** Whether the worker runs on this standby, by the agent's configuration or the user's. */
+    static boolean areSynchronized(View view) {
+        return configuration(view)
+                .synchronizes()
+                .orElseGet(() -> view.settings().slots().userSynchronizes() && canSynchronize(view));
+    }
+
+    /** The synchronized slots that no worker advances any more. They retain WAL until a restart has made them ordinary copies. */
+    static SortedSet<String> frozen(View view, ServerFacts facts) {
+        var frozen = new TreeSet<String>();
+        if (!canSynchronize(view)) {
+            facts.slots().stream()
+                    .filter(slot -> slot.has(Trait.SYNCED) && !slot.has(Trait.TEMPORARY))
+                    .forEach(slot -> frozen.add(slot.name()));
+        }
+        return frozen;
+    }
+
+    /** The slots of this primary that get the flag now, including permanent ones that it has yet to create. */
+    static SortedSet<String> toFlag(View view, ServerFacts facts) {
+        var names = new TreeSet<String>();
+        if (setsFlags(view, facts) && !SlotUse.areAllKept(view)) {
+            names.addAll(view.settings().slots().logical().keySet());
+            facts.slots().forEach(slot -> {
+                if (getsFlag(slot, view, facts)) {
+                    names.add(slot.name());
+                } else {
+                    names.remove(slot.name());
+                }
+            });
+        }
+        return names;
+    }
+
+    /** Whether the slot lacks the flag, and is going to get it. A slot that is in use can only get it by disconnecting its consumer. */
+    static boolean getsFlag(ReplicationSlot slot, View view, ServerFacts facts) {
+        boolean keepsFailing = SlotUse.pendingFor(slot.name(), view).compareTo(FLAG_PATIENCE) >= 0;
+        return lacksFlag(slot, view, facts)
+                && !slot.has(Trait.MAY_NOT_RECONNECT)
+                && !(keepsFailing && slot.has(Trait.ACTIVE));
+    }
+
+    private static boolean lacksFlag(ReplicationSlot slot, View view, ServerFacts facts) {
+        return setsFlags(view, facts)
+                && slot.isUsable()
+                && !slot.has(Trait.FAILOVER)
+                && !view.settings().slots().ignores(slot);
+    }
+
+    private static boolean setsFlags(View view, ServerFacts facts) {
+        return areManaged(view) && facts.role() == Role.PRIMARY && existIn(facts) && !view.isStandbyCluster();
+    }
+
+    /** The slots of this primary that lack the flag, or that a standby has yet to synchronize. */
+    static SortedSet<String> pendingOnPrimary(View view, ServerFacts facts) {
+        var pending = new TreeSet<String>();
+        facts.slots().stream()
+                .filter(slot -> lacksFlag(slot, view, facts) || isAwaited(slot, view))
+                .forEach(slot -> pending.add(slot.name()));
+        return pending;
+    }
+
+    private static boolean isAwaited(ReplicationSlot slot, View view) {
+        return slot.has(Trait.FAILOVER)
+                && view.cluster().members().stream()
+                        .filter(member -> member.isStreaming() && member.tags().keepsSlotCopies())
+                        .map(Member::data)
+                        .flatMap(data -> data.logicalSlots().stream())
+                        .anyMatch(usable -> !usable.contains(slot.name()));
+    }
+
+    /**
+     * Whether synchronization is worth a push. A new slot becomes usable on a standby only after its consumer has confirmed a snapshot record, which
+     * an idle primary does not write; and an idle worker sleeps for up to 30 s.
+     */
+    public static boolean needPush(View view, ServerFacts facts) {
+        if (!existIn(facts)) {
+            return false;
+        }
+        if (facts.role() == Role.PRIMARY) {
+            return facts.slots().stream()
+                    .anyMatch(slot -> slot.has(Trait.ACTIVE)
+                            && isAwaited(slot, view)
+                            && SlotUse.pendingFor(slot.name(), view).compareTo(SlotCopying.CONNECTED_PATIENCE) < 0);
+        }
+        SlotRegistry registry = SlotRegistry.in(view.cluster());
+        var wanted = new TreeSet<>(registry.slots().keySet());
+        wanted.removeIf(name -> !isListed(name, registry));
+        var present = new TreeSet<String>();
+        facts.slots().stream()
+                .filter(slot -> slot.has(Trait.SYNCED) && slot.isUsable())
+                .forEach(slot -> present.add(slot.name()));
+        return areSynchronized(view) && !wanted.equals(present);
+    }
+
+    /** Whether the primary has a valid failover slot of this name. */
+    static boolean isListed(String name, SlotRegistry registry) {
+        return Optional.ofNullable(registry.slots().get(name))
+                .filter(slot -> slot.failover() && slot.invalidated().isEmpty())
+                .isPresent();
+    }
+
+    private static List<ReplicationSlot> local(View view) {
+        return view.postgres() instanceof PostgresState.Running(ServerFacts facts) ? facts.slots() : List.of();
+    }
+}

@@ -1,0 +1,179 @@
+package io.regent.agent.decision.slots;
+
+import io.regent.agent.view.Settings;
+import io.regent.agent.view.SlotMemory.AsStandby;
+import io.regent.agent.view.View;
+import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.SlotRegistry.Gap;
+import io.regent.dcs.SlotRegistry.Primary;
+import io.regent.dcs.SlotRegistry.Risk;
+import io.regent.dcs.SlotRegistry.Slot;
+import io.regent.dcs.SynchronousMode;
+import io.regent.postgres.Decoder;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplayProgress;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.Role;
+import io.regent.postgres.ServerFacts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** What the leader writes to the {@link SlotRegistry}: its logical slots, their risks, and the gaps that a change of primary has caused. */
+public final class NextRegistry {
+
+    /** A standby that has missed more drops than this removes its copies after {@code member_slots_ttl}. */
+    static final int KEPT_DROPS = 50;
+
+    private NextRegistry() {}
+
+    /** The leader's new value of the key; empty if the stored one is right. */
+    public static Optional<SlotRegistry> toWrite(View view, ServerFacts facts) {
+        SlotRegistry stored = SlotRegistry.in(view.cluster());
+        SlotRegistry next = of(view, facts);
+        boolean needed = !next.slots().isEmpty() || stored.primary().isPresent();
+        return Optional.of(next).filter(_ -> needed && !next.equals(stored));
+    }
+
+    /** The registry as the leader sees it. A standby cluster has no logical slots, and a leader in a write hold has not lost its own. */
+    static SlotRegistry of(View view, ServerFacts facts) {
+        SlotRegistry stored = SlotRegistry.in(view.cluster());
+        if (view.isStandbyCluster()) {
+            return new SlotRegistry(
+                    stored.primary(), new TreeMap<>(), stored.gaps(), stored.dropped(), stored.unknown());
+        }
+        if (facts.role() != Role.PRIMARY) {
+            return stored;
+        }
+        var slots = new TreeMap<String, Slot>();
+        facts.slots().stream()
+                .filter(ReplicationSlot::isPersistentLogical)
+                .forEach(slot -> slots.put(slot.name(), described(slot, view, facts)));
+        return new SlotRegistry(
+                Optional.of(me(view, facts)),
+                slots,
+                gaps(view, facts, stored, slots),
+                dropped(stored, slots),
+                stored.unknown());
+    }
+
+    private static Primary me(View view, ServerFacts facts) {
+        return new Primary(view.me().value(), facts.system().digits(), facts.timeline());
+    }
+
+    private static boolean isMine(SlotRegistry stored, View view, ServerFacts facts) {
+        return stored.primary().equals(Optional.of(me(view, facts)));
+    }
+
+    /** A slot that is about to get its {@code failover} flag is not copied, because that would restart the standbys for nothing. */
+    private static Slot described(ReplicationSlot slot, View view, ServerFacts facts) {
+        Settings.Slots settings = view.settings().slots();
+        Decoder decoder = slot.decoder().orElseThrow();
+        boolean permanent = settings.logical().containsKey(slot.name());
+        boolean copied = LogicalSlots.arePossible(view)
+                && (permanent || (settings.failover() && !settings.ignores(slot)))
+                && !FailoverSlots.getsFlag(slot, view, facts);
+        return new Slot(
+                decoder.database(),
+                decoder.plugin(),
+                permanent,
+                copied,
+                slot.has(Trait.FAILOVER),
+                risk(slot, view, facts),
+                slot.invalidation());
+    }
+
+    private static Optional<Risk> risk(ReplicationSlot slot, View view, ServerFacts facts) {
+        Settings.Slots settings = view.settings().slots();
+        boolean byHand = FailoverSlots.existIn(facts)
+                ? slot.has(Trait.FAILOVER) && settings.userSynchronizes() && settings.userHoldsBack()
+                : settings.logical().containsKey(slot.name());
+        if (settings.ignores(slot)) {
+            return Optional.of(Risk.IGNORED);
+        }
+        if (!LogicalSlots.arePossible(view)) {
+            return Optional.of(Risk.NOT_COPYABLE);
+        }
+        if (!settings.failover() && !byHand) {
+            return Optional.of(Risk.UNMANAGED);
+        }
+        if (!FailoverSlots.existIn(facts)) {
+            return Optional.of(Risk.OLD_VERSION);
+        }
+        if (view.settings().sync().mode() == SynchronousMode.OFF) {
+            return Optional.of(Risk.ASYNCHRONOUS);
+        }
+        return Optional.of(Risk.NO_FAILOVER_FLAG)
+                .filter(_ ->
+                        slot.isUsable() && !slot.has(Trait.FAILOVER) && !FailoverSlots.getsFlag(slot, view, facts));
+    }
+
+    private static SortedMap<String, Gap> gaps(
+            View view, ServerFacts facts, SlotRegistry stored, SortedMap<String, Slot> slots) {
+        var gaps = new TreeMap<>(stored.gaps());
+        Primary me = me(view, facts);
+        if (!isMine(stored, view, facts)) {
+            stored.slots()
+                    .forEach((name, slot) -> causeOfGap(name, view, facts)
+                            .ifPresent(cause -> gaps.put(name, new Gap(cause, slot.database(), me))));
+        }
+        slots.forEach((name, slot) -> {
+            // The agent is about to create it again, which leaves no other trace of the invalidation.
+            if (slot.permanent()
+                    && slot.invalidated().isPresent()
+                    && !slot.risk().equals(Optional.of(Risk.IGNORED))
+                    && !view.settings().slots().failover()) {
+                gaps.putIfAbsent(name, new Gap(Gap.Cause.INVALIDATED, slot.database(), me));
+            }
+        });
+        return gaps;
+    }
+
+    /** What the change of primary has done to a slot of the former one. The worker may have completed a slot just before the promotion. */
+    private static Optional<Gap.Cause> causeOfGap(String name, View view, ServerFacts facts) {
+        Optional<AsStandby> before = view.memory().slots().asStandby();
+        boolean survived = facts.slots().stream()
+                .filter(slot -> slot.name().equals(name) && slot.isUsable())
+                .anyMatch(slot -> slot.has(Trait.SYNCED)
+                        || before.map(standby -> standby.usable().contains(name))
+                                .orElse(true));
+        return survived
+                ? before.filter(standby -> standby.consumedBeyond().contains(name))
+                        .map(_ -> Gap.Cause.CONSUMER_AHEAD)
+                : Optional.of(Gap.Cause.LOST);
+    }
+
+    private static List<String> dropped(SlotRegistry stored, SortedMap<String, Slot> slots) {
+        var dropped = new ArrayList<>(stored.dropped());
+        dropped.addAll(stored.slots().keySet());
+        dropped.removeAll(slots.keySet());
+        return dropped.subList(Math.max(0, dropped.size() - KEPT_DROPS), dropped.size());
+    }
+
+    /** What a promotion of this member would start from, for the memory of the next HA cycle. */
+    static Optional<AsStandby> asStandby(View view) {
+        Optional<AsStandby> known = view.memory().slots().asStandby();
+        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))) {
+            return known;
+        }
+        SlotRegistry stored = SlotRegistry.in(view.cluster());
+        if (stored.slots().isEmpty() || facts.role() == Role.PRIMARY) {
+            return known.filter(_ -> !stored.slots().isEmpty() && !isMine(stored, view, facts));
+        }
+        var usable = new TreeSet<String>();
+        facts.slots().stream().filter(ReplicationSlot::isUsable).forEach(slot -> usable.add(slot.name()));
+        var beyond = new TreeSet<String>();
+        facts.replay()
+                .filter(ReplayProgress::complete)
+                .ifPresent(replay -> view.cluster().status().slots().forEach((name, confirmed) -> {
+                    if (usable.contains(name) && confirmed.isAfter(replay.received())) {
+                        beyond.add(name);
+                    }
+                }));
+        return Optional.of(new AsStandby(usable, beyond));
+    }
+}

@@ -1,0 +1,196 @@
+package io.regent.agent.decision.slots;
+
+import io.regent.agent.decision.Action;
+import io.regent.agent.decision.Decision;
+import io.regent.agent.decision.Decisions;
+import io.regent.agent.decision.Rule;
+import io.regent.agent.view.Task;
+import io.regent.agent.view.UnconfirmedLog;
+import io.regent.agent.view.View;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberState;
+import io.regent.dcs.SlotRegistry;
+import io.regent.postgres.Decoder;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplayProgress;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.Role;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.wal.Lsn;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * When a standby restarts for its logical slots. A slot is copied as a file, which PostgreSQL reads only at its start. Failover slots need that only
+ * where PostgreSQL cannot synchronize them: it has to wait until the consumer has passed the standby's own LSN.
+ */
+public final class SlotCopying {
+
+    /** How long the worker gets for a failover slot whose consumer is disconnected. */
+    static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    /** The same while the consumer is connected. By default Debezium confirms once a minute. */
+    static final Duration CONNECTED_PATIENCE = Duration.ofSeconds(90);
+
+    /** How long another standby is waited for, which may be unable to copy the slot or to start. */
+    static final Duration TURN = Duration.ofMinutes(2);
+
+    private SlotCopying() {}
+
+    /** The copy or restart that is due on this standby, if any. */
+    public static Optional<Decision> decide(View view, ServerFacts facts) {
+        Optional<MemberName> leader =
+                view.cluster().leaderMember().filter(Member::isRunning).map(Member::name);
+        if (!streams(facts) || view.paused() || view.holdsWrites() || leader.isEmpty() || makesWay(view)) {
+            return Decisions.nothing();
+        }
+        if (FailoverSlots.frozen(view, facts).stream().anyMatch(name -> hasWaited(name, PATIENCE, view))) {
+            return Decisions.does(new Action.RestartStandby(), Rule.RESTART_FOR_SLOTS);
+        }
+        SortedSet<String> due = toCopy(view, facts);
+        due.removeIf(name -> !SlotUse.mayCopy(name, view)
+                || !hasWaited(name, isLeftToWorker(name, view) ? PATIENCE : Duration.ZERO, view));
+        return due.isEmpty()
+                ? Decisions.nothing()
+                : Decisions.does(new Action.CopySlots(leader.orElseThrow(), due), Rule.COPY_SLOTS);
+    }
+
+    /** Of these slots, those that are copied even though their consumer is connected. */
+    public static Set<String> overdue(View view, Set<String> slots) {
+        return slots.stream()
+                .filter(name -> hasWaited(name, CONNECTED_PATIENCE, view))
+                .collect(Collectors.toSet());
+    }
+
+    /** The database and plugin that each of these slots must have. */
+    public static SortedMap<String, Decoder> decoders(View view, Set<String> slots) {
+        var decoders = new TreeMap<String, Decoder>();
+        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
+            facts.slots().forEach(slot -> slot.decoder().ifPresent(decoder -> decoders.put(slot.name(), decoder)));
+        }
+        decoders.putAll(LogicalSlots.kept(view));
+        decoders.keySet().retainAll(slots);
+        return decoders;
+    }
+
+    /** The slots for which this standby may have to restart. The time counts only while it streams, because the worker needs that too. */
+    static SortedSet<String> pending(View view, ServerFacts facts) {
+        var pending = new TreeSet<String>();
+        if (streams(facts)) {
+            pending.addAll(toCopy(view, facts));
+            pending.addAll(FailoverSlots.frozen(view, facts));
+        }
+        return pending;
+    }
+
+    private static boolean streams(ServerFacts facts) {
+        return facts.replay().filter(ReplayProgress::streaming).isPresent();
+    }
+
+    private static SortedSet<String> toCopy(View view, ServerFacts facts) {
+        SortedSet<String> names = LogicalSlots.notCopied(view, facts);
+        SlotRegistry.in(view.cluster()).slots().forEach((name, slot) -> {
+            if (!slot.copied()) {
+                names.remove(name);
+            }
+        });
+        if (LogicalSlots.keepsCopies(view)) {
+            // The worker's unfinished slots are temporary, so a promotion drops them.
+            facts.slots().stream()
+                    .filter(slot -> slot.has(Trait.TEMPORARY) && slot.has(Trait.LEFT_TO_SERVER))
+                    .forEach(slot -> names.add(slot.name()));
+        }
+        ahead(view).forEach((name, mark) -> {
+            if (view.now() - mark.since()
+                    >= view.settings().loopWait().multipliedBy(2).toNanos()) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
+    /**
+     * The synchronized slots that are ahead of the primary's published LSN. That is normal for one HA cycle. It lasts on a former primary whose
+     * consumer has not returned after the switchover, and the worker then fails for all slots.
+     */
+    static SortedMap<String, UnconfirmedLog> ahead(View view) {
+        var ahead = new TreeMap<String, UnconfirmedLog>();
+        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts) && facts.role() == Role.STANDBY) {
+            facts.slots().stream()
+                    .filter(slot -> slot.has(Trait.SYNCED) && slot.isUsable())
+                    .forEach(slot -> aheadSince(slot, view).ifPresent(mark -> ahead.put(slot.name(), mark)));
+        }
+        return ahead;
+    }
+
+    private static Optional<UnconfirmedLog> aheadSince(ReplicationSlot slot, View view) {
+        Lsn published = view.cluster().status().slots().get(slot.name());
+        if (published == null) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(view.memory().slots().ahead().get(slot.name()))
+                .filter(mark -> mark.end().isAfter(published))
+                .or(() -> slot.confirmed().map(lsn -> new UnconfirmedLog(lsn, view.now())))
+                .filter(_ ->
+                        slot.confirmed().filter(lsn -> lsn.isAfter(published)).isPresent());
+    }
+
+    private static boolean isLeftToWorker(String name, View view) {
+        return FailoverSlots.isListed(name, SlotRegistry.in(view.cluster())) && FailoverSlots.areSynchronized(view);
+    }
+
+    private static boolean hasWaited(String name, Duration patience, View view) {
+        return SlotUse.pendingFor(name, view).compareTo(patience.plus(TURN.multipliedBy(standbysBefore(view)))) >= 0;
+    }
+
+    /** Standbys restart one at a time, in the order of their names, so that the others keep confirming commits and serving reads. */
+    private static long standbysBefore(View view) {
+        return view.cluster().members().stream()
+                .filter(member ->
+                        !member.name().equals(view.me()) && !view.cluster().isLedBy(member.name()))
+                .filter(member ->
+                        isRestarting(member) || (member.name().compareTo(view.me()) < 0 && needsCopy(member, view)))
+                .count();
+    }
+
+    private static boolean isRestarting(Member member) {
+        return member.isIn(MemberState.STOPPING, MemberState.RESTARTING, MemberState.STARTING);
+    }
+
+    /** An agent that lists no slots may not have read the registry yet. One that has just restarted still has to reconnect. */
+    private static boolean needsCopy(Member member, View view) {
+        if (!member.isRunning() || member.stuck().isPresent() || !member.tags().keepsSlotCopies()) {
+            return false;
+        }
+        SlotRegistry registry = SlotRegistry.in(view.cluster());
+        var lacked = new TreeSet<>(member.data().missingSlots());
+        registry.slots().forEach((name, slot) -> {
+            boolean listed = member.data()
+                    .logicalSlots()
+                    .filter(usable -> usable.contains(name))
+                    .isPresent();
+            if (slot.copied() && slot.invalidated().isEmpty() && member.isRegent() && !listed) {
+                lacked.add(name);
+            }
+        });
+        return !lacked.isEmpty() || !member.isStreaming();
+    }
+
+    /** Chores, such as advancing the slots that are here, do not run during a task. So a copy that had to wait twice in a row skips a cycle. */
+    private static boolean makesWay(View view) {
+        return SlotUse.hasWaited(view)
+                && view.memory()
+                        .server()
+                        .failure()
+                        .filter(failedWork -> failedWork.task() == Task.COPY_SLOTS)
+                        .isPresent();
+    }
+}

@@ -392,18 +392,7 @@ class UpgradeIT {
         if (plan.contains("pg_attver")) {
             cluster.execute("DROP TABLE recent");
         }
-        Path changes = clusters.workspace().log("changes");
-        clusters.workspace()
-                .closing(Child.start(
-                        List.of(
-                                binDir(18) + "/pg_recvlogical",
-                                "--start",
-                                "--slot=changes",
-                                "--file=-",
-                                "--dbname=host=127.0.0.1 dbname=postgres user=postgres port=" + node.postgresPort()),
-                        Map.of("PGPASSWORD", Sql.PASSWORD),
-                        Path.of("/"),
-                        changes));
+        Path changes = consume(node);
         WaitFor.until(
                 "the consumer",
                 WaitFor.PATIENCE,
@@ -418,6 +407,59 @@ class UpgradeIT {
                 "a change on the new version",
                 WaitFor.PATIENCE,
                 () -> Files.readString(changes).contains("'later'"));
+    }
+
+    @Test
+    @FullRun.Only
+    void a_failover_slot_survives_and_the_standby_synchronizes_it_again() throws Exception {
+        var members = prepared(clusters, 17, 2);
+        for (Node node : members.nodes()) {
+            UpgradedCluster.edit(
+                    node, "        max_connections:", "        wal_level: logical\n        max_connections:");
+            UpgradedCluster.edit(node, "    loop_wait:", "    regent: {logical_slot_failover: true}\n    loop_wait:");
+        }
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        Node standby = members.replicas().getFirst();
+        cluster.ask("SELECT pg_create_logical_replication_slot('changes', 'test_decoding', failover => true)");
+        Path changes = consume(members.awaitLeader());
+        awaitSynchronizedSlot(standby);
+
+        assertThat(cluster.underLoad(() -> cluster.runTo18().orFail()))
+                .contains("consumers of these slots running: changes");
+
+        cluster.assertHealthy(18);
+        WaitFor.until(
+                "a change on the new version",
+                WaitFor.PATIENCE,
+                () -> Files.readString(changes).contains("'later'"));
+        awaitSynchronizedSlot(standby);
+        assertThat(members.ctl("list", members.scope()).output()).doesNotContain("resolve-slot");
+    }
+
+    /** Starts a consumer of the slot {@code changes} that reconnects, and returns the file that it writes. */
+    private Path consume(Node primary) throws IOException {
+        Path changes = clusters.workspace().log("changes");
+        clusters.workspace()
+                .closing(Child.start(
+                        List.of(
+                                binDir(18) + "/pg_recvlogical",
+                                "--start",
+                                "--slot=changes",
+                                "--file=-",
+                                "--status-interval=1",
+                                "--dbname=host=127.0.0.1 dbname=postgres user=postgres port=" + primary.postgresPort()),
+                        Map.of("PGPASSWORD", Sql.PASSWORD),
+                        Path.of("/"),
+                        changes));
+        return changes;
+    }
+
+    private static void awaitSynchronizedSlot(Node standby) {
+        WaitFor.until(
+                "the slot on " + standby,
+                WaitFor.PATIENCE,
+                () -> Sql.query(standby, "SELECT slot_name FROM pg_replication_slots WHERE synced AND NOT temporary")
+                        .contains("changes"));
     }
 
     @Test

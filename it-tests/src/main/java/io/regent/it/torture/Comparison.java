@@ -148,10 +148,10 @@ final class Comparison {
         }
     }
 
-    private static Set<Row> rows(Host host) throws SQLException {
+    static Set<Row> rows(Host host) throws SQLException {
         return ServerConnections.query(host, "SELECT client || ' ' || number FROM told").stream()
                 .map(text -> text.split(" "))
                 .map(words -> new Row(Integer.parseInt(words[0]), Integer.parseInt(words[1])))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
     }
 }

@@ -1,6 +1,6 @@
 package io.regent.it.torture;
 
-import io.regent.it.harness.PostgresBinaries;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +17,12 @@ final class MemberFile {
     private MemberFile() {}
 
     static String yaml(
-            Host host, List<Host> hosts, Setup setup, Circumstances circumstances, Optional<Certificates> tls) {
+            Host host,
+            List<Host> hosts,
+            Setup setup,
+            Circumstances circumstances,
+            Path programs,
+            Optional<Certificates> tls) {
         return """
                 scope: %s
                 name: %s
@@ -38,7 +43,7 @@ final class MemberFile {
                 + setup.store().section(host, hosts, circumstances, tls)
                 + (circumstances.topology() == Topology.SITES ? "site: %s\n".formatted(host.site()) : "")
                 + bootstrap(host, setup, circumstances)
-                + postgresql(host, circumstances, tls)
+                + postgresql(host, circumstances, programs, tls)
                 + (circumstances.routes().contains(Route.PGBOUNCER) ? pgbouncer(host) : "")
                 + (circumstances.topology() == Topology.NOFAILOVER && host == hosts.getLast()
                         ? "tags: {nofailover: true}\n"
@@ -64,7 +69,8 @@ final class MemberFile {
                 DynamicConfiguration.of(setup, circumstances), circumstances.walSegment(), waldir(host, circumstances));
     }
 
-    private static String postgresql(Host host, Circumstances circumstances, Optional<Certificates> tls) {
+    private static String postgresql(
+            Host host, Circumstances circumstances, Path programs, Optional<Certificates> tls) {
         return """
                 postgresql:
                   listen: '*:5432'
@@ -86,7 +92,7 @@ final class MemberFile {
                 """.formatted(
                         host.address(),
                         host.dataDirectory(),
-                        PostgresBinaries.folder(),
+                        programs,
                         host.folder(),
                         PASSWORD,
                         host.logs(),

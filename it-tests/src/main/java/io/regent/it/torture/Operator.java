@@ -124,14 +124,36 @@ final class Operator {
 
     /** The prediction for the loss of a site. */
     JsonNode whatIf(String site) {
-        String output = run("what-if", "--site", site, "--format", "json").output();
+        return json(run("what-if", "--site", site, "--format", "json").output()).path(0);
+    }
+
+    /** The findings of {@code doctor}. */
+    JsonNode doctor() {
+        return json(run("doctor", "--format", "json").output()).path("findings");
+    }
+
+    /** Repeats a switchover that is refused, as long as this member is the leader. */
+    void switchOverFrom(Host leader) {
+        WaitFor.until("a switchover from " + leader, WaitFor.PATIENCE, () -> {
+            var result = run("switchover", "--leader", leader.toString(), "--force");
+            return RESULT.matcher(result.output()).find() || result.output().contains("is not the leader");
+        });
+    }
+
+    void resolveSlot(String slot) {
+        WaitFor.until(
+                "the gap of %s to be resolved".formatted(slot),
+                TO_RESUME,
+                () -> succeeds("resolve-slot", slot, "--force"));
+    }
+
+    private static JsonNode json(String output) {
         try {
             return new ObjectMapper()
                     .readTree(output.lines()
-                            .filter(line -> line.startsWith("["))
+                            .filter(line -> line.startsWith("[") || line.startsWith("{"))
                             .findFirst()
-                            .orElse(output))
-                    .path(0);
+                            .orElse(output));
         } catch (IOException e) {
             throw new UncheckedIOException(output, e);
         }

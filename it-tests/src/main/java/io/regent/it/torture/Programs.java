@@ -13,8 +13,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What runs on each host, with its configuration. */
-record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, Optional<Certificates> tls, RunLog log) {
+/**
+ * What runs on each host, with its configuration.
+ *
+ * @param postgresql the folder of its programs
+ */
+record Programs(
+        Setup setup,
+        Circumstances circumstances,
+        Path postgresql,
+        List<Host> hosts,
+        Optional<Certificates> tls,
+        RunLog log) {
 
     private static final Duration RESTART = Duration.ofSeconds(5);
 
@@ -29,7 +39,7 @@ record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, Opti
             if (circumstances.routes().contains(Route.PGBOUNCER)) {
                 services.add(pgbouncer(host));
             }
-            var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup, circumstances, tls));
+            var file = host.write("agent.yml", MemberFile.yaml(host, hosts, setup, circumstances, postgresql, tls));
             services.add(service(host, "agent", List.of(agent, file.toString())));
         } else if (setup.store() == TortureStore.RAFT) {
             var file = host.write("witness.yml", setup.store().section(host, hosts, circumstances, tls));
@@ -46,6 +56,9 @@ record Programs(Setup setup, Circumstances circumstances, List<Host> hosts, Opti
         }
         if (setup.product() == Product.REGENT) {
             services.add(prometheus(gateway));
+        }
+        if (setup.hasSubscriber()) {
+            services.add(service(gateway, "subscriber", Subscriber.server(gateway, postgresql)));
         }
         return services;
     }

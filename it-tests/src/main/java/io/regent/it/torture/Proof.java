@@ -61,6 +61,19 @@ final class Proof {
         return unseen;
     }
 
+    /** Call it before {@link #run}, which returns what it did not find. */
+    void changeSubscriber(Consumers consumers, Host subscriber) throws SQLException {
+        log.say("changing a row on the subscriber");
+        clients.silence();
+        ServerConnections.execute(
+                subscriber,
+                "UPDATE told SET number = -1 WHERE (client, number) = (SELECT client, number FROM told LIMIT 1)");
+        var violations = consumers.compare(scene.leader(), List.of());
+        clients.speak();
+        expect(violations, "lacks 1 rows", "a row that the subscriber lacks");
+        expect(violations, "has 1 that the primary lacks", "a row that only the subscriber has");
+    }
+
     private void commitWithoutStandby() throws SQLException {
         log.say("emptying synchronous_standby_names, without a fault");
         var invariants = observation.get();

@@ -25,13 +25,14 @@ final class Run implements AutoCloseable {
     private static final int BUSY = 3;
 
     private static final Duration FIRST_START = Duration.ofMinutes(4);
-    /** The number of the host with HAProxy and Prometheus. */
+    /** The number of the host with HAProxy, Prometheus and the subscriber. */
     private static final int GATEWAY = 9;
 
     private static final int COMPARISONS = 3;
 
     private final Setup setup;
     private final Circumstances circumstances;
+    private final Path postgresql;
     private final Path folder;
     private final Network network;
     private final RunLog log;
@@ -49,16 +50,26 @@ final class Run implements AutoCloseable {
     private final StateWatch watch;
     private final Changes changes;
     private final List<String> broken = new ArrayList<>();
+    private Optional<Consumers> consumers = Optional.empty();
     private int rounds;
     private double outage;
 
     /**
+     * @param postgresql the folder of its programs
      * @param folder where the hosts are made
      * @param logs is left behind, with a folder for each host
      */
-    Run(Setup setup, Circumstances circumstances, Network network, Path folder, Path logs, boolean verbose) {
+    Run(
+            Setup setup,
+            Circumstances circumstances,
+            Path postgresql,
+            Network network,
+            Path folder,
+            Path logs,
+            boolean verbose) {
         this.circumstances = circumstances;
         this.setup = setup;
+        this.postgresql = postgresql;
         this.folder = folder;
         this.network = network;
         log = new RunLog(logs.resolve("events.log"), verbose);
@@ -81,11 +92,11 @@ final class Run implements AutoCloseable {
 
     /** Returns when clients write into a cluster that is well. */
     void start() throws SQLException {
-        log.say("ttl %d, %s".formatted(setup.ttl(), circumstances));
+        log.say("ttl %d, %s, %s".formatted(setup.ttl(), circumstances, postgresql));
         if (circumstances.topology() == Topology.SITES) {
             network.openSites(folder);
         }
-        var programs = new Programs(setup, circumstances, hosts, tls, log);
+        var programs = new Programs(setup, circumstances, postgresql, hosts, tls, log);
         for (Host host : hosts) {
             host.install(programs.of(host));
             host.boot();
@@ -106,6 +117,17 @@ final class Run implements AutoCloseable {
         }
     }
 
+    private Consumers subscribe(SlotConsumer... wanted) throws SQLException {
+        int version = Integer.parseInt(
+                ServerConnections.query(scene.leader(), "SELECT current_setting('server_version_num')::int / 10000")
+                        .getFirst());
+        var subscribed = new Consumers(List.of(wanted), version, setup.mode(), scene, new SlotReports(scene, tls), log);
+        consumers = Optional.of(subscribed);
+        ServerConnections.execute(scene.leader(), Subscriber.PUBLICATION);
+        subscribed.start();
+        return subscribed;
+    }
+
     /** Patroni leaves that to others. */
     private boolean addressesMove() {
         return setup.product() == Product.REGENT;
@@ -117,18 +139,51 @@ final class Run implements AutoCloseable {
      * @param goOn whether a broken promise does not end it
      * @param ignoreBounds whether violations that a slow machine can cause are only reported
      */
-    void torture(Plan plan, Duration time, boolean goOn, boolean ignoreBounds) {
+    void torture(Plan plan, Duration time, boolean goOn, boolean ignoreBounds) throws SQLException {
+        if (setup.hasSubscriber()) {
+            subscribe(new Subscriber(gateway, members));
+        }
         double end = log.now() + time.toSeconds();
         do {
             rounds++;
             round(plan.next(), ignoreBounds);
         } while ((log.now() < end || plan.isUnfinished()) && (goOn || verdict().good()));
+        if (consumers.isPresent()) {
+            consumers.get().summarize();
+        }
+    }
+
+    /** These rounds with a subscriber and Debezium. The invariants during a fault are not observed. */
+    void tortureConsumers(List<ConsumerRound> plan, boolean goOn) throws SQLException {
+        var both = subscribe(new Subscriber(gateway, members), new Debezium(gateway));
+        while (rounds < plan.size() && (goOn || verdict().good())) {
+            var round = plan.get(rounds++);
+            log.say("round %d: %s".formatted(rounds, round));
+            both.before(List.of(round.fault())).forEach(this::breakPromise);
+            round.inflict(scene, both, log);
+            scene.heal();
+            var stayStopped = both.all().stream()
+                    .filter(consumer -> rounds < plan.size()
+                            && round.paceOf(consumer) == SlotConsumer.Pace.STOPPED
+                            && plan.get(rounds).paceOf(consumer) == SlotConsumer.Pace.STOPPED)
+                    .toList();
+            awaitWell(log.now()).ifPresent(primary -> {
+                outage = Math.max(outage, ledger.outage());
+                log.say("  %s leads; longest outage %.1f s".formatted(primary, ledger.outage()));
+                compare(primary, stayStopped);
+            });
+            findDoubleWriters();
+        }
+        both.summarize();
     }
 
     /** Breaks each promise on purpose. What is not found makes the verdict a bad one. */
     TortureVerdict prove() throws SQLException {
-        var unseen = new Proof(scene, clients, clusterHealth, comparison, addresses, routes, this::observe, log)
-                .run(setup.mode());
+        var proof = new Proof(scene, clients, clusterHealth, comparison, addresses, routes, this::observe, log);
+        if (setup.hasSubscriber()) {
+            proof.changeSubscriber(subscribe(new Subscriber(gateway, members)), gateway);
+        }
+        var unseen = proof.run(setup.mode());
         return new TortureVerdict(setup, 0, ledger.count(), 0, 0, 0, 0, unseen, 0);
     }
 
@@ -147,6 +202,9 @@ final class Run implements AutoCloseable {
 
     private void round(List<PlannedFault> faults, boolean ignoreBounds) {
         log.say("round %d: %s".formatted(rounds, FaultScript.text(faults)));
+        consumers.ifPresent(subscribed -> subscribed
+                .before(faults.stream().map(PlannedFault::fault).toList())
+                .forEach(this::breakPromise));
         var invariants = setup.product() == Product.REGENT ? Optional.of(observe()) : Optional.<Invariants>empty();
         var prediction = SitePrediction.before(faults, scene);
         prediction.ifPresent(known -> log.say("  what-if: " + known.said()));
@@ -180,7 +238,7 @@ final class Run implements AutoCloseable {
         });
         invariants.ifPresent(observed -> report(observed.violations(hits), Math.max(load, load()), ignoreBounds));
         well.ifPresent(primary -> {
-            compare(primary);
+            compare(primary, List.of());
             if (addressesMove()) {
                 new AddressReports(members, scene.operator(), scene.endpoints())
                         .missing()
@@ -235,12 +293,15 @@ final class Run implements AutoCloseable {
     }
 
     /** A member may still be restarted by what an operator has asked for; then it is looked at again. */
-    private void compare(Host seen) {
+    private void compare(Host seen, List<SlotConsumer> stayStopped) {
         clients.silence();
         var primary = Optional.of(seen);
         for (int attempt = 1; ; attempt++) {
             try {
                 comparison.compare(primary.orElse(seen)).forEach(this::breakPromise);
+                if (consumers.isPresent()) {
+                    consumers.get().compare(primary.orElse(seen), stayStopped).forEach(this::breakPromise);
+                }
                 break;
             } catch (SQLException e) {
                 log.detail("cannot compare: " + e.getMessage());
@@ -276,6 +337,7 @@ final class Run implements AutoCloseable {
     public void close() {
         clients.end();
         routes.end();
+        consumers.ifPresent(Consumers::close);
         watch.close();
         scene.endpoints().close();
         hosts.forEach(Host::remove);

@@ -52,6 +52,11 @@ record Setup(Product product, Profile profile, TortureStore store, Mode mode, lo
         return profile == Profile.DEFAULT;
     }
 
+    /** Whether logical slots are to survive a failover, and a subscription checks that. */
+    boolean hasSubscriber() {
+        return profile == Profile.DEFAULT;
+    }
+
     /** The same chances for the same seed, whichever agent is tortured. */
     Random chance() {
         return new Random((seed + " " + store + " " + mode).hashCode());

@@ -1,7 +1,9 @@
 package io.regent.it.torture;
 
+import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
+import io.regent.postgres.PostgresVersions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,6 +100,19 @@ public final class Torture implements Callable<Integer> {
     private List<Route> routes = List.of();
 
     @Option(
+            names = "--postgresql",
+            paramLabel = "VERSION",
+            description = "a major version that .ci/postgres-versions has unpacked; by default the installed one")
+    private Optional<Integer> version = Optional.empty();
+
+    @Option(
+            names = "--consumer-rounds",
+            paramLabel = "N",
+            description =
+                    "so many switchovers and power cuts with a subscriber and Debezium, in place of --minutes and --faults")
+    private Optional<Integer> consumerRounds = Optional.empty();
+
+    @Option(
             names = "--ignore-bounds",
             description =
                     "reports long outages, needless outages and untrue reports, but does not fail for them: for a shared machine")
@@ -178,6 +193,18 @@ public final class Torture implements Callable<Integer> {
         if (!routes.stream().allMatch(route -> route.worksWith(product))) {
             refuse("--route: %s is not allowed with --agent patroni, it must be libpq or haproxy".formatted(routes));
         }
+        if (version.filter(wanted -> !PostgresVersions.present().containsKey(wanted))
+                .isPresent()) {
+            refuse("--postgresql: %d is not on this machine, it must be one of %s; .ci/postgres-versions unpacks more"
+                    .formatted(version.orElseThrow(), PostgresVersions.present().keySet()));
+        }
+        if (consumerRounds.filter(count -> count < 1 || count > LONGEST).isPresent()) {
+            refuse("--consumer-rounds: %d is not allowed, it must be a whole number from 1 to %d"
+                    .formatted(consumerRounds.orElseThrow(), LONGEST));
+        }
+        if (consumerRounds.isPresent() && (profile != Profile.DEFAULT || modes.contains(Mode.ASYNC))) {
+            refuse("--consumer-rounds: it needs --settings default and a synchronous mode");
+        }
         boolean hasSites = topology.equals(Optional.of(Topology.SITES));
         if (!hasSites
                 && script.stream()
@@ -213,10 +240,21 @@ public final class Torture implements Callable<Integer> {
         var chance = setup.chance();
         var circumstances = Circumstances.of(
                 setup, chance, prove ? topology.or(() -> Optional.of(Topology.THREE)) : topology, routes);
-        try (var run = new Run(setup, circumstances, network, HOSTS, logs, verbose)) {
+        try (var run = new Run(
+                setup,
+                circumstances,
+                version.map(PostgresVersions::server).orElseGet(PostgresBinaries::folder),
+                network,
+                HOSTS,
+                logs,
+                verbose)) {
             run.start();
             if (prove) {
                 return run.prove();
+            }
+            if (consumerRounds.isPresent()) {
+                run.tortureConsumers(ConsumerRound.drawn(chance, consumerRounds.get()), goOn);
+                return run.verdict();
             }
             run.torture(
                     new Plan(chance, script, setup.impossible(circumstances.topology())),

@@ -1,21 +1,11 @@
 package io.regent.it.torture;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
-
 import io.regent.FullRun;
-import io.regent.it.harness.Distribution;
-import io.regent.it.harness.Shell;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** One round of {@code ./test torture} for each kind of settings. */
 class TortureIT {
-
-    /** What {@code .ci/isolated} ends with where nobody can make hosts; it says why. */
-    private static final int NOT_HERE = 77;
 
     @Test
     @FullRun.Only
@@ -45,27 +35,9 @@ class TortureIT {
     }
 
     private static void torture(String... options) {
-        var top = Distribution.top();
-        var command = new ArrayList<>(List.of(
-                "env",
-                "--chdir=" + top,
-                ".ci/isolated",
-                top.resolve("target/it/TortureIT").toString(),
-                System.getProperty("java.home") + "/bin/java",
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "--class-path=" + System.getProperty("java.class.path"),
-                Torture.class.getName(),
-                "--minutes=0",
-                "--seed=1",
-                // other clusters share the machine
-                "--ignore-bounds"));
-        command.addAll(List.of(options));
-
-        var torture = Shell.run(command, Map.of());
-
-        assumeThat(torture.code()).as(torture.output()).isNotEqualTo(NOT_HERE);
-        assertThat(torture.code()).as(torture.output()).isZero();
+        // other clusters share the machine, so bounds are ignored
+        var common = Stream.of("--minutes=0", "--seed=1", "--ignore-bounds");
+        TortureProcess.passes(
+                "TortureIT", Stream.concat(common, Stream.of(options)).toArray(String[]::new));
     }
 }

@@ -1,0 +1,103 @@
+package io.regent.it.torture;
+
+import io.regent.it.harness.WaitFor;
+import io.regent.it.torture.SlotConsumer.Pace;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A switchover or a power cut of the primary, with the subscriber and Debezium each at a pace.
+ *
+ * @param ahead whether the primary has WAL just before it that no standby has received
+ */
+record ConsumerRound(TortureFault fault, Pace subscriber, Pace debezium, boolean ahead) {
+
+    /** The worst case, with which every run begins. */
+    private static final ConsumerRound FIRST =
+            new ConsumerRound(TortureFault.POWER_CUT, Pace.RUNNING, Pace.RUNNING, true);
+
+    /** So many commits put a slow or stopped consumer behind. */
+    private static final int BACKLOG = 200;
+
+    /** Shorter than the time after which a primary gives up its synchronous standbys. */
+    private static final Duration WITHOUT_STANDBYS = Duration.ofSeconds(2);
+
+    /** The same rounds for the same seed. The second one is a switchover. */
+    static List<ConsumerRound> drawn(Random chance, int count) {
+        return Stream.concat(
+                        Stream.of(FIRST),
+                        IntStream.range(1, count)
+                                .mapToObj(index -> new ConsumerRound(
+                                        index == 1 || chance.nextBoolean()
+                                                ? TortureFault.SWITCHOVER
+                                                : TortureFault.POWER_CUT,
+                                        anyPace(chance),
+                                        anyPace(chance),
+                                        chance.nextInt(5) < 2)))
+                .toList();
+    }
+
+    private static Pace anyPace(Random chance) {
+        var paces = List.of(Pace.values());
+        return paces.get(chance.nextInt(paces.size()));
+    }
+
+    Pace paceOf(SlotConsumer consumer) {
+        return consumer instanceof Subscriber ? subscriber : debezium;
+    }
+
+    /** Returns when another member has acknowledged a commit. A host that has lost power is still off. */
+    void inflict(Scene scene, Consumers consumers, RunLog log) throws SQLException {
+        for (SlotConsumer consumer : consumers.all()) {
+            consumer.pace(paceOf(consumer));
+        }
+        double since = log.now();
+        WaitFor.until(
+                "commits that a synchronous standby has",
+                WaitFor.PATIENCE,
+                () -> scene.ledger().since(since).stream()
+                                .filter(commit -> commit.standbys() > 0)
+                                .count()
+                        > BACKLOG);
+        var primary = scene.leader();
+        if (ahead) {
+            leaveStandbysBehind(primary, scene, consumers, log);
+        }
+        log.detail("FAULT %s on %s".formatted(fault, primary));
+        if (fault == TortureFault.POWER_CUT) {
+            primary.cutPower();
+        } else {
+            scene.mend(primary, Cut.SERVERS);
+            scene.operator().switchOverFrom(primary);
+        }
+        WaitFor.until("a commit on another primary than " + primary, WaitFor.PATIENCE, () -> scene.leader() != primary);
+    }
+
+    private void leaveStandbysBehind(Host primary, Scene scene, Consumers consumers, RunLog log) throws SQLException {
+        scene.cut(primary, Cut.SERVERS);
+        int unsent = consumers.mark(primary, "local");
+        try {
+            WaitFor.until("the consumers to be ahead of the standbys", WITHOUT_STANDBYS, () -> {
+                for (SlotConsumer consumer : consumers.all()) {
+                    if (consumer.newest(Consumers.MARKER) < unsent) {
+                        return false;
+                    }
+                }
+                return true;
+            });
+            log.detail("the consumers have a row that no standby has");
+        } catch (AssertionError heldBack) {
+            log.detail("not every consumer has the row that no standby has");
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "%s, subscriber %s, Debezium %s%s"
+                .formatted(fault, subscriber, debezium, ahead ? ", WAL that no standby has" : "");
+    }
+}

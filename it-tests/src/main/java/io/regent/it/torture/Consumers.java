@@ -1,0 +1,201 @@
+package io.regent.it.torture;
+
+import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.SlotRegistry.Risk;
+import io.regent.it.harness.WaitFor;
+import io.regent.postgres.SlotSync;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The consumers of logical slots, and Regent's promise to them: each gets exactly the cluster's rows, or a finding has named its slot. */
+final class Consumers implements AutoCloseable {
+
+    /** The client of the rows that show how far a consumer has read. */
+    static final int MARKER = 0;
+
+    /** A consumer that has a gap may never read again. */
+    private static final Duration WITH_GAP = Duration.ofSeconds(15);
+
+    private final List<SlotConsumer> all;
+    private final List<String> slots;
+    private final Scene scene;
+    private final SlotReports reports;
+    private final RunLog log;
+    private final Set<Risk> unavoidable = EnumSet.noneOf(Risk.class);
+    /** The slots that were named as at risk before a fault, since their last comparison. */
+    private final Set<String> announced = new HashSet<>();
+
+    private boolean faultsOverlap;
+    private int markers;
+    private int differences;
+    private double longestWait;
+
+    /** @param version of PostgreSQL */
+    Consumers(List<SlotConsumer> all, int version, Mode mode, Scene scene, SlotReports reports, RunLog log) {
+        this.all = all;
+        this.scene = scene;
+        this.reports = reports;
+        this.log = log;
+        slots = all.stream().map(SlotConsumer::slot).toList();
+        if (version < SlotSync.SINCE) {
+            unavoidable.add(Risk.OLD_VERSION);
+        }
+        if (mode.mayLose()) {
+            unavoidable.add(Risk.ASYNCHRONOUS);
+        }
+    }
+
+    List<SlotConsumer> all() {
+        return all;
+    }
+
+    void start() {
+        all.forEach(this::subscribe);
+    }
+
+    /** Waits until Regent says that every standby has the slots, and notes what it announces for these faults. Returns the violations. */
+    List<String> before(List<TortureFault> faults) {
+        double begun = log.now();
+        try {
+            WaitFor.until("the logical slots to be ready for a failover", WaitFor.PATIENCE, () -> {
+                var obstacles = reports.obstacles(slots, unavoidable);
+                if (!obstacles.isEmpty()) {
+                    throw new IllegalStateException(String.join("; ", obstacles));
+                }
+                return true;
+            });
+        } catch (AssertionError never) {
+            return List.of(String.valueOf(never.getMessage()));
+        }
+        longestWait = Math.max(longestWait, log.now() - begun);
+        log.say("  every standby has the logical slots after %.1f s".formatted(log.now() - begun));
+        faultsOverlap = faults.size() > 1;
+        if (!unavoidable.isEmpty() && !faults.equals(List.of(TortureFault.SWITCHOVER))) {
+            announced.addAll(reports.atRisk(slots));
+        }
+        return List.of();
+    }
+
+    /** Commits a row that no ledger has, and returns its number. */
+    int mark(Host primary, String synchronousCommit) throws SQLException {
+        markers++;
+        ServerConnections.execute(
+                primary,
+                "SET synchronous_commit = %s; INSERT INTO told VALUES (%d, %d)"
+                        .formatted(synchronousCommit, MARKER, markers));
+        return markers;
+    }
+
+    /**
+     * Compares the consumers with the primary while no client writes, and returns the violations. One that differs or has a gap begins again.
+     *
+     * @param stopped these stay stopped and are compared later, unless they have a gap
+     */
+    List<String> compare(Host primary, List<SlotConsumer> stopped) throws SQLException {
+        var violations = new ArrayList<String>();
+        var gaps = reports.registry().gaps();
+        var due = all.stream()
+                .filter(consumer -> !stopped.contains(consumer) || gaps.containsKey(consumer.slot()))
+                .toList();
+        for (SlotConsumer consumer : due) {
+            consumer.pace(SlotConsumer.Pace.RUNNING);
+        }
+        for (SlotConsumer consumer : due) {
+            judge(consumer, primary, Optional.ofNullable(gaps.get(consumer.slot())))
+                    .ifPresent(violations::add);
+            announced.remove(consumer.slot());
+        }
+        return violations;
+    }
+
+    private Optional<String> judge(SlotConsumer consumer, Host primary, Optional<SlotRegistry.Gap> gap)
+            throws SQLException {
+        String slot = consumer.slot();
+        var difference = difference(consumer, primary, gap.isPresent() ? WITH_GAP : WaitFor.PATIENCE);
+        if (difference.isEmpty() && gap.isEmpty()) {
+            return Optional.empty();
+        }
+        String what = "%s %s; %s"
+                .formatted(
+                        slot,
+                        difference.orElse("has the primary's rows"),
+                        gap.map(found -> "gap: " + found.cause()).orElse("no gap"));
+        // The first of two faults can take a slot from the standby that the second one promotes.
+        boolean allowed = announced.contains(slot) || (faultsOverlap && reports.hasGapFinding(slot));
+        if (allowed) {
+            differences++;
+            log.say("  announced %s: %s".formatted(announced.contains(slot) ? "beforehand" : "afterwards", what));
+        }
+        subscribe(consumer);
+        gap.ifPresent(_ -> scene.operator().resolveSlot(slot));
+        return allowed ? Optional.empty() : Optional.of("not announced: " + what);
+    }
+
+    /** A slot delivers in commit order, so a consumer that has a new marker will get no earlier row any more. */
+    private Optional<String> difference(SlotConsumer consumer, Host primary, Duration patience) throws SQLException {
+        int first = markers + 1;
+        String stall = "";
+        try {
+            WaitFor.until(consumer.slot() + " to catch up", patience, () -> {
+                mark(primary, "on");
+                return consumer.newest(MARKER) >= first;
+            });
+        } catch (AssertionError late) {
+            stall = "has received nothing new for %d s, ".formatted(patience.toSeconds());
+        }
+        var missing = Comparison.rows(primary);
+        var discarded = consumer.rows();
+        missing.removeIf(row -> discarded.remove(row) || (row.client() == MARKER && row.number() >= first));
+        if (!discarded.isEmpty()) {
+            // A client's last insert can arrive after the client has given up, and so after the primary was read.
+            discarded.removeAll(Comparison.rows(primary));
+        }
+        return stall.isEmpty() && missing.isEmpty() && discarded.isEmpty()
+                ? Optional.empty()
+                : Optional.of("%slacks %d rows %s, and has %d that the primary lacks %s"
+                        .formatted(stall, missing.size(), some(missing), discarded.size(), some(discarded)));
+    }
+
+    private static List<Row> some(Set<Row> rows) {
+        return rows.stream().limit(2).toList();
+    }
+
+    /** From the beginning, with a new slot. */
+    private void subscribe(SlotConsumer consumer) {
+        String slot = "FROM pg_replication_slots WHERE slot_name = '%s'".formatted(consumer.slot());
+        WaitFor.until("a new slot " + consumer.slot(), WaitFor.PATIENCE, () -> {
+            consumer.forget();
+            ServerConnections.query(scene.leader(), "SELECT pg_drop_replication_slot(slot_name) " + slot);
+            consumer.subscribe();
+            return true;
+        });
+        WaitFor.until(
+                consumer.slot() + " to stream",
+                WaitFor.PATIENCE,
+                () -> ServerConnections.query(
+                                scene.leader(),
+                                "SELECT state FROM pg_stat_replication WHERE pid = (SELECT active_pid %s)"
+                                        .formatted(slot))
+                        .equals(List.of("streaming")));
+    }
+
+    /** Logs the figures of the run. */
+    void summarize() throws SQLException {
+        for (SlotConsumer consumer : all) {
+            log.say(consumer.summary());
+        }
+        log.say("%d announced differences or gaps; longest wait until every standby had the logical slots: %.1f s"
+                .formatted(differences, longestWait));
+    }
+
+    @Override
+    public void close() {
+        all.forEach(SlotConsumer::close);
+    }
+}

@@ -1,0 +1,102 @@
+package io.regent.it.torture;
+
+import io.regent.cluster.finding.Check;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterPath;
+import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.Stores;
+import io.regent.it.harness.WaitFor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+/** What Regent says about logical slots, in the DCS and in {@code regentctl doctor}. */
+final class SlotReports {
+
+    private static final Duration TO_READ = Duration.ofSeconds(5);
+
+    private final Scene scene;
+    private final Map<String, Object> dcs;
+
+    SlotReports(Scene scene, Optional<Certificates> tls) {
+        this.scene = scene;
+        @SuppressWarnings("unchecked")
+        var file = (Map<String, Map<String, Object>>)
+                new Load(LoadSettings.builder().build())
+                        .loadFromString(scene.store().section(scene.hosts().getFirst(), scene.hosts(), tls));
+        dcs = file.values().iterator().next();
+    }
+
+    /** The registry, once the present leader has written it. */
+    SlotRegistry registry() {
+        return WaitFor.value(
+                "the leader's registry of logical slots",
+                WaitFor.PATIENCE,
+                () -> cluster()
+                        .filter(cluster -> SlotRegistry.in(cluster).isByLeaderOf(cluster))
+                        .map(SlotRegistry::in));
+    }
+
+    /**
+     * Why a promotion could lose one of these slots now.
+     *
+     * @param unavoidable the risks that follow from the version and the replication mode
+     */
+    List<String> obstacles(List<String> slots, Set<SlotRegistry.Risk> unavoidable) {
+        var cluster = cluster().orElse(Cluster.EMPTY);
+        var registry = SlotRegistry.in(cluster);
+        if (!registry.isByLeaderOf(cluster)
+                || !registry.slots().keySet().containsAll(slots)
+                || cluster.members().size() < scene.members().size()) {
+            return List.of("the DCS lacks a member or a slot: " + registry.text());
+        }
+        var obstacles = new ArrayList<String>();
+        registry.slots().forEach((name, slot) -> {
+            slot.risk()
+                    .filter(risk -> !unavoidable.contains(risk))
+                    .ifPresent(risk -> obstacles.add("%s has the risk %s".formatted(name, risk)));
+            slot.invalidated().ifPresent(reason -> obstacles.add("%s is invalidated: %s".formatted(name, reason)));
+        });
+        cluster.members().stream()
+                .filter(member -> !cluster.leader().equals(Optional.of(member.name())))
+                .filter(standby -> standby.tags().keepsSlotCopies()
+                        && !registry.lackedBy(standby).isEmpty())
+                .forEach(standby -> obstacles.add("%s lacks %s".formatted(standby.name(), registry.lackedBy(standby))));
+        return obstacles;
+    }
+
+    /** Those of the slots that {@code doctor} names as at risk in a failover. */
+    List<String> atRisk(List<String> slots) {
+        return named(slots, Check.SLOT_AT_RISK);
+    }
+
+    /** Whether {@code doctor} reports that the slot has a gap. */
+    boolean hasGapFinding(String slot) {
+        return !named(List.of(slot), Check.SLOT_GAP).isEmpty();
+    }
+
+    private List<String> named(List<String> slots, Check check) {
+        var evidence = scene.operator()
+                .doctor()
+                .valueStream()
+                .filter(finding -> check.id().equals(finding.path("id").asText()))
+                .map(finding -> finding.path("evidence").toString())
+                .toList();
+        return slots.stream()
+                .filter(slot -> evidence.stream().anyMatch(text -> text.contains(slot)))
+                .toList();
+    }
+
+    private Optional<Cluster> cluster() {
+        var answer = Stores.named(scene.store().toString())
+                .orElseThrow()
+                .look(dcs, new ClusterPath("/service", MemberFile.SCOPE), TO_READ);
+        return answer instanceof ReadAnswer.Seen(Cluster cluster) ? Optional.of(cluster) : Optional.empty();
+    }
+}

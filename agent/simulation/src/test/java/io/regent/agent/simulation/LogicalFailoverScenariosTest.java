@@ -68,6 +68,27 @@ class LogicalFailoverScenariosTest {
     }
 
     @Test
+    void a_slot_that_is_dropped_and_created_again_is_copied_without_a_pause() {
+        play(15, stage -> {
+            create(stage);
+            awaitCopies(stage);
+            slots(leader(stage)).logical().remove(SLOT);
+            assertThat(stage.runUntil(
+                            () -> stage.world().nodes().stream().noneMatch(LogicalFailoverScenariosTest::has),
+                            Duration.ofSeconds(TTL)))
+                    .isTrue();
+
+            create(stage);
+
+            assertThat(stage.runUntil(
+                            () -> standbys(stage).stream().allMatch(LogicalFailoverScenariosTest::has),
+                            Duration.ofSeconds(30)))
+                    .describedAs(stage.story())
+                    .isTrue();
+        });
+    }
+
+    @Test
     void postgresql_17_synchronizes_the_slot_without_a_restart_and_holds_its_consumer_back() {
         play(17, stage -> {
             List<Long> before = starts(stage);

@@ -129,6 +129,8 @@ public final class SlotUse {
     private static SortedMap<String, Long> copied(View view) {
         var copied = new TreeMap<>(view.memory().slots().copied());
         copied.values().removeIf(at -> view.now() - at >= COPY_PAUSE.toNanos() || view.leaderChanged());
+        // A later slot of the same name is another slot.
+        LogicalSlots.dropped(view).forEach(copied::remove);
         if (hasWaited(view) && view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
             copied.keySet()
                     .retainAll(facts.slots().stream()

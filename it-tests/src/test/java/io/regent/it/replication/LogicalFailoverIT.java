@@ -1,0 +1,253 @@
+package io.regent.it.replication;
+
+import static io.regent.it.harness.WaitFor.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.regent.FullRun;
+import io.regent.it.harness.Child;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.PostgresBinaries;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Rest;
+import io.regent.it.harness.SettingsOfCluster;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import io.regent.postgres.PostgresVersions;
+import io.regent.postgres.SlotName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Logical slots that an application creates in a cluster with {@code regent.logical_slot_failover}. */
+class LogicalFailoverIT {
+
+    /** Longer than a standby leaves a slot to PostgreSQL's worker before it copies it. */
+    private static final Duration COPIED = PATIENCE.plusMinutes(2);
+
+    private static final String CHANGES = """
+            SELECT substring(data from '[0-9]+$') FROM pg_logical_slot_get_changes('app', NULL, NULL) WHERE data LIKE 'table %'""";
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters(SettingsOfCluster.LONG_LEASE);
+
+    @Test
+    void a_slot_survives_switchovers_there_and_back_until_its_owner_drops_it() throws Exception {
+        survivesSwitchovers(cluster(PostgresBinaries.folder()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {17, 18, 19})
+    @FullRun.Only
+    void so_does_a_failover_slot(int version) throws Exception {
+        survivesSwitchovers(cluster(version));
+    }
+
+    /** The consumer reads just before each switchover and not afterwards, so that the former primary's slot is ahead of the new one's. */
+    private static void survivesSwitchovers(ProcessCluster cluster) throws Exception {
+        Node primary = cluster.awaitLeader();
+        Node standby = cluster.replicas().getFirst();
+        create(primary, "app");
+        var read = new TreeSet<Integer>();
+        for (int round = 0; round < 2; round++) {
+            insert(primary, round * 20 + 1, round * 20 + 10);
+            awaitListed(cluster, standby, "app");
+            Sql.query(primary, CHANGES).forEach(number -> read.add(Integer.valueOf(number)));
+            insert(primary, round * 20 + 11, round * 20 + 20);
+
+            switchOver(cluster, primary, standby);
+
+            assertThat(slots(primary, "NOT temporary")).as("on the former primary").containsExactly("app");
+            Node former = primary;
+            primary = standby;
+            standby = former;
+        }
+        Sql.query(primary, CHANGES).forEach(number -> read.add(Integer.valueOf(number)));
+        assertThat(read).containsExactlyElementsOf(IntStream.rangeClosed(1, 40).boxed().toList());
+
+        Sql.query(primary, "SELECT pg_drop_replication_slot('app')");
+        for (Node node : cluster.nodes()) {
+            WaitFor.until("the slot to go from " + node, PATIENCE, () -> slots(node, "true").isEmpty());
+        }
+        assertThat(cluster.ctl("doctor").output()).doesNotContain("slot-gap", "slot-at-risk");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {17, 19})
+    @FullRun.Only
+    void a_slot_in_use_becomes_a_failover_slot_without_a_restart_unless_its_consumer_may_not_reconnect(int version)
+            throws Exception {
+        ProcessCluster cluster = cluster(version);
+        Node primary = cluster.awaitLeader();
+        Node standby = cluster.replicas().getFirst();
+        var started = standby.postmaster();
+
+        cluster.pause();
+        consume(primary, version, "app", "orders");
+        cluster.resume();
+        awaitListed(cluster, standby, "app");
+
+        assertThat(slots(standby, "synced AND NOT temporary")).containsExactly("app");
+        assertThat(standby.postmaster()).isEqualTo(started);
+        assertThat(primary.logText()).containsOnlyOnce("\"orders\" was disconnected once");
+        assertThat(Sql.query(primary, "SHOW synchronized_standby_slots")).containsExactly(SlotName.of(standby.name()));
+        assertThat(cluster.ctl("doctor").output()).doesNotContain("slot-at-risk");
+
+        cluster.pause();
+        Child once = consume(primary, version, "once", "pg_recvlogical");
+        String sender = "SELECT active_pid FROM pg_replication_slots WHERE slot_name = 'once'";
+        List<String> connected = Sql.query(primary, sender);
+        cluster.resume();
+        awaitListed(cluster, standby, "once");
+
+        assertThat(Sql.query(primary, sender)).isEqualTo(connected);
+        assertThat(cluster.ctl("doctor").output()).contains("slot-at-risk", "once");
+
+        once.close();
+        WaitFor.until(
+                "both slots to be synchronized",
+                COPIED,
+                () -> slots(standby, "synced AND NOT temporary").equals(List.of("app", "once")));
+    }
+
+    @Test
+    @FullRun.Only
+    void a_standby_that_gets_the_tag_replicatefrom_keeps_its_slot_as_a_copy() throws Exception {
+        ProcessCluster cluster = cluster(17);
+        Node primary = cluster.awaitLeader();
+        Node standby = cluster.replicas().getFirst();
+        create(primary, "app");
+        awaitListed(cluster, standby, "app");
+
+        Path file = standby.configuration();
+        Files.writeString(file, Files.readString(file) + "tags: {replicatefrom: elsewhere}\n");
+        Rest.post(standby.url("/reload"), "").orFail();
+        WaitFor.until("a copy", COPIED, () -> slots(standby, "failover AND NOT synced").equals(List.of("app")));
+
+        insert(primary, 1, 10);
+        Sql.query(primary, CHANGES);
+        String lsn = Sql.query(primary, "SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'app'")
+                .getFirst();
+        WaitFor.until(
+                "the copy to advance",
+                PATIENCE,
+                () -> !slots(standby, "confirmed_flush_lsn >= '%s'".formatted(lsn)).isEmpty());
+    }
+
+    /** No slot is copied in a pause. */
+    @Test
+    @FullRun.Only
+    void a_lost_permanent_slot_is_critical_and_is_created_again_only_after_resolve_slot() throws Exception {
+        ProcessCluster cluster = cluster(PostgresBinaries.folder());
+        Node primary = cluster.awaitLeader();
+        Node standby = cluster.replicas().getFirst();
+        cluster.pause();
+        cluster.configure("""
+                {"slots": {"app": {"type": "logical", "database": "postgres", "plugin": "test_decoding"}}}""");
+        WaitFor.until("the warning", PATIENCE, () -> cluster.ctl("doctor").output().contains("no usable copy"));
+
+        assertThat(cluster.ctl("switchover", "--candidate", standby.name(), "--force").orFail())
+                .contains("no usable copy of the logical slot app");
+        cluster.awaitLeader(standby);
+        cluster.resume();
+        cluster.awaitSettled();
+        WaitFor.until("the gap", PATIENCE, () -> cluster.ctl("doctor").output().contains("slot-gap"));
+        WaitFor.until("the copy to go", PATIENCE, () -> slots(primary, "true").isEmpty());
+        assertThat(slots(standby, "true")).isEmpty();
+
+        cluster.ctl("resolve-slot", "app", "--force").orFail();
+        awaitListed(cluster, primary, "app");
+        assertThat(cluster.ctl("doctor").output()).doesNotContain("slot-gap");
+    }
+
+    private ProcessCluster cluster(int version) throws IOException, SQLException {
+        assumeTrue(PostgresVersions.present().containsKey(version), "see .ci/postgres-versions");
+        return cluster(PostgresVersions.server(version));
+    }
+
+    private ProcessCluster cluster(Path programs) throws IOException, SQLException {
+        ProcessCluster cluster = clusters.of(2, programs);
+        Node primary = cluster.awaitLeader();
+        cluster.configure("""
+                {"regent": {"logical_slot_failover": true}, "postgresql": {"parameters": {"wal_level": "logical"}}}""");
+        for (Node node : List.of(cluster.replicas().getFirst(), primary)) {
+            WaitFor.until(
+                    "a pending restart of " + node,
+                    PATIENCE,
+                    () -> Rest.get(node.url("/patroni")).body().contains("pending_restart"));
+            node.restartPostgres();
+        }
+        cluster.awaitSettled();
+        try (var connection = Sql.connect(cluster.awaitLeader())) {
+            Sql.execute(connection, "CREATE TABLE numbers (n int)");
+        }
+        return cluster;
+    }
+
+    private static void switchOver(ProcessCluster cluster, Node from, Node to) {
+        cluster.switchOver(from, to);
+        cluster.awaitLeader(to);
+        cluster.awaitSettled();
+    }
+
+    private static void create(Node primary, String slot) throws SQLException {
+        Sql.query(primary, "SELECT pg_create_logical_replication_slot('%s', 'test_decoding')".formatted(slot));
+    }
+
+    /** Creates a slot, and reads it with a consumer that reconnects. */
+    private Child consume(Node primary, int version, String slot, String application) throws SQLException {
+        create(primary, slot);
+        String server = "host=127.0.0.1 port=%d user=%s dbname=postgres application_name=%s"
+                .formatted(primary.postgresPort(), Sql.USER, application);
+        Child consumer = clusters.workspace()
+                .closing(Child.start(
+                        List.of(
+                                PostgresVersions.server(version).resolve("pg_recvlogical").toString(),
+                                "--dbname=" + server,
+                                "--slot=" + slot,
+                                "--start",
+                                "--status-interval=1",
+                                "--fsync-interval=1",
+                                "--file=-"),
+                        Map.of("PGPASSWORD", Sql.PASSWORD),
+                        Path.of("/"),
+                        clusters.workspace().log(slot)));
+        WaitFor.until("the consumer of " + slot, PATIENCE, () -> slots(primary, "active").contains(slot));
+        return consumer;
+    }
+
+    private static void insert(Node primary, int from, int to) throws SQLException {
+        Sql.query(primary, "INSERT INTO numbers SELECT generate_series(%d, %d) RETURNING n".formatted(from, to));
+    }
+
+    /** Waits until the standby has the slot, and Regent says so. */
+    private static void awaitListed(ProcessCluster cluster, Node standby, String slot) {
+        WaitFor.until(
+                "the slot %s on %s".formatted(slot, standby),
+                COPIED,
+                () -> slots(standby, "NOT temporary").contains(slot));
+        cluster.awaitSettled();
+        WaitFor.until(
+                "no warning of a missing copy",
+                PATIENCE,
+                () -> !cluster.ctl("list").output().contains("no usable copy"));
+    }
+
+    private static List<String> slots(Node node, String condition) throws SQLException {
+        return Sql.query(
+                node,
+                "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND %s ORDER BY 1"
+                        .formatted(condition));
+    }
+}

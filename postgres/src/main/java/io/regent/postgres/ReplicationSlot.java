@@ -59,7 +59,9 @@ public record ReplicationSlot(
         /** Its consumer is {@code pg_recvlogical}, which may run with {@code --no-loop} and then ends when it is disconnected. */
         MAY_NOT_RECONNECT,
         /** It retains more WAL than {@code max_wal_size} (known from version 13 on). */
-        BEYOND_MAX_WAL_SIZE
+        BEYOND_MAX_WAL_SIZE,
+        /** It is active, or was in the last 15 s (from version 17 on), as while its consumer reconnects or polls. */
+        RECENTLY_ACTIVE
     }
 
     /**

@@ -3,7 +3,6 @@ package io.regent.postgres;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 
 /** The replication slots of the local server while it runs. No method throws for what a server does. */
@@ -21,9 +20,8 @@ public interface ServerSlots {
      * Fetches logical slots from the primary for this standby, as far as they can be used here.
      *
      * @param wanted what each of them has to read, by name
-     * @param overdue the failover slots that are no longer left to PostgreSQL's worker, even if their consumer is connected
      */
-    SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue);
+    SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted);
 
     /** Speeds up the synchronization of failover slots: a primary writes a snapshot record, and a standby wakes its worker. */
     void pushSynchronization();

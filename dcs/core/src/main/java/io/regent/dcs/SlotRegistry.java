@@ -46,6 +46,7 @@ public record SlotRegistry(
      * @param permanent it is listed in the setting {@code slots}
      * @param copied standbys that can be promoted keep a copy of it
      * @param failover PostgreSQL's flag of that name
+     * @param consumed it is a failover slot, and its consumer is connected or just was
      * @param risk why its consumer may not get exactly the cluster's commits after a failover, even if the new primary has a copy
      * @param invalidated PostgreSQL's {@code invalidation_reason}
      */
@@ -56,6 +57,7 @@ public record SlotRegistry(
             boolean permanent,
             boolean copied,
             boolean failover,
+            boolean consumed,
             Optional<Risk> risk,
             Optional<String> invalidated) {}
 

@@ -68,17 +68,23 @@ class LogicalFailoverIT {
 
             switchOver(cluster, primary, standby);
 
-            assertThat(slots(primary, "NOT temporary")).as("on the former primary").containsExactly("app");
+            assertThat(slots(primary, "NOT temporary"))
+                    .as("on the former primary")
+                    .containsExactly("app");
             Node former = primary;
             primary = standby;
             standby = former;
         }
         Sql.query(primary, CHANGES).forEach(number -> read.add(Integer.valueOf(number)));
-        assertThat(read).containsExactlyElementsOf(IntStream.rangeClosed(1, 40).boxed().toList());
+        assertThat(read)
+                .containsExactlyElementsOf(IntStream.rangeClosed(1, 40).boxed().toList());
 
         Sql.query(primary, "SELECT pg_drop_replication_slot('app')");
         for (Node node : cluster.nodes()) {
-            WaitFor.until("the slot to go from " + node, PATIENCE, () -> slots(node, "true").isEmpty());
+            WaitFor.until(
+                    "the slot to go from " + node,
+                    PATIENCE,
+                    () -> slots(node, "true").isEmpty());
         }
         assertThat(cluster.ctl("doctor").output()).doesNotContain("slot-gap", "slot-at-risk");
     }
@@ -133,7 +139,10 @@ class LogicalFailoverIT {
         Path file = standby.configuration();
         Files.writeString(file, Files.readString(file) + "tags: {replicatefrom: elsewhere}\n");
         Rest.post(standby.url("/reload"), "").orFail();
-        WaitFor.until("a copy", COPIED, () -> slots(standby, "failover AND NOT synced").equals(List.of("app")));
+        WaitFor.until(
+                "a copy",
+                COPIED,
+                () -> slots(standby, "failover AND NOT synced").equals(List.of("app")));
 
         insert(primary, 1, 10);
         Sql.query(primary, CHANGES);
@@ -142,7 +151,8 @@ class LogicalFailoverIT {
         WaitFor.until(
                 "the copy to advance",
                 PATIENCE,
-                () -> !slots(standby, "confirmed_flush_lsn >= '%s'".formatted(lsn)).isEmpty());
+                () -> !slots(standby, "confirmed_flush_lsn >= '%s'".formatted(lsn))
+                        .isEmpty());
     }
 
     /** No slot is copied in a pause. */
@@ -155,9 +165,11 @@ class LogicalFailoverIT {
         cluster.pause();
         cluster.configure("""
                 {"slots": {"app": {"type": "logical", "database": "postgres", "plugin": "test_decoding"}}}""");
-        WaitFor.until("the warning", PATIENCE, () -> cluster.ctl("doctor").output().contains("no usable copy"));
+        WaitFor.until(
+                "the warning", PATIENCE, () -> cluster.ctl("doctor").output().contains("no usable copy"));
 
-        assertThat(cluster.ctl("switchover", "--candidate", standby.name(), "--force").orFail())
+        assertThat(cluster.ctl("switchover", "--candidate", standby.name(), "--force")
+                        .orFail())
                 .contains("no usable copy of the logical slot app");
         cluster.awaitLeader(standby);
         cluster.resume();
@@ -213,7 +225,9 @@ class LogicalFailoverIT {
         Child consumer = clusters.workspace()
                 .closing(Child.start(
                         List.of(
-                                PostgresVersions.server(version).resolve("pg_recvlogical").toString(),
+                                PostgresVersions.server(version)
+                                        .resolve("pg_recvlogical")
+                                        .toString(),
                                 "--dbname=" + server,
                                 "--slot=" + slot,
                                 "--start",
@@ -223,7 +237,10 @@ class LogicalFailoverIT {
                         Map.of("PGPASSWORD", Sql.PASSWORD),
                         Path.of("/"),
                         clusters.workspace().log(slot)));
-        WaitFor.until("the consumer of " + slot, PATIENCE, () -> slots(primary, "active").contains(slot));
+        WaitFor.until(
+                "the consumer of " + slot,
+                PATIENCE,
+                () -> slots(primary, "active").contains(slot));
         return consumer;
     }
 

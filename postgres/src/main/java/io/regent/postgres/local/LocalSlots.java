@@ -19,7 +19,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +37,9 @@ record LocalSlots(PostgresSettings settings, LinuxServerProcess process) impleme
     }
 
     @Override
-    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) {
+    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
         try {
-            return new SlotCopy(settings).fetch(leader, wanted, overdue);
+            return new SlotCopy(settings).fetch(leader, wanted);
         } catch (SQLException e) {
             return new SlotCopies(Collections.emptySortedMap(), List.of(), List.of(String.valueOf(e.getMessage())));
         }

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
@@ -36,26 +35,22 @@ public record SlotCopy(PostgresSettings settings) {
     private static final String SLOTS = """
             SELECT s.slot_name::text, s.database::text, s.plugin::text, coalesce(s.restart_lsn, '0/0')::text,
                    coalesce(to_jsonb(s) ->> 'failover', 'false')::boolean,
-                   s.active OR coalesce(now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz < interval '15 s', false),
                    coalesce(s.confirmed_flush_lsn, '0/0')::text,
                    pg_read_binary_file('pg_replslot/' || s.slot_name || '/state')
               FROM pg_replication_slots s
              WHERE NOT pg_is_in_recovery() AND s.slot_type = 'logical' AND NOT s.temporary AND s.slot_name = ANY (?)
             """;
 
-    /** @param isMoving whether a consumer uses it, or did a moment ago */
-    private record Source(
-            String name, Decoder decoder, Lsn restart, boolean failover, boolean isMoving, Lsn confirmed) {}
+    private record Source(String name, Decoder decoder, Lsn restart, boolean failover, Lsn confirmed) {}
 
     /**
      * The slots that can be copied now, and why the others cannot. Log that they need and that was never here lies aside then, for
      * {@link SpareLog#install()}.
      *
      * @param wanted what each of them has to read, by name
-     * @param overdue the failover slots that are copied even if their consumer is connected
      * @throws SQLException when one of the two servers does not answer
      */
-    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) throws SQLException {
+    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) throws SQLException {
         clearSpareLog();
         var files = new HashMap<String, byte[]>();
         List<Source> sources = sources(leader, wanted, files);
@@ -68,7 +63,7 @@ public record SlotCopy(PostgresSettings settings) {
                         sources.stream().noneMatch(source -> source.name().equals(name)))
                 .forEach(name -> delays.add("slot %s does not exist on %s".formatted(name, leader.name())));
         for (Source source : sources) {
-            Optional<byte[]> state = state(source, destination, files, overdue.contains(source.name()));
+            Optional<byte[]> state = state(source, destination, files);
             Optional<String> refusal = destination.refusal(states.size());
             Optional<String> delay =
                     mismatch(source, wanted, state.isPresent()).or(() -> destination.delay(source.restart()));
@@ -87,17 +82,16 @@ public record SlotCopy(PostgresSettings settings) {
     }
 
     /**
-     * The state file for this standby; empty for a failover slot that is left to PostgreSQL's worker. The worker can complete a slot only once its
-     * consumer has passed the LSN at which this standby began, and can continue only one that is not ahead of the primary's.
+     * The state file for this standby; empty for a failover slot that PostgreSQL's worker has completed meanwhile. The worker cannot continue one that
+     * is ahead of the primary's.
      */
-    private static Optional<byte[]> state(
-            Source source, Destination destination, Map<String, byte[]> files, boolean overdue) {
+    private static Optional<byte[]> state(Source source, Destination destination, Map<String, byte[]> files) {
         Optional<byte[]> file = Optional.ofNullable(files.get(source.name()));
         if (!source.failover() || !destination.syncs()) {
             return file;
         }
         Lsn here = destination.synced().get(source.name());
-        return file.filter(_ -> (overdue || !source.isMoving()) && (here == null || here.isAfter(source.confirmed())))
+        return file.filter(_ -> here == null || here.isAfter(source.confirmed()))
                 .flatMap(state -> SlotState.withSynced(state, true));
     }
 
@@ -147,9 +141,8 @@ public record SlotCopy(PostgresSettings settings) {
                             new Decoder(row.getString(2), row.getString(3)),
                             Lsn.parse(row.getString(4)),
                             row.getBoolean(5),
-                            row.getBoolean(6),
-                            Lsn.parse(row.getString(7))));
-                    files.put(row.getString(1), row.getBytes(8));
+                            Lsn.parse(row.getString(6))));
+                    files.put(row.getString(1), row.getBytes(7));
                 }
             }
         }

@@ -42,7 +42,8 @@ public final class SlotRows {
                                 > nullif(current_setting('idle_replication_slot_timeout', true), '0')::interval / 2)::text,
                                to_jsonb(s) ->> 'failover', to_jsonb(s) ->> 'synced',
                                (SELECT application_name = 'pg_recvlogical' FROM pg_stat_replication WHERE pid = s.active_pid)::text,
-                               (to_jsonb(s) ->> 'wal_status' IN ('extended', 'unreserved'))::text]
+                               (to_jsonb(s) ->> 'wal_status' IN ('extended', 'unreserved'))::text,
+                               (s.active OR now() - (to_jsonb(s) ->> 'inactive_since')::timestamptz < interval '15 s')::text]
                          ORDER BY s.slot_name)
           FROM pg_replication_slots s
         """.formatted(INVALIDATION);
@@ -59,7 +60,8 @@ public final class SlotRows {
             Trait.FAILOVER,
             Trait.SYNCED,
             Trait.MAY_NOT_RECONNECT,
-            Trait.BEYOND_MAX_WAL_SIZE);
+            Trait.BEYOND_MAX_WAL_SIZE,
+            Trait.RECENTLY_ACTIVE);
 
     private static final int FIRST_TRAIT = 7;
 

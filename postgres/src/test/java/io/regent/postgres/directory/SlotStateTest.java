@@ -3,10 +3,15 @@ package io.regent.postgres.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Only a state file whose format is known for certain is changed; real ones are copied in {@code CopiedSlots}. */
 class SlotStateTest {
@@ -25,6 +30,22 @@ class SlotStateTest {
             assertThat(synced).isEqualTo(summed(expected));
         });
         assertThat(state[SYNCED]).isZero();
+    }
+
+    @Test
+    void the_failover_slots_of_a_data_directory_are_handed_to_the_worker_and_taken_back(@TempDir Path data)
+            throws IOException {
+        Files.createDirectory(data.resolve("pg_replslot"));
+        var slots = new SlotDirectories(data, false);
+        slots.add(Map.of("failover", state(5, 1), "plain", state(5, 0)));
+        Path failover = data.resolve("pg_replslot/failover/state");
+
+        slots.markSynced(true);
+
+        assertThat(Files.readAllBytes(failover)[SYNCED]).isOne();
+        assertThat(data.resolve("pg_replslot/plain/state")).hasBinaryContent(state(5, 0));
+        slots.markSynced(false);
+        assertThat(failover).hasBinaryContent(state(5, 1));
     }
 
     @Test

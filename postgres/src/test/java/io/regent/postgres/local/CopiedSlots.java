@@ -36,7 +36,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -140,7 +139,7 @@ final class CopiedSlots {
     private void theSlotsComeWithTheLogThatTheyNeed() {
         var copies = new AtomicReference<SlotCopies>();
         until(() -> {
-            copies.set(b.slots().fetch(primary(), slots, Set.of()));
+            copies.set(b.slots().fetch(primary(), slots));
             return copies.get().delays().isEmpty();
         });
         assertThat(copies.get().refusals()).isEmpty();
@@ -149,7 +148,9 @@ final class CopiedSlots {
         done(b.installSlots(copies.get(), Optional.of(primary())));
 
         ServerFacts facts = await(b, now -> now.replicationState().equals(Optional.of("streaming")));
-        assertThat(facts.slots().stream().filter(slot -> !slot.has(Trait.TEMPORARY) && !slot.has(Trait.IN_THE_WAY)))
+        assertThat(facts.slots().stream()
+                        .filter(slot -> !slot.has(Trait.TEMPORARY)
+                                && !(slot.has(Trait.IN_THE_WAY) && slot.has(Trait.FAILOVER))))
                 .extracting(ReplicationSlot::name)
                 .containsExactlyElementsOf(slots.keySet());
     }

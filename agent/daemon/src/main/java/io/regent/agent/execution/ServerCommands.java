@@ -229,8 +229,7 @@ final class ServerCommands {
     void copySlots(View view, Action.CopySlots copy) {
         Optional<Upstream> follows = upstream(view);
         slot.start(Task.COPY_SLOTS, from(view, new DataSource.Peer(copy.leader()), leader -> {
-            SlotCopies copies = postgres.slots()
-                    .fetch(leader, SlotCopying.decoders(view, copy.slots()), SlotCopying.overdue(view, copy.slots()));
+            SlotCopies copies = postgres.slots().fetch(leader, SlotCopying.decoders(view, copy.slots()));
             boolean complete = copies.delays().isEmpty();
             Outcome rest = complete ? DONE : new Outcome.NotReady(String.join("; ", copies.delays()));
             if (copies.states().isEmpty()) {

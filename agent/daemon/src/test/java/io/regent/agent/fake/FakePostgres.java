@@ -384,7 +384,7 @@ public final class FakePostgres implements Postgres {
             }
 
             @Override
-            public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) {
+            public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
                 call("fetchSlots", String.join(",", wanted.keySet()));
                 return copies;
             }

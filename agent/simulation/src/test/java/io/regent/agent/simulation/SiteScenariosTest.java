@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.forecast.Loss;
 import io.regent.agent.simulation.fault.Kind;
+import io.regent.agent.simulation.server.SimulatedSlots;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.SiteWiring;
 import io.regent.cluster.Survival;
@@ -14,6 +15,7 @@ import io.regent.dcs.ClusterKey;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.Wire;
+import io.regent.postgres.Decoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +155,23 @@ class SiteScenariosTest {
             stage.runFor(MINUTE);
             assertThat(direct(stage, "b")).hasSize(2);
             stage.runFor(Duration.ofMinutes(6));
+            assertThat(direct(stage, "b")).hasSize(1);
+        });
+    }
+
+    /** PostgreSQL synchronizes them only from the primary. */
+    @Test
+    void nobody_is_relayed_while_there_are_failover_slots() {
+        play(Map.of("regent", RELAY), stage -> {
+            var slots = Play.leader(stage).server().slots().logical();
+            assertThat(direct(stage, "b")).hasSize(1);
+
+            slots.put("app", new SimulatedSlots.Logical(new Decoder("shop", "pgoutput"), true, false));
+            stage.runFor(MINUTE);
+            assertThat(direct(stage, "b")).hasSize(2);
+
+            slots.clear();
+            stage.runFor(MINUTE);
             assertThat(direct(stage, "b")).hasSize(1);
         });
     }

@@ -65,6 +65,15 @@ public final class FailoverSlots {
                 .orElseGet(() -> view.settings().slots().userSynchronizes() && canSynchronize(view));
     }
 
+    /** The worker does not start without {@code hot_standby_feedback}, not even to drop the last slot. */
+    static boolean needFeedback(View view) {
+        return configuration(view)
+                .synchronizes()
+                .orElseGet(() -> areSynchronized(view)
+                        && SlotRegistry.in(view.cluster()).slots().values().stream()
+                                .anyMatch(SlotRegistry.Slot::failover));
+    }
+
     /** The synchronized slots that no worker advances any more. They retain WAL until a restart has made them ordinary copies. */
     static SortedSet<String> frozen(View view, ServerFacts facts) {
         var frozen = new TreeSet<String>();

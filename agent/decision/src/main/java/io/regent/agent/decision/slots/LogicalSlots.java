@@ -128,9 +128,7 @@ public final class LogicalSlots {
         if (!arePossible(view)) {
             return false;
         }
-        boolean synchronizes = FailoverSlots.areSynchronized(view)
-                && SlotRegistry.in(view.cluster()).slots().values().stream().anyMatch(SlotRegistry.Slot::failover);
-        return synchronizes
+        return FailoverSlots.needFeedback(view)
                 || (!wanted(view).isEmpty()
                         && (!kept(view).isEmpty()
                                 || view.cluster().members().stream().anyMatch(member -> reachesThrough(member, view))));

@@ -83,6 +83,7 @@ public final class NextRegistry {
                 permanent,
                 copied,
                 slot.has(Trait.FAILOVER),
+                slot.has(Trait.FAILOVER) && slot.has(Trait.RECENTLY_ACTIVE),
                 risk(slot, view, facts),
                 slot.invalidation());
     }
@@ -167,6 +168,12 @@ public final class NextRegistry {
         var usable = new TreeSet<String>();
         facts.slots().stream().filter(ReplicationSlot::isUsable).forEach(slot -> usable.add(slot.name()));
         var beyond = new TreeSet<String>();
+        // The standby that a major upgrade keeps for a rollback has none of the upgraded primary's WAL.
+        if (stored.primary()
+                .filter(primary -> !primary.system().equals(facts.system().digits()))
+                .isPresent()) {
+            beyond.addAll(usable);
+        }
         facts.replay()
                 .filter(ReplayProgress::complete)
                 .ifPresent(replay -> view.cluster().status().slots().forEach((name, confirmed) -> {

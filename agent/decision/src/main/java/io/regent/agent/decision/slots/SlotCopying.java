@@ -1,5 +1,7 @@
 package io.regent.agent.decision.slots;
 
+import static java.util.Objects.requireNonNull;
+
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
@@ -26,7 +28,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * When a standby restarts for its logical slots. A slot is copied as a file, which PostgreSQL reads only at its start. Failover slots need that only
@@ -56,18 +57,10 @@ public final class SlotCopying {
             return Decisions.does(new Action.RestartStandby(), Rule.RESTART_FOR_SLOTS);
         }
         SortedSet<String> due = toCopy(view, facts);
-        due.removeIf(name -> !SlotUse.mayCopy(name, view)
-                || !hasWaited(name, isLeftToWorker(name, view) ? PATIENCE : Duration.ZERO, view));
+        due.removeIf(name -> !SlotUse.mayCopy(name, view) || !hasWaited(name, timeForWorker(name, view, facts), view));
         return due.isEmpty()
                 ? Decisions.nothing()
                 : Decisions.does(new Action.CopySlots(leader.orElseThrow(), due), Rule.COPY_SLOTS);
-    }
-
-    /** Of these slots, those that are copied even though their consumer is connected. */
-    public static Set<String> overdue(View view, Set<String> slots) {
-        return slots.stream()
-                .filter(name -> hasWaited(name, CONNECTED_PATIENCE, view))
-                .collect(Collectors.toSet());
     }
 
     /** The database and plugin that each of these slots must have. */
@@ -143,8 +136,15 @@ public final class SlotCopying {
                         slot.confirmed().filter(lsn -> lsn.isAfter(published)).isPresent());
     }
 
-    private static boolean isLeftToWorker(String name, View view) {
-        return FailoverSlots.isListed(name, SlotRegistry.in(view.cluster())) && FailoverSlots.areSynchronized(view);
+    /** The worker may find a slot before the registry lists it, and a leader of Patroni keeps no registry. */
+    private static Duration timeForWorker(String name, View view, ServerFacts facts) {
+        SlotRegistry registry = SlotRegistry.in(view.cluster());
+        if (FailoverSlots.isListed(name, registry) && FailoverSlots.areSynchronized(view)) {
+            return requireNonNull(registry.slots().get(name)).consumed() ? CONNECTED_PATIENCE : PATIENCE;
+        }
+        return facts.slots().stream().anyMatch(slot -> slot.name().equals(name) && slot.has(Trait.LEFT_TO_SERVER))
+                ? CONNECTED_PATIENCE
+                : Duration.ZERO;
     }
 
     private static boolean hasWaited(String name, Duration patience, View view) {

@@ -116,6 +116,8 @@ public class LogicalSlotsTest {
         var unfinished = slot("theirs", "0/1000000", Trait.LEFT_TO_SERVER, Trait.TEMPORARY, Trait.ACTIVE);
         Views standby = having(standby(), slot("app", "0/2000000"), unfinished);
 
+        isWait(standby, Rule.STANDBY);
+        standby.remembering(past -> past.pendingSlots.put("theirs", ago(SlotCopying.CONNECTED_PATIENCE)));
         is(standby, copyOf("theirs"), Rule.COPY_SLOTS);
         assertThat(SlotCopying.decoders(standby.view(), new TreeSet<>(Set.of("theirs"))))
                 .isEqualTo(Map.of("theirs", SHOP));

@@ -116,6 +116,9 @@ public final class SimulatedSlots {
             if (slot.failover()) {
                 traits.add(Trait.FAILOVER);
             }
+            if (!standby && !stoppedConsumers.contains(name)) {
+                traits.add(Trait.RECENTLY_ACTIVE);
+            }
             if (slot.synced()) {
                 traits.add(Trait.SYNCED);
             }

@@ -45,7 +45,7 @@ final class SimulatedServerSlots implements ServerSlots {
 
     /** The first time nothing can be copied, because the slot begins where this standby has not got to yet. */
     @Override
-    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted, Set<String> overdue) {
+    public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
         DataSource origin = SimulatedPostgres.origin(leader);
         if (!world.isServing(origin, node.name())) {
             return new SlotCopies(new TreeMap<>(), List.of("the leader does not answer"), List.of());
@@ -62,8 +62,6 @@ final class SimulatedServerSlots implements ServerSlots {
                 delays.add(name + " is further than what is replayed here");
             } else if (!slot.failover() || !node.server().slots().synchronizes()) {
                 states.put(name, written(slot));
-            } else if (!overdue.contains(name) && !there.stoppedConsumers().contains(name)) {
-                delays.add(name + " is left to the worker");
             } else {
                 states.put(name, written(new Logical(slot.decoder(), true, true)));
             }

@@ -72,8 +72,9 @@ final class Ledger {
                 .orElse(Double.POSITIVE_INFINITY);
     }
 
+    /** {@code Map.copyOf} would take quadratic time: it probes linearly, and the hash codes of the clients' rows are dense and collide. */
     synchronized Map<Row, Commit> commits() {
-        return Map.copyOf(commits);
+        return new HashMap<>(commits);
     }
 
     /** The commits that were asked for after the given second of the run. */

@@ -7,7 +7,10 @@ import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes an existing logical slot a failover slot. Only the replication protocol can, and only while no consumer holds the slot. */
+/**
+ * Makes an existing logical slot a failover slot. Only the replication protocol can, and only while no consumer holds the slot. A subscription with
+ * {@code disable_on_error} does not reconnect, as after any failover, but the publisher cannot tell it from others.
+ */
 record FailoverFlag(PostgresSettings settings) {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailoverFlag.class);

@@ -1,12 +1,15 @@
 package io.regent.agent.decision;
 
 import io.regent.agent.decision.Situations.Word;
+import io.regent.agent.decision.slots.LogicalSlotsTest;
 import io.regent.dcs.Status;
 import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.Divergence;
+import io.regent.postgres.PostgresState;
 import io.regent.postgres.PostgresState.HalfDone;
+import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.wal.Lsn;
 import io.regent.settings.SynchronousSettings;
@@ -168,6 +171,15 @@ final class RowsOfLeaders {
                 views -> views.asStandbyOf("pg-1")
                         .with(with -> with.logicalSlots.put("app", new Decoder("shop", "pgoutput")))
                         .with(new Status(Lsn.NONE, new TreeMap<>(Map.of("app", Lsn.parse("0/2000000"))), List.of())));
+        followers.put(
+                "has a frozen slot",
+                views -> views.with(new PostgresState.Running(Servers.withSlots(
+                                ((PostgresState.Running)
+                                                views.asStandbyOf("pg-1").view().postgres())
+                                        .facts(),
+                                LogicalSlotsTest.slot("app", "0/2000000", Trait.SYNCED))))
+                        .tagged("replicatefrom", "pg-1")
+                        .remembering(past -> past.pendingSlots.put("app", 0L)));
         followers.put("elsewhere", views -> views.asStandbyOf("pg-3"));
         followers.put("leader is newer", views -> views.asStandby().withMember("pg-1", Map.of("timeline", 4)));
         followers.put("unknown leader", views -> views.asStandby().withoutMember("pg-1"));

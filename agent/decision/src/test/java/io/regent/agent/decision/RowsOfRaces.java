@@ -7,6 +7,7 @@ import io.regent.postgres.wal.Lsn;
 import io.regent.settings.CrossSiteFailover;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -47,6 +48,7 @@ final class RowsOfRaces {
         reasons.put("remote site", remote(new CrossSiteFailover.Automatic()));
         reasons.put("remote, delayed", remote(new CrossSiteFailover.Delayed(Duration.ofMinutes(2))));
         reasons.put("remote, manual", remote(new CrossSiteFailover.Manual()));
+        reasons.put("lacks a slot", views -> views.withMember("pg-2", Map.of("missing_slots", List.of("app"))));
         return reasons;
     }
 

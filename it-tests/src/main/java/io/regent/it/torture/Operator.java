@@ -127,9 +127,13 @@ final class Operator {
         return json(run("what-if", "--site", site, "--format", "json").output()).path(0);
     }
 
-    /** The findings of {@code doctor}. */
+    /** The findings of {@code doctor}, which is repeated when it times out on a busy machine. */
     JsonNode doctor() {
-        return json(run("doctor", "--format", "json").output()).path("findings");
+        return WaitFor.value(
+                "the report of doctor",
+                WaitFor.PATIENCE,
+                () -> Optional.of(
+                        json(run("doctor", "--format", "json").output()).path("findings")));
     }
 
     /** Repeats a switchover that is refused, as long as this member is the leader. */

@@ -317,7 +317,11 @@ public class Agent implements AutoCloseable {
                         () -> settings.lease().ttl(),
                         board::serverHangs,
                         turnTimer::wake),
-                new PostmasterWatch(clock, postgres.process(), board::serverEnded, turnTimer::look),
+                new PostmasterWatch(
+                        clock,
+                        postgres.process(),
+                        ended -> board.serverEnded(ended, components.slot().running()),
+                        turnTimer::look),
                 new StreamProbe(clock, postgres::refusal, postgres::replayDelay, postgres::receiverFault),
                 new SpaceProbe(
                         surroundings.disk(), clock, () -> settings.lease().loopWait(), turnTimer::wake),

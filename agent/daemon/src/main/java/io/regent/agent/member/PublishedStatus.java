@@ -10,6 +10,7 @@ import io.regent.agent.view.DcsView;
 import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.FailsafeNotice;
 import io.regent.agent.view.FailsafeVotes;
+import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
@@ -58,7 +59,7 @@ public final class PublishedStatus implements StatusSource {
     private final LiveSettings settings;
     private final RequestInbox requests;
     private final AtomicReference<StatusSnapshot> published;
-    private volatile boolean serverHasEnded;
+    private volatile Optional<MemberState> endedAs = Optional.empty();
     private volatile boolean serverHangs;
     private Optional<Cluster> lastRead = Optional.empty();
     private Deadline knownUntil;
@@ -137,11 +138,16 @@ public final class PublishedStatus implements StatusSource {
         return new ServerStatus(before.state(), before.remembered(), Optional.empty(), before.pendingRestart());
     }
 
-    /** The server has ended, or another one was seen: it is known at once, and not at the end of a cycle that may wait for the store. */
-    public void serverEnded(boolean ended) {
-        serverHasEnded = ended;
+    /**
+     * The server has ended, or another one was seen: it is known at once, and not at the end of a cycle that may wait for the store.
+     *
+     * @param task what runs in the background. A slot copy is the one task that stops a server which is published as running.
+     */
+    public void serverEnded(boolean ended, Optional<Task> task) {
+        MemberState state = task.equals(Optional.of(Task.COPY_SLOTS)) ? MemberState.RESTARTING : MemberState.CRASHED;
+        endedAs = ended ? Optional.of(state) : Optional.empty();
         if (ended) {
-            published.updateAndGet(before -> before.with(ended(before.server())));
+            published.updateAndGet(before -> before.with(ended(before.server(), state)));
         }
     }
 
@@ -151,19 +157,15 @@ public final class PublishedStatus implements StatusSource {
         published.updateAndGet(before -> before.with(before.server().hanging(hangs)));
     }
 
-    private static ServerStatus ended(ServerStatus before) {
+    private static ServerStatus ended(ServerStatus before, MemberState state) {
         return before.isRunning()
-                ? new ServerStatus(
-                        Optional.of(MemberState.CRASHED),
-                        before.remembered(),
-                        Optional.empty(),
-                        before.pendingRestart())
+                ? new ServerStatus(Optional.of(state), before.remembered(), Optional.empty(), before.pendingRestart())
                 : before;
     }
 
     /** What has happened to the server since the cycle looked at it counts more than what was seen. */
     private ServerStatus present(ServerStatus seen) {
-        return (serverHasEnded ? ended(seen) : seen).hanging(serverHangs);
+        return endedAs.map(state -> ended(seen, state)).orElse(seen).hanging(serverHangs);
     }
 
     /** A standby that has missed a restore or a major upgrade fails its health checks at once: the rest of this HA cycle may wait for an unreachable primary. */

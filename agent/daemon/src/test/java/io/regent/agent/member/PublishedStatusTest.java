@@ -8,12 +8,14 @@ import io.regent.agent.fake.Samples;
 import io.regent.agent.view.Task;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberRole;
+import io.regent.dcs.MemberState;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.restapi.StatusSnapshot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,14 +74,23 @@ class PublishedStatusTest {
         node.publishes(Samples.standby(1));
         assertThat(node.board.snapshot().server().isRunning()).isTrue();
 
-        node.board.serverEnded(true);
+        node.board.serverEnded(true, Optional.empty());
         assertThat(node.board.snapshot().server().isRunning()).isFalse();
         node.publishes(Samples.standby(1));
         assertThat(node.board.snapshot().server().isRunning()).isFalse();
 
-        node.board.serverEnded(false);
+        node.board.serverEnded(false, Optional.empty());
         node.publishes(Samples.standby(1));
         assertThat(node.board.snapshot().server().isRunning()).isTrue();
+    }
+
+    @Test
+    void a_standby_that_is_stopped_for_a_slot_copy_has_not_crashed() {
+        node.publishes(Samples.standby(1));
+
+        node.board.serverEnded(true, Optional.of(Task.COPY_SLOTS));
+
+        assertThat(node.board.snapshot().server().state()).contains(MemberState.RESTARTING);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.Findings;
 import io.regent.cluster.finding.MemberFindings;
 import io.regent.cluster.finding.RetentionFindings;
+import io.regent.cluster.finding.SlotFindings;
 import io.regent.ctl.output.MemberSheet.Extent;
 import io.regent.ctl.output.MemberSheet.Style;
 import io.regent.ctl.output.NamedCluster.Part;
@@ -160,9 +161,11 @@ public final class ClusterText {
     }
 
     private static String reportedByMembers(Cluster cluster) {
-        return Stream.concat(
+        return Stream.of(
                         cluster.members().stream().flatMap(member -> MemberFindings.causesReportedBy(member).stream()),
+                        SlotFindings.causesOfGaps(cluster),
                         RetentionFindings.of(cluster).map(Finding::cause))
+                .flatMap(Function.identity())
                 .map(cause -> " " + onOneLine(cause) + "\n")
                 .collect(Collectors.joining());
     }

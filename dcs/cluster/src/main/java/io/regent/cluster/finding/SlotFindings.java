@@ -2,6 +2,8 @@ package io.regent.cluster.finding;
 
 import io.regent.cluster.Candidates;
 import io.regent.cluster.SlotRisks;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
 import io.regent.dcs.SlotRegistry;
 import io.regent.dcs.SlotRegistry.Gap;
@@ -12,7 +14,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Logical slots whose consumers have lost changes, or would at a change of the leader. */
-record SlotFindings(Evidence evidence, Advice advice) {
+public final class SlotFindings {
+
+    private final Evidence evidence;
+    private final Advice advice;
+
+    SlotFindings(Evidence evidence, Advice advice) {
+        this.evidence = evidence;
+        this.advice = advice;
+    }
+
+    /** The causes of {@link #gaps}, for output without advice. */
+    public static Stream<String> causesOfGaps(Cluster cluster) {
+        return Stream.concat(
+                SlotRegistry.in(cluster).gaps().entrySet().stream().map(gap -> cause(gap.getKey(), gap.getValue())),
+                SlotRisks.of(cluster).invalidated().entrySet().stream()
+                        .map(slot -> invalidated(slot.getKey(), slot.getValue()).cause()));
+    }
 
     /** What has happened, and stays until an operator acts. */
     Stream<Finding> gaps() {
@@ -38,8 +56,17 @@ record SlotFindings(Evidence evidence, Advice advice) {
                         .flatMap(standby -> missingCopies(risks, standby).stream()));
     }
 
-    private static Optional<Finding> missingCopies(SlotRisks risks, Member standby) {
-        Remedy remedy = standby.isRegent()
+    private Optional<Finding> missingCopies(SlotRisks risks, Member standby) {
+        return risks.missingCopies(standby)
+                .map(cause -> new Finding(Check.SLOT_AT_RISK, cause, remedy(standby)).about(standby.name()));
+    }
+
+    private Remedy remedy(Member standby) {
+        if (ClusterModes.of(evidence.cluster()).paused()) {
+            return new Remedy(
+                    "No slot is copied or made a failover slot while the cluster is paused:", advice.command("resume"));
+        }
+        return standby.isRegent()
                 ? new Remedy(
                         "A copy normally arrives by itself within about 90 s. If not, read the agent log on the host of %s:"
                                 .formatted(standby.name()),
@@ -47,8 +74,6 @@ record SlotFindings(Evidence evidence, Advice advice) {
                 : new Remedy(
                         "Patroni copies only permanent slots. List the slot in the setting slots, or replace Patroni with Regent on %s."
                                 .formatted(standby.name()));
-        return risks.missingCopies(standby)
-                .map(cause -> new Finding(Check.SLOT_AT_RISK, cause, remedy).about(standby.name()));
     }
 
     private Remedy remedy(Risk risk) {
@@ -80,6 +105,15 @@ record SlotFindings(Evidence evidence, Advice advice) {
     }
 
     private Finding gap(String slot, Gap gap) {
+        return new Finding(
+                Check.SLOT_GAP,
+                cause(slot, gap),
+                new Remedy(
+                        "Resynchronize the consumer, then resolve the gap. If the slot is permanent and missing, resolve first, which creates it:",
+                        advice.command("resolve-slot", slot)));
+    }
+
+    private static String cause(String slot, Gap gap) {
         String cause = switch (gap.cause()) {
             case LOST ->
                 "%s had no usable copy of it on becoming the primary (timeline %s), so its consumer misses changes";
@@ -88,17 +122,11 @@ record SlotFindings(Evidence evidence, Advice advice) {
             case INVALIDATED ->
                 "PostgreSQL invalidated it and %s created it again (timeline %s), so its consumer misses changes";
         };
-        return new Finding(
-                Check.SLOT_GAP,
-                "The logical slot %s of database %s has a gap: %s."
-                        .formatted(
-                                slot,
-                                gap.database(),
-                                cause.formatted(
-                                        gap.primary().member(), gap.primary().timeline())),
-                new Remedy(
-                        "Resynchronize the consumer, then resolve the gap. If the slot is permanent and missing, resolve first, which creates it:",
-                        advice.command("resolve-slot", slot)));
+        return "The logical slot %s of database %s has a gap: %s."
+                .formatted(
+                        slot,
+                        gap.database(),
+                        cause.formatted(gap.primary().member(), gap.primary().timeline()));
     }
 
     private static Finding invalidated(String slot, String reason) {

@@ -44,6 +44,17 @@ class SlotFindingsTest {
     }
 
     @Test
+    void in_a_pause_the_remedy_for_a_missing_copy_is_to_resume() {
+        Keys keys = Keys.withStandbys(1).logicalSlots("x", "'copied':true").config("'pause':true");
+
+        assertThat(findings(keys, Optional.empty()))
+                .filteredOn(finding -> finding.check() == Check.SLOT_AT_RISK)
+                .singleElement()
+                .asString()
+                .contains("regentctl resume demo");
+    }
+
+    @Test
     void nothing_is_at_risk_without_a_possible_successor() {
         Keys keys = Keys.withStandbys(1).logicalSlots("x", ASYNCHRONOUS).member("b", "'tags':{'nofailover':true}");
 

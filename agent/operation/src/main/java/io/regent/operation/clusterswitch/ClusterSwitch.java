@@ -17,6 +17,7 @@ import io.regent.operation.model.Operation;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Order;
 import io.regent.postgres.wal.Lsn;
+import io.regent.settings.ClusterSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -110,7 +111,9 @@ public final class ClusterSwitch implements Operation<SwitchRecord> {
                             if (mark.isEmpty() || version.isEmpty()) {
                                 return new Move.Wait<>("the primary does not report its LSN", TO_CATCH_UP);
                             }
-                            SwitchRecord checked = new WalLevels(facts, version.get(), remote, config).checked(planned);
+                            SwitchRecord checked = new WalLevels(
+                                            facts, version.get(), remote, ClusterSettings.lenient(config))
+                                    .checked(planned);
                             return other.whenAll(
                                     remote.candidates(),
                                     status -> status.lsn() >= mark.get()

@@ -6,12 +6,11 @@ import io.regent.operation.model.Facts;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.SlotFates;
 import io.regent.settings.ClusterSettings;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Compares {@code wal_level} of both clusters. A standby cluster replicates with a lower one, so only its promotion would show the difference. */
-record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, Map<String, Object> remoteConfig) {
+record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, ClusterSettings remoteSettings) {
 
     private static final String PARAMETER = "wal_level";
 
@@ -34,10 +33,10 @@ record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, Map<String
     }
 
     private Optional<String> shortfall() {
-        if (majorVersion >= DECODES_ON_DEMAND || !isLogical(facts.config())) {
+        if (majorVersion >= DECODES_ON_DEMAND || !isLogical(ClusterSettings.lenient(facts.config()))) {
             return Optional.empty();
         }
-        if (!isLogical(remoteConfig)) {
+        if (!isLogical(remoteSettings)) {
             return Optional.of(
                     "its wal_level is replica, and that of %s is logical. Set postgresql.parameters.wal_level to logical there, and restart its members"
                             .formatted(facts.name()));
@@ -49,9 +48,7 @@ record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, Map<String
                         "wal_level = logical is pending a restart of %s. Restart that member".formatted(member.name()));
     }
 
-    private static boolean isLogical(Map<String, Object> config) {
-        return "logical"
-                .equalsIgnoreCase(
-                        ClusterSettings.lenient(config).server().parameters().get(PARAMETER));
+    private static boolean isLogical(ClusterSettings settings) {
+        return "logical".equalsIgnoreCase(settings.server().parameters().get(PARAMETER));
     }
 }

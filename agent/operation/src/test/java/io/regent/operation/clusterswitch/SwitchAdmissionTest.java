@@ -20,6 +20,7 @@ import io.regent.operation.model.Order;
 import io.regent.operation.model.OrderBody;
 import io.regent.operation.model.Submission;
 import io.regent.postgres.wal.SystemIdentifier;
+import io.regent.settings.ClusterSettings;
 import java.net.URL;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,7 +104,7 @@ class SwitchAdmissionTest {
         RemoteCluster remote = RemoteCluster.parse("""
                 {"members":[{"name":"w1","role":"standby_leader","host":"w1","port":5432,"pending_restart_reason":{%s}}]}""".formatted(pending)).orElseThrow();
         SwitchAdmission admission = with(ours);
-        return new WalLevels(admission.facts(), version, remote, theirs)
+        return new WalLevels(admission.facts(), version, remote, ClusterSettings.lenient(theirs))
                 .checked(admission.admit(new Order.StartSwitch(URL, true)))
                 .execution()
                 .toString();

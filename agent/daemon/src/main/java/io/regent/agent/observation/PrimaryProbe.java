@@ -122,7 +122,8 @@ public final class PrimaryProbe implements AutoCloseable {
     /** @param primary the leader, if its agent has just reported a running primary */
     private void checkPort(Optional<Member> primary) {
         Optional<BlockedPort> before = blockedPort;
-        blockedPort = primary.filter(leader -> (leader.commitsWait() || isDisconnected()) && isPrimary(leader))
+        blockedPort = primary.filter(leader ->
+                        (leader.commitsWait() || isDisconnected() || isStillBlocked(leader)) && isPrimary(leader))
                 .filter(leader -> !isOpen(leader))
                 .map(leader -> new BlockedPort(leader.name(), openBesides(leader)));
         if (!blockedPort.equals(before)) {
@@ -138,6 +139,14 @@ public final class PrimaryProbe implements AutoCloseable {
                 .flatMap(ServerFacts::replay)
                 .filter(replay -> !replay.streaming())
                 .isPresent();
+    }
+
+    /** A former primary stays stopped until it can compare its WAL with the leader's, also after commits have stopped waiting. */
+    private boolean isStillBlocked(Member leader) {
+        return !status.snapshot().server().isRunning()
+                && blockedPort
+                        .filter(port -> port.leader().equals(leader.name()))
+                        .isPresent();
     }
 
     private List<MemberName> openBesides(Member leader) {

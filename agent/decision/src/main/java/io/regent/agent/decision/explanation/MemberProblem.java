@@ -56,7 +56,8 @@ public final class MemberProblem {
             case UnreadableData(String reason) -> Optional.of(reason);
             case Unresponsive _ when view.work() instanceof BackgroundWork.Running -> Optional.empty();
             case Unresponsive silent -> Optional.of(Sentence.noSession(view) + ": " + silent.reason());
-            case Stopped _ -> failure(view).or(() -> StuckStandby.diverged(view));
+            case Stopped _ ->
+                failure(view).or(() -> StuckStandby.blockedPort(view)).or(() -> StuckStandby.diverged(view));
             case NoData _, HalfDone _, Starting _, Running _ ->
                 failure(view)
                         .or(() -> StuckStandby.blockedPort(view))

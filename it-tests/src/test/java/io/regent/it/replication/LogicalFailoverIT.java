@@ -138,7 +138,7 @@ class LogicalFailoverIT {
 
         Path file = standby.configuration();
         Files.writeString(file, Files.readString(file) + "tags: {replicatefrom: elsewhere}\n");
-        Rest.post(standby.url("/reload"), "").orFail();
+        assertThat(Rest.post(standby.url("/reload"), "").status()).isEqualTo(202);
         WaitFor.until(
                 "a copy",
                 COPIED,

@@ -35,6 +35,9 @@ public record BackupSchedule(List<Entry> entries) {
     private static final Pattern EVERY = Pattern.compile("every\\s+([0-9]{1,4}\\s*(?:min|h|d))" + KIND);
     private static final int WEEK = 7;
 
+    /** With {@code backup.repository}. */
+    static final BackupSchedule USUAL = of("sun 01:00 full", "mon-sat 01:00 incr");
+
     /** One line of the schedule. */
     public sealed interface Entry {
 
@@ -90,6 +93,11 @@ public record BackupSchedule(List<Entry> entries) {
 
     public BackupSchedule {
         entries = List.copyOf(entries);
+    }
+
+    private static BackupSchedule of(String... lines) {
+        return new BackupSchedule(
+                Arrays.stream(lines).map(line -> entry(line).orElseThrow()).toList());
     }
 
     /** A line or a list of lines; empty when there is none. */

@@ -1,5 +1,6 @@
 package io.regent.settings;
 
+import io.regent.postgres.BackupRepository;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,9 @@ public record BackupSettings(
         Duration checkInterval) {
 
     private static final String NAME = "backup";
+    private static final String REPOSITORY = "repository";
+    private static final String RETENTION = "retention_days";
+    private static final int LONGEST_RETENTION = 36_500;
     private static final List<String> TOOLS = List.of("pgbackrest", "barman", "wal-g", "directory", "command");
 
     /** The settings that only some tools have. */
@@ -46,6 +50,11 @@ public record BackupSettings(
     private static final long USUAL_LAG = 64L * 1024 * 1024;
     private static final Duration USUAL_INTERVAL = Duration.ofMinutes(10);
 
+    /** Empty unless Regent configures pgBackRest. */
+    public Optional<BackupToolSettings.Managed> managed() {
+        return tool instanceof BackupToolSettings.Managed managed ? Optional.of(managed) : Optional.empty();
+    }
+
     /** Empty without the section. */
     static Optional<BackupSettings> from(Section root) {
         root.know(List.of(NAME));
@@ -59,9 +68,7 @@ public record BackupSettings(
                 tool(section, schedule.isPresent()),
                 restoreCommand(section),
                 schedule,
-                section.choice("run_on", List.of("standby", "replica", "leader", "primary"))
-                        .map(Set.of("standby", "replica")::contains)
-                        .orElse(true),
+                onStandby(section),
                 section.bytes("maximum_lag", USUAL_LAG, 0),
                 section.has("maximum_age")
                         ? Optional.of(maximumAge)
@@ -71,11 +78,24 @@ public record BackupSettings(
         return Optional.of(settings);
     }
 
+    /** To back up a standby, pgBackRest needs SSH or a TLS server of its own between the hosts, which Regent does not set up. */
+    private static boolean onStandby(Section section) {
+        boolean managed = section.has(REPOSITORY);
+        return section.choice(
+                        "run_on",
+                        managed ? List.of("leader", "primary") : List.of("standby", "replica", "leader", "primary"))
+                .map(Set.of("standby", "replica")::contains)
+                .orElse(!managed);
+    }
+
     /** A section that takes no backups says so, because nobody would notice otherwise. */
     private static Optional<BackupSchedule> schedule(Section section) {
         Optional<BackupSchedule> schedule = BackupSchedule.from(section, "schedule");
         if (section.flag("watch_only", false)) {
             return Optional.empty();
+        }
+        if (section.has(REPOSITORY)) {
+            return schedule.or(() -> Optional.of(BackupSchedule.USUAL));
         }
         if (schedule.isEmpty() && !section.problems().isFaulty(section.at("schedule"))) {
             section.problems()
@@ -87,9 +107,17 @@ public record BackupSettings(
     }
 
     private static BackupToolSettings tool(Section section, boolean takesBackups) {
-        Optional<String> chosen = section.choice("tool", TOOLS);
-        if (!section.has("tool")) {
-            section.problems().missing(section.at("tool"), "one of " + String.join(", ", TOOLS));
+        boolean managed = section.has(REPOSITORY);
+        Optional<String> chosen = managed
+                ? section.choice("tool", List.of("pgbackrest")).or(() -> Optional.of("pgbackrest"))
+                : section.choice("tool", TOOLS);
+        if (!section.has("tool") && !managed) {
+            section.problems()
+                    .missing(section.at("tool"), "one of " + String.join(", ", TOOLS) + ", unless repository is set");
+        }
+        if (section.has(RETENTION) && !managed) {
+            section.problems()
+                    .warn(section.at(RETENTION), "has no effect without repository. Configure retention in the tool.");
         }
         OF_TOOLS.forEach((key, tools) -> {
             if (section.has(key) && chosen.isPresent() && !tools.contains(chosen.get())) {
@@ -98,6 +126,9 @@ public record BackupSettings(
         });
         String tool = chosen.orElse("");
         List<String> program = OperatorPrograms.command(section, "program").orElse(List.of(tool));
+        if (managed) {
+            return managed(section, program);
+        }
         return switch (tool) {
             case "pgbackrest" -> new BackupToolSettings.PgBackRest(program, name(section, "stanza"), ssh(section));
             case "barman" ->
@@ -107,6 +138,24 @@ public record BackupSettings(
             case "command" -> commands(section, takesBackups);
             default -> new BackupToolSettings.Commands(Optional.empty(), Optional.empty());
         };
+    }
+
+    private static BackupToolSettings managed(Section section, List<String> program) {
+        Optional<String> text = section.text(REPOSITORY);
+        Optional<BackupRepository> repository = text.flatMap(BackupRepository::parse);
+        if (repository.isEmpty()) {
+            section.problems()
+                    .notAllowed(
+                            section.at(REPOSITORY), BackupRepository.shown(text.orElse("")), BackupRepository.ALLOWED);
+        }
+        if (section.has("ssh")) {
+            section.problems().warn(section.at("ssh"), "has no effect with repository.");
+        }
+        return new BackupToolSettings.Managed(
+                repository.orElse(new BackupRepository.Directory(Path.of("/"))),
+                program,
+                section.has("stanza") ? Optional.of(name(section, "stanza")) : Optional.empty(),
+                section.number(RETENTION, BackupToolSettings.Managed.USUAL_RETENTION_DAYS, 1, LONGEST_RETENTION));
     }
 
     private static String name(Section section, String key) {

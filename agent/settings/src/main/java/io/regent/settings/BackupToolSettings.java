@@ -1,5 +1,7 @@
 package io.regent.settings;
 
+import io.regent.postgres.BackupRepository;
+import io.regent.postgres.S3Credentials;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +15,35 @@ public sealed interface BackupToolSettings {
      * @param ssh leads to the host of the repository; empty when backups are begun here
      */
     record PgBackRest(List<String> program, String stanza, List<String> ssh) implements BackupToolSettings {}
+
+    /**
+     * pgBackRest, configured by Regent: {@code backup.repository}.
+     *
+     * @param stanza empty for the cluster's name
+     */
+    record Managed(BackupRepository repository, List<String> program, Optional<String> stanza, int retentionDays)
+            implements BackupToolSettings {
+
+        public static final int USUAL_RETENTION_DAYS = 14;
+
+        /** With nothing but the repository given. */
+        public static Managed of(BackupRepository repository) {
+            return new Managed(repository, List.of("pgbackrest"), Optional.empty(), USUAL_RETENTION_DAYS);
+        }
+
+        public String stanzaOf(String cluster) {
+            return stanza.orElseGet(() -> cluster.replaceAll("[^\\w.-]|^[.-]", "_"));
+        }
+
+        /** Where a member keeps its {@link S3Credentials}: among the secrets that {@code regent init} or {@code join} has written, or else beside the data. */
+        public static Path credentialsFile(AgentSettings member) {
+            Path data = member.postgresql().dataDir().toAbsolutePath().normalize();
+            return member.tls()
+                    .flatMap(_ -> member.configuration().fileOf("postgresql.authentication.replication.password"))
+                    .map(password -> password.toAbsolutePath().resolveSibling(S3Credentials.FILE))
+                    .orElseGet(() -> data.resolveSibling(data.getFileName() + "." + S3Credentials.FILE));
+        }
+    }
 
     /**
      * Barman.

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.postgres.BackupKind;
+import io.regent.postgres.BackupRepository;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,6 +31,20 @@ class BackupSettingsTest {
     }
 
     @Test
+    void a_repository_is_enough() {
+        BackupSettings settings = backup("repository: /backup/");
+
+        assertThat(settings.managed())
+                .contains(BackupToolSettings.Managed.of(new BackupRepository.Directory(Path.of("/backup"))));
+        assertThat(settings.managed().orElseThrow().stanzaOf("-my db")).isEqualTo("_my_db");
+        assertThat(settings.onStandby()).isFalse();
+        assertThat(settings.schedule().orElseThrow().due(january("02T01:10"), january("03T01:00")))
+                .contains(BackupKind.FULL);
+        assertThat(settings.schedule().orElseThrow().due(january("03T01:10"), january("04T01:00")))
+                .contains(BackupKind.INCR);
+    }
+
+    @Test
     void every_key_counts() {
         assertThat(backup("""
                         tool: barman, program: barman -c /b.conf, server: demo, ssh: ssh -p 2 b@h, ssh_back: ssh p@n,
@@ -51,6 +67,11 @@ class BackupSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             watch_only: true                                               | backup.tool: is missing
+            repository: backup                                             | backup.repository: 'backup' is not allowed
+            repository: 's3://id:word@bucket'                              | backup.repository: 's3://(hidden)@bucket' is not allowed
+            repository: /b, tool: barman                                   | backup.tool: 'barman' is not allowed
+            repository: /b, run_on: standby                                | backup.run_on: 'standby' is not allowed
+            repository: /b, retention_days: 0                              | backup.retention_days: '0' is not allowed
             tool: tar, watch_only: true                                    | backup.tool: 'tar' is not allowed
             tool: wal-g                                                    | backup.schedule: is missing
             tool: wal-g, schedule: []                                      | backup.schedule: is missing

@@ -40,6 +40,7 @@ public final class PgBackRest implements RelocatingTool {
     private final Path dataDir;
     private final Optional<String> restoreCommand;
     private final JsonReader json;
+    private final Optional<ManagedPgBackRest> managed;
 
     /** By the name of a backup; each takes a question of its own, and never changes. */
     private final Map<String, List<Tablespace>> tablespaces = new ConcurrentHashMap<>();
@@ -57,6 +58,22 @@ public final class PgBackRest implements RelocatingTool {
             Path dataDir,
             Optional<String> restoreCommand,
             JsonReader json) {
+        this(program, repositoryHost, dataDir, restoreCommand, json, Optional.empty());
+    }
+
+    /** With the configuration that Regent supplies. */
+    public PgBackRest(ManagedPgBackRest managed, Optional<String> restoreCommand, JsonReader json) {
+        this(managed.program(), ToolHost.LOCAL, managed.server().dataDir(), restoreCommand, json, Optional.of(managed));
+    }
+
+    private PgBackRest(
+            List<String> program,
+            ToolHost repositoryHost,
+            Path dataDir,
+            Optional<String> restoreCommand,
+            JsonReader json,
+            Optional<ManagedPgBackRest> managed) {
+        this.managed = managed;
         this.program = List.copyOf(program);
         this.repositoryHost = repositoryHost;
         this.dataDir = dataDir;
@@ -190,8 +207,10 @@ public final class PgBackRest implements RelocatingTool {
                 // A tablespace that info has not listed must not go to its original location either.
                 "--tablespace-map-all=" + target.resolveSibling("unlisted-tablespaces"),
                 "--reset-db-include",
-                "--reset-db-exclude",
-                "--log-level-file=off"));
+                "--reset-db-exclude"));
+        if (managed.isEmpty()) {
+            words.add("--log-level-file=off");
+        }
         locations.forEach(
                 (tablespace, location) -> words.add("--tablespace-map=%s=%s".formatted(tablespace.oid(), location)));
         if (locations.isEmpty()) {
@@ -256,7 +275,7 @@ public final class PgBackRest implements RelocatingTool {
         repositoryHost.work(
                 "pgbackrest backup",
                 order.keepsOlder() ? ShellWords.with(backup, "--no-expire-auto") : backup,
-                Map.of(),
+                login(),
                 line -> tell(line, total, run));
     }
 
@@ -277,7 +296,11 @@ public final class PgBackRest implements RelocatingTool {
 
     /** Starts a new archive in the stanza for the version and system identifier of the running primary. */
     public void upgradeStanza() throws BackupFailure, InterruptedException {
-        repositoryHost.work("pgbackrest stanza-upgrade", command("stanza-upgrade"));
+        repositoryHost.work("pgbackrest stanza-upgrade", command("stanza-upgrade"), login(), _ -> false);
+    }
+
+    private Map<String, String> login() {
+        return managed.map(ManagedPgBackRest::login).orElse(Map.of());
     }
 
     private long size() {
@@ -305,7 +328,8 @@ public final class PgBackRest implements RelocatingTool {
         return line.contains("DETAIL: ") || line.contains("INFO: ");
     }
 
-    private List<String> command(String... words) {
-        return ShellWords.with(program, words);
+    private List<String> command(String name, String... words) {
+        return ShellWords.with(
+                managed.map(own -> own.command(name)).orElseGet(() -> ShellWords.with(program, name)), words);
     }
 }

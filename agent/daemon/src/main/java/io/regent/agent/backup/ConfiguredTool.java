@@ -31,13 +31,19 @@ public final class ConfiguredTool {
         var implied = new ImpliedTool(settings.file(), settings.cluster().server());
         return settings.file()
                 .backup()
-                .map(section -> named(section.tool(), section.restoreCommand(), server))
-                .or(() -> implied.known().map(tool -> named(tool, Optional.empty(), server)))
+                .map(section -> named(section.tool(), section.restoreCommand(), settings, server))
+                .or(() -> implied.known().map(tool -> named(tool, Optional.empty(), settings, server)))
                 .or(() -> implied.ownCommands(server));
     }
 
-    private static BackupTool named(BackupToolSettings tool, Optional<String> restoreCommand, PostgresSettings server) {
+    private static BackupTool named(
+            BackupToolSettings tool, Optional<String> restoreCommand, LiveSettings settings, PostgresSettings server) {
         return switch (tool) {
+            case BackupToolSettings.Managed managed ->
+                new PgBackRest(
+                        ServerConfiguration.pgBackRest(managed, settings.file(), server),
+                        restoreCommand,
+                        ConfiguredTool::json);
             case BackupToolSettings.PgBackRest(var program, var stanza, var ssh) ->
                 new PgBackRest(
                         Stream.concat(program.stream(), Stream.of("--stanza=" + stanza))

@@ -5,9 +5,12 @@ import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Programs;
 import io.regent.postgres.SlotSync;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.backup.ManagedPgBackRest;
 import io.regent.postgres.directory.SocketDirectories;
 import io.regent.postgres.parameters.CitusParameters;
 import io.regent.settings.AgentSettings;
+import io.regent.settings.BackupSettings;
+import io.regent.settings.BackupToolSettings;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.PostgresqlSettings;
 import io.regent.settings.ServerSettings;
@@ -26,12 +29,34 @@ public final class ServerConfiguration {
 
     /** The server's settings out of everything that is in force. */
     public static PostgresSettings of(LiveSettings live) {
-        PostgresSettings written = written(live);
+        PostgresSettings written = withArchiving(live, written(live));
         PostgresSettings upgraded =
                 live.selectedVersion().map(version -> version.applyTo(written)).orElse(written);
         PostgresSettings settings =
                 live.slotNeeds().feedback() ? upgraded.inEveryRole(ServerConfiguration::withFeedback) : upgraded;
         return live.file().citus().isPresent() ? forCitus(settings) : settings;
+    }
+
+    /** The configuration of pgBackRest on this member. */
+    public static ManagedPgBackRest pgBackRest(
+            BackupToolSettings.Managed managed, AgentSettings file, PostgresSettings server) {
+        return new ManagedPgBackRest(
+                managed.program(),
+                managed.repository(),
+                managed.stanzaOf(server.clusterName()),
+                managed.retentionDays(),
+                BackupToolSettings.Managed.credentialsFile(file),
+                server);
+    }
+
+    /** The repository of a clone is its source's. */
+    private static PostgresSettings withArchiving(LiveSettings live, PostgresSettings server) {
+        AgentSettings file = live.file();
+        return file.backup()
+                .flatMap(BackupSettings::managed)
+                .filter(_ -> !live.isCloneInDcs())
+                .map(managed -> server.inEveryRole(pgBackRest(managed, file, server)::archiving))
+                .orElse(server);
     }
 
     private static Map<String, Object> withFeedback(Map<String, Object> parameters) {

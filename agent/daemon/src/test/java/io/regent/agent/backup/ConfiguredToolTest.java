@@ -3,6 +3,7 @@ package io.regent.agent.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.fake.Samples;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.WorkProgress;
@@ -82,6 +83,31 @@ class ConfiguredToolTest {
                         .orElseThrow()
                         .restoreCommand())
                 .contains("--stanza=own");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {}                                                 | on     | pgbackrest --no-config --stanza=demo '--repo1-path=/my 100%%'
+            {archive_mode: off, archive_command: /bin/true}    | on     | pgbackrest --no-config
+            {archive_mode: always}                             | always | pgbackrest --no-config
+            {archive_mode: on, archive_command: 'cp %p /mine'} | on     | cp %p /mine
+            """)
+    void a_repository_brings_its_archive_command_but_replaces_none(String parameters, String mode, String command) {
+        var settings = Samples.settings(
+                "%s  parameters: %s\nbackup: {repository: /my 100%%}".formatted(Samples.yaml(live()), parameters));
+
+        var inForce = ServerConfiguration.of(settings).parameters();
+
+        assertThat(inForce).containsEntry("archive_mode", mode);
+        assertThat(inForce.get("archive_command")).asString().startsWith(command);
+    }
+
+    @Test
+    void the_credentials_of_a_bucket_are_in_a_file_and_in_no_command() {
+        assertThat(configured("backup: {repository: 's3://acme/pg'}")
+                        .orElseThrow()
+                        .restoreCommand())
+                .contains("pgbackrest --config=" + live() + ".backup.s3 --stanza=demo --repo1-type=s3");
     }
 
     @Test

@@ -9,12 +9,15 @@ import io.regent.pki.PkiFailure;
 import io.regent.postgres.Authentication;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.S3Credentials;
 import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.AgentSettings;
+import io.regent.settings.BackupToolSettings;
 import io.regent.settings.DcsSection;
 import io.regent.settings.secret.StoredSecret;
 import io.regent.settings.secret.UnreadableSecret;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,6 +103,7 @@ public record JoinOffer(Supplier<AgentSettings> settings, Supplier<PostgresSetti
                     operatorPassword(path.resolveSibling(ClusterProfile.SUPERUSER))
                             .ifPresent(password -> secrets.put(ClusterProfile.POSTGRES, password));
                 });
+        s3Credentials(file).ifPresent(text -> secrets.put(S3Credentials.FILE, text));
         ApiAccess api = ApiAccess.of(file.restapi());
         for (var user : file.restapi().users().named()) {
             secrets.put(
@@ -132,6 +136,18 @@ public record JoinOffer(Supplier<AgentSettings> settings, Supplier<PostgresSetti
                 api,
                 authentication.replication().options().getOrDefault("sslmode", "prefer"),
                 withSecrets ? secrets : Map.of());
+    }
+
+    /** Empty unless the backups are in S3. */
+    private static Optional<String> s3Credentials(AgentSettings member) {
+        Path file = BackupToolSettings.Managed.credentialsFile(member);
+        try {
+            return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
+        } catch (IOException e) {
+            throw new PkiFailure(
+                    "%s cannot read the S3 credentials in %s. Fix the file's owner, or join through another member"
+                            .formatted(member.name(), file));
+        }
     }
 
     /** Empty when the operator has removed the file, which no agent needs. */

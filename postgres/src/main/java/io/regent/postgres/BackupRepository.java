@@ -1,0 +1,119 @@
+package io.regent.postgres;
+
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The value of {@code backup.repository}: where pgBackRest keeps base backups and WAL when Regent configures it. It holds no secret. */
+public sealed interface BackupRepository {
+
+    String ALLOWED =
+            "the absolute path of a directory that all members share, or s3://BUCKET/PREFIX without credentials,"
+                    + " optionally followed by ?region=NAME&endpoint=HOST:PORT&uri_style=host|path&ca_file=PATH";
+
+    /** Empty unless the text is one of {@link #ALLOWED}. */
+    static Optional<BackupRepository> parse(String text) {
+        if (text.chars().anyMatch(Character::isISOControl)) {
+            return Optional.empty();
+        }
+        return text.startsWith("/") ? Directory.parse(text) : S3.parse(text);
+    }
+
+    /** The text as a message may show it: without what could be credentials in a URL. */
+    static String shown(String text) {
+        return text.replaceFirst("(?s)://.*@", "://(hidden)@")
+                .replaceAll("(?i)([?&][^=&]*(?:key|secret|token)[^=&]*=)[^&]*", "$1(hidden)");
+    }
+
+    /** As it stands in the configuration. */
+    String text();
+
+    /** The options that tell any command of pgBackRest where the repository is. */
+    List<String> options();
+
+    /** A directory that all members have under the same path. */
+    record Directory(Path path) implements BackupRepository {
+
+        private static Optional<BackupRepository> parse(String text) {
+            try {
+                Path path = Path.of(text).normalize();
+                return path.getNameCount() == 0 ? Optional.empty() : Optional.of(new Directory(path));
+            } catch (InvalidPathException e) {
+                return Optional.empty();
+            }
+        }
+
+        @Override
+        public String text() {
+            return path.toString();
+        }
+
+        @Override
+        public List<String> options() {
+            return List.of("--repo1-path=" + path);
+        }
+    }
+
+    /** A bucket of Amazon S3, or of a compatible store. It needs {@link S3Credentials}. */
+    record S3(String text, List<String> options) implements BackupRepository {
+
+        private static final Pattern URL =
+                Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])((?:/[\\w-][\\w.-]*)*)/?(?:\\?(.+))?");
+        private static final Map<String, String> PARAMETERS = Map.of(
+                "region", "[\\w-]+",
+                "endpoint", "(?:https://)?[A-Za-z0-9][A-Za-z0-9.-]*(?::[1-9][0-9]{0,4})?",
+                "uri_style", "host|path",
+                "ca_file", "(?:/[^/]+)+");
+
+        public S3 {
+            options = List.copyOf(options);
+        }
+
+        private static Optional<BackupRepository> parse(String text) {
+            Matcher url = URL.matcher(text);
+            if (!url.matches()) {
+                return Optional.empty();
+            }
+            var given = new HashMap<String, String>();
+            for (String pair :
+                    url.group(3) == null ? new String[0] : url.group(3).split("&", -1)) {
+                String[] parts = pair.split("=", 2);
+                String form = PARAMETERS.get(parts[0]);
+                if (parts.length < 2
+                        || form == null
+                        || !parts[1].matches(form)
+                        || given.put(parts[0], parts[1]) != null) {
+                    return Optional.empty();
+                }
+            }
+            return Optional.of(new S3(text, options(url.group(1), url.group(2), given)));
+        }
+
+        /** Other stores than Amazon's seldom have a DNS name for each bucket. */
+        private static List<String> options(String bucket, String prefix, Map<String, String> given) {
+            String region = given.getOrDefault("region", "us-east-1");
+            String[] endpoint = given.getOrDefault("endpoint", "s3.%s.amazonaws.com".formatted(region))
+                    .replace("https://", "")
+                    .split(":", 2);
+            String usualStyle = given.containsKey("endpoint") || bucket.contains(".") ? "path" : "host";
+            var options = new ArrayList<>(List.of(
+                    "--repo1-type=s3",
+                    "--repo1-s3-bucket=" + bucket,
+                    "--repo1-path=" + (prefix.isEmpty() ? "/" : prefix),
+                    "--repo1-s3-region=" + region,
+                    "--repo1-s3-endpoint=" + endpoint[0],
+                    "--repo1-s3-uri-style=" + given.getOrDefault("uri_style", usualStyle)));
+            if (endpoint.length > 1) {
+                options.add("--repo1-storage-port=" + endpoint[1]);
+            }
+            Optional.ofNullable(given.get("ca_file")).ifPresent(file -> options.add("--repo1-storage-ca-file=" + file));
+            return options;
+        }
+    }
+}

@@ -4,6 +4,7 @@ import io.regent.agent.address.AddressCheck;
 import io.regent.agent.address.HeldAddresses;
 import io.regent.agent.address.LinuxAddresses;
 import io.regent.agent.address.ReaderAddress;
+import io.regent.agent.address.ReaderAddressOnDemand;
 import io.regent.agent.address.SharedAddress;
 import io.regent.agent.audit.AuditRecorder;
 import io.regent.agent.audit.AuditedStore;
@@ -102,10 +103,10 @@ final class Daemon {
      */
     static int run(Optional<Path> source, Map<String, String> environment, AgentSettings file, Hangup hangup) {
         var clocks = Clocks.system();
-        // first, because the checks of the host read the certificate files that this repairs
-        file.tls().ifPresent(tls -> ManagedCertificates.renewAtStart(tls, clocks.wall()));
         var dynamicFile = new DynamicConfigFile(file.postgresql().dataDir());
         var settings = LiveSettings.atStart(source, environment, file, dynamicFile.load());
+        // before the checks of the host, which read the certificate files that this repairs
+        settings.file().tls().ifPresent(tls -> ManagedCertificates.renewAtStart(tls, clocks.wall()));
         settings.readSelectedVersion();
         Optional<String> searchPath = Optional.ofNullable(environment.get("PATH"));
         List<Fault> faults = HostChecks.faults(file, searchPath);
@@ -117,8 +118,8 @@ final class Daemon {
         }
         CompressionCheck.fault(settings.cluster(), file.postgresql(), searchPath)
                 .ifPresent(fault -> LOG.warn("{}", fault));
-        AddressCheck.faults(file.vip()).forEach(fault -> LOG.error("{}", fault));
-        AddressCheck.missingRight(file.vip()).ifPresent(fault -> LOG.error("{}", fault));
+        AddressCheck.faults(settings.file().vip()).forEach(fault -> LOG.error("{}", fault));
+        AddressCheck.missingRight(settings.file().vip()).ifPresent(fault -> LOG.error("{}", fault));
         // a member inside this process votes until the leader key is released and nobody here asks any more
         try (ServiceReport report = SystemdReport.begin(environment, clocks.monotonic());
                 StoreMember _ = Backends.member(
@@ -174,7 +175,7 @@ final class Daemon {
         }));
         reloader.watchSecrets(api, members::refresh);
         report.describe(() -> condition(status.snapshot()));
-        Optional<ReaderAddress> readers = readerAddress(status, addresses);
+        var readers = new ReaderAddressOnDemand(this::wantsReaderAddress, () -> readerAddress(status, addresses));
         var memory = new ResidentMemory();
         return new Agent.Entrance.Open() {
             @Override
@@ -182,12 +183,12 @@ final class Daemon {
                 report.isUp();
                 memory.keep(settings.cluster().shortLease().isPresent());
                 journal.turned(status.snapshot().dcs());
-                readers.ifPresent(ReaderAddress::look);
+                readers.look();
             }
 
             @Override
             public void close() {
-                readers.ifPresent(ReaderAddress::close);
+                readers.close();
                 api.close();
                 certificates.ifPresent(ManagedCertificates::close);
             }
@@ -212,31 +213,34 @@ final class Daemon {
     }
 
     /** Where readers are sent follows the health check that load balancers ask. */
-    private Optional<ReaderAddress> readerAddress(PresentStatusSource status, HeldAddresses addresses) {
-        return file.vip()
-                .replica()
-                .map(wanted -> new ReaderAddress(
-                        Backends.open(file, ReaderAddress.path(file.storePath())),
-                        file.name(),
-                        new SharedAddress(
-                                addresses,
-                                () -> Optional.of(wanted),
-                                clocks.monotonic(),
-                                addresses.problemsOf("replica")),
-                        new ReaderAddress.Failsafe(
-                                addresses.readerConsent(),
-                                () -> status.snapshot()
-                                        .dcs()
-                                        .lastRead()
-                                        .filter(_ -> settings.cluster().failsafe()),
-                                members::current),
-                        () -> new Health(
+    private ReaderAddress readerAddress(PresentStatusSource status, HeldAddresses addresses) {
+        return new ReaderAddress(
+                Backends.open(settings.file(), ReaderAddress.path(file.storePath())),
+                file.name(),
+                new SharedAddress(
+                        addresses,
+                        () -> settings.file().vip().replica(),
+                        clocks.monotonic(),
+                        addresses.problemsOf("replica")),
+                new ReaderAddress.Failsafe(
+                        addresses.readerConsent(),
+                        () -> status.snapshot()
+                                .dcs()
+                                .lastRead()
+                                .filter(_ -> settings.cluster().failsafe()),
+                        members::current),
+                () -> wantsReaderAddress()
+                        && new Health(
                                         status.snapshot(),
                                         Query.NONE,
                                         clocks.monotonic().nanos())
                                 .passes(HealthCheck.REPLICA),
-                        clocks.monotonic(),
-                        () -> settings.cluster().timing()));
+                clocks.monotonic(),
+                () -> settings.cluster().timing());
+    }
+
+    private boolean wantsReaderAddress() {
+        return settings.file().vip().replica().isPresent();
     }
 
     /** A loop that makes no turns any more does not count as work. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * All that the agent is told by its file and its environment. The dynamic document is laid under it by
- * {@link ClusterSettings}.
+ * {@link ClusterSettings} and {@link MemberSections}.
  *
  * @param site the failure domain that this host is in
  * @param path where the cluster is; of a Citus cluster all groups, see {@link #storePath}
@@ -141,11 +141,11 @@ public record AgentSettings(
                 CtlSettings.from(root.section("ctl"), root.section("restapi")),
                 LogSettings.from(root.section("log")),
                 WatchdogSettings.from(root.section("watchdog")),
-                VipSettings.from(root.section("vip")),
+                ifComplete(VipSettings.from(root.section("vip")), "vip", root).orElse(VipSettings.NONE),
                 HostSettings.from(root.section("regent")),
                 CitusSettings.from(root),
                 PgbouncerSettings.from(root),
-                BackupSettings.from(root),
+                BackupSettings.from(root).flatMap(backup -> ifComplete(backup, "backup", root)),
                 TlsSettings.from(root),
                 List.of(),
                 RevealedConfiguration.NONE);
@@ -163,6 +163,11 @@ public record AgentSettings(
         }
         root.reportUnknown();
         return settings.with(unsupported, settings.configuration);
+    }
+
+    /** The dynamic configuration may have the rest of the section. {@link MemberSections} reports what is missing in both. */
+    private static <T> Optional<T> ifComplete(T section, String name, Section root) {
+        return root.problems().excuseMissing(name) ? Optional.empty() : Optional.of(section);
     }
 
     /** Some who write files for Patroni give the name to the server. */
@@ -195,8 +200,7 @@ public record AgentSettings(
         return DcsSection.isReadAtStart(path)
                 || section.equals("bootstrap")
                 || section.equals("regent")
-                || path.equals("tls.directory")
-                || path.startsWith("vip.replica");
+                || path.equals("tls.directory");
     }
 
     private static void checkServer(Section postgresql) {
@@ -222,7 +226,34 @@ public record AgentSettings(
         }
     }
 
-    private AgentSettings with(List<UnsupportedSetting> findings, RevealedConfiguration readFrom) {
+    AgentSettings withSections(
+            VipSettings addresses,
+            Optional<PgbouncerSettings> poolers,
+            Optional<BackupSettings> backups,
+            Optional<TlsSettings> certificates) {
+        return new AgentSettings(
+                name,
+                site,
+                path,
+                dcs,
+                restapi,
+                postgresql,
+                bootstrap,
+                tags,
+                ctl,
+                log,
+                watchdog,
+                addresses,
+                regent,
+                citus,
+                poolers,
+                backups,
+                certificates,
+                unsupported,
+                configuration);
+    }
+
+    AgentSettings with(List<UnsupportedSetting> findings, RevealedConfiguration readFrom) {
         return new AgentSettings(
                 name,
                 site,

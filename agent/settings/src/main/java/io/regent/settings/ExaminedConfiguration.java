@@ -46,7 +46,7 @@ public record ExaminedConfiguration(RawConfiguration configuration, AgentSetting
         address(root.section("postgresql"), settings.postgresql().connectAddress());
         address(root.section("restapi"), settings.restapi().connectAddress());
         unsupported(settings, problems);
-        return new ExaminedConfiguration(rawConfiguration, settings, problems);
+        return new ExaminedConfiguration(rawConfiguration, settings.with(settings.unsupported(), revealed), problems);
     }
 
     /** A cluster should not begin with values that every agent has to correct. */

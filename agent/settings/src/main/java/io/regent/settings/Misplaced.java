@@ -48,7 +48,17 @@ public final class Misplaced {
                                 + String.join(", ", found)
                                 + (found.contains("bootstrap")
                                         ? ". To apply a member's file, pass only its bootstrap.dcs section"
-                                        : ""));
+                                        : "")
+                                + sharedForm(found));
+    }
+
+    private static String sharedForm(List<String> found) {
+        List<String> shared = found.stream()
+                .map(name -> name.equals("tls") ? SharedSections.TLS_NAMES : name)
+                .filter(SharedSections.NAMES::contains)
+                .map("regent."::concat)
+                .toList();
+        return shared.isEmpty() ? "" : ". For all members at once, set " + String.join(", ", shared);
     }
 
     private static boolean isNew(Map<?, ?> before, Map<?, ?> after, String name) {

@@ -1,6 +1,8 @@
 package io.regent.settings;
 
 import io.regent.dcs.HostPort;
+import io.regent.settings.secret.StoredSecret;
+import io.regent.settings.secret.UnreadableSecret;
 import io.regent.settings.values.ListenAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.regex.Pattern;
  * @param hosts where their consoles are; none for one beside the server of each member
  * @param port of a pooler whose port is not written
  * @param username one of their {@code admin_users}
+ * @param passwordFile named by the dynamic configuration, and read at each login; a {@code password} of the member's file wins
  * @param databasesFile what the pooler beside this member includes to know the primary; absent where it finds the primary in another way
  * @param databases what stands in that file: names, and words of a connection string but for host and port
  * @param onNewPrimary a program that is told host and port of the new primary before the clients go on
@@ -29,6 +32,7 @@ public record PgbouncerSettings(
         int port,
         String username,
         Optional<String> password,
+        Optional<Path> passwordFile,
         Optional<Path> databasesFile,
         Map<String, String> databases,
         Optional<List<String>> onNewPrimary,
@@ -51,6 +55,13 @@ public record PgbouncerSettings(
         databases = Collections.unmodifiableMap(new LinkedHashMap<>(databases));
     }
 
+    /** The password to log in with now. May read a file. */
+    public Optional<String> readPassword() throws UnreadableSecret {
+        return password.isPresent() || passwordFile.isEmpty()
+                ? password
+                : Optional.of(new StoredSecret(passwordFile.get()).read());
+    }
+
     /** Empty without the section. */
     static Optional<PgbouncerSettings> from(Section root) {
         root.know(List.of("pgbouncer"));
@@ -68,6 +79,7 @@ public record PgbouncerSettings(
                 port,
                 section.text("username").orElse("pgbouncer"),
                 section.secret("password"),
+                section.file("password_file"),
                 section.file("databases_file"),
                 databases.isEmpty() ? EVERY_DATABASE : databases,
                 OperatorPrograms.command(section, "on_new_primary"),

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * with some value in place of the faulty one; nobody sees it, because {@link #orThrow} and {@link #faults} come first.
  */
 public final class Problems {
+    private static final String MISSING = "is missing, it must be ";
 
     private final Map<String, SettingOrigin> origins;
     private final Set<Fault> faults = new LinkedHashSet<>();
@@ -43,7 +44,13 @@ public final class Problems {
     }
 
     void missing(String setting, String allowed) {
-        fault(setting, "is missing, it must be " + allowed);
+        fault(setting, MISSING + allowed);
+    }
+
+    /** Forgets that a setting, or those of a section, are missing: another source may have them. Returns whether any was. */
+    boolean excuseMissing(String path) {
+        return faults.removeIf(fault -> (fault.setting() + ".").startsWith(path + ".")
+                && fault.problem().startsWith(MISSING));
     }
 
     /** Anything else that makes the configuration unusable. */

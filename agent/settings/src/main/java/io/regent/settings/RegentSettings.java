@@ -65,6 +65,7 @@ public record RegentSettings(
         // validated here, and read by Drain, which regentctl and the REST API use too
         regent.lines("drained");
         checkSurvivalGoal(document, regent);
+        SharedSections.check(regent);
         regent.reportUnknown();
         return settings;
     }

@@ -18,15 +18,20 @@ public record TlsSettings(Path directory, List<String> names) {
     static Optional<TlsSettings> from(Section root) {
         Section section = root.section("tls");
         Optional<Path> directory = section.file("directory");
-        List<String> names = section.lines("names").orElse(List.of());
-        names.stream()
-                .filter(name -> !HostPort.isCertifiable(name))
-                .forEach(name -> section.problems()
-                        .notAllowed(section.at("names"), name, "a list of DNS names and IP addresses"));
+        List<String> names = names(section, "names");
         if (directory.isEmpty() && !names.isEmpty()) {
             section.problems().missing(section.at("directory"), "the directory of the managed certificates");
         }
         section.reportUnknown();
         return directory.map(path -> new TlsSettings(path, names));
+    }
+
+    static List<String> names(Section section, String key) {
+        List<String> names = section.lines(key).orElse(List.of());
+        names.stream()
+                .filter(name -> !HostPort.isCertifiable(name))
+                .forEach(name ->
+                        section.problems().notAllowed(section.at(key), name, "a list of DNS names and IP addresses"));
+        return names;
     }
 }

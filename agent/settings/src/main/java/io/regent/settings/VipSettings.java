@@ -46,34 +46,43 @@ public record VipSettings(Optional<AddressSet> leader, Optional<AddressSet> repl
                 address(replica, networkInterface(replica).or(() -> usual)));
         replica.reportUnknown();
         section.reportUnknown();
+        List<HostAddress> all = settings.addresses();
+        if (all.stream().map(HostAddress::address).distinct().count() < all.size()) {
+            section.problems().fault(section.path(), "lists the same virtual IP twice");
+        }
         return settings;
+    }
+
+    private List<HostAddress> addresses() {
+        return Stream.of(leader, replica)
+                .flatMap(Optional::stream)
+                .flatMap(address -> address.addresses().stream())
+                .toList();
     }
 
     /** What of it cannot go together with the rest of the file. */
     void check(Section root, AgentSettings file) {
         PostgresqlSettings server = file.postgresql();
-        List<HostAddress> shared = Stream.of(leader, replica)
-                .flatMap(Optional::stream)
-                .flatMap(address -> address.addresses().stream())
-                .toList();
-        if (shared.stream().map(HostAddress::address).distinct().count() < shared.size()) {
-            root.problems().fault("vip", "lists the same virtual IP twice");
-        }
+        List<HostAddress> shared = addresses();
         if (replica.isPresent() && file.dcs().name().equals("kubernetes")) {
             root.problems().fault("vip.replica", "is not supported with kubernetes; use a Service for the standbys");
         }
         own(root, "postgresql.connect_address", server.connectAddress(), shared);
         own(root, "restapi.connect_address", file.restapi().connectAddress(), shared);
-        for (HostAddress address : shared) {
+        checkListen(root.problems(), file);
+    }
+
+    void checkListen(Problems problems, AgentSettings file) {
+        PostgresqlSettings server = file.postgresql();
+        for (HostAddress address : addresses()) {
             if (!isListenedOn(server.listen(), address)) {
-                root.problems()
-                        .correct(
-                                "postgresql.listen",
-                                "'%s' does not include the virtual IP %s, so its clients would be refused; it must be '*:%d'."
-                                        .formatted(
-                                                server.listen(),
-                                                address.address().getHostAddress(),
-                                                server.listen().port()));
+                problems.correct(
+                        "postgresql.listen",
+                        "'%s' does not include the virtual IP %s, so its clients would be refused; it must be '*:%d'."
+                                .formatted(
+                                        server.listen(),
+                                        address.address().getHostAddress(),
+                                        server.listen().port()));
             }
         }
     }

@@ -25,6 +25,10 @@ final class GivenSettings {
     static Checked<AgentSettings> loaded(String change) {
         Checked<AgentSettings> settings =
                 AgentSettings.load(Optional.empty(), Map.of(RawConfiguration.WHOLE, yaml(change)));
+        MemberSections alone = MemberSections.of(settings.value(), DynamicConfig.EMPTY);
+        if (!alone.faults().isEmpty()) {
+            throw new InvalidSettings(alone.faults());
+        }
         return new Checked<>(
                 settings.value(),
                 settings.warnings().stream().map(GivenSettings::withoutOrigin).toList());

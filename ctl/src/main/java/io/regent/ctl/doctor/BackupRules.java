@@ -30,6 +30,7 @@ final class BackupRules {
     private static Optional<DoctorFinding> none(Observations seen) {
         return seen.file().has("tls.directory")
                         && !seen.file().has("backup")
+                        && !seen.shared().has("regent.backup")
                         && backups(seen).isEmpty()
                 ? Optional.of(new DoctorFinding(
                         Check.NO_BACKUP,

@@ -62,6 +62,7 @@ final class LeaseRules {
 
     private static Optional<DoctorFinding> virtualIp(Observations seen) {
         boolean used = seen.file().has("vip")
+                || seen.shared().has("regent.vip")
                 || seen.cluster().seen().stream()
                         .flatMap(cluster -> cluster.members().stream())
                         .anyMatch(member -> !member.data().vip().isEmpty());

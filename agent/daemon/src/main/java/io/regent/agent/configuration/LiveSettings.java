@@ -18,11 +18,14 @@ import io.regent.settings.EffectiveSettings;
 import io.regent.settings.Fault;
 import io.regent.settings.InvalidSettings;
 import io.regent.settings.LeaseTiming;
+import io.regent.settings.MemberSections;
+import io.regent.settings.SharedSections;
 import io.regent.settings.WrittenSettings;
 import io.regent.settings.WrittenSettings.Change;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.watchdog.WatchdogPlan;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,11 +49,16 @@ public final class LiveSettings {
      * @param refusal why the dynamic document of this revision is not the one in force; empty when it is
      */
     private record InForce(
-            AgentSettings file,
+            MemberSections member,
             DynamicConfig dynamic,
             OptionalLong revision,
             ClusterSettings cluster,
-            Optional<String> refusal) {}
+            Optional<String> refusal) {
+
+        AgentSettings file() {
+            return member.settings();
+        }
+    }
 
     /**
      * What logical slots need of the local server.
@@ -85,7 +93,12 @@ public final class LiveSettings {
         this.inForce = switch (ClusterSettings.effective(dynamic, file.postgresql())) {
             case EffectiveSettings.InForce(ClusterSettings cluster, List<String> warnings) -> {
                 warnings.forEach(LOG::warn);
-                yield new InForce(file, dynamic, OptionalLong.empty(), cluster, Optional.empty());
+                yield new InForce(
+                        logged(MemberSections.of(file, dynamic)),
+                        dynamic,
+                        OptionalLong.empty(),
+                        cluster,
+                        Optional.empty());
             }
             case EffectiveSettings.Refused(var faults) -> throw new InvalidSettings(faults);
         };
@@ -112,9 +125,14 @@ public final class LiveSettings {
         return new LiveSettings(source, environment, file, file.firstDocument());
     }
 
-    /** The file with the environment. */
+    /** The file with the environment, over the sections that the dynamic configuration sets for all members. */
     public AgentSettings file() {
         return inForce.file();
+    }
+
+    /** The same with what is wrong with those sections on this member. */
+    public MemberSections sections() {
+        return inForce.member();
     }
 
     /** The dynamic settings. */
@@ -183,7 +201,10 @@ public final class LiveSettings {
 
     /** Why what is configured is not used here: by the agent, or else by the server; empty when it is. */
     public Optional<String> refusal() {
-        return inForce.refusal().or(() -> refusalOfServer).or(() -> refusedParameters);
+        return inForce.refusal()
+                .or(() -> unusable(inForce.member()))
+                .or(() -> refusalOfServer)
+                .or(() -> refusedParameters);
     }
 
     /** What the server said of its configuration files when it was last told to load them. */
@@ -232,7 +253,8 @@ public final class LiveSettings {
         Versioned<DynamicConfig> document = seen.orElseThrow();
         OptionalLong revision = OptionalLong.of(document.revision());
         var before = new WrittenSettings(inForce.dynamic().document());
-        List<Fault> faults = replace("dynamic configuration", inForce.file(), document.value(), revision);
+        List<Fault> faults =
+                replace("dynamic configuration", sectionsWith(document.value()), document.value(), revision);
         if (faults.isEmpty()) {
             before.changedBy(new WrittenSettings(document.value().document()))
                     .forEach(change -> LOG.info("Changed in the dynamic configuration: {}", change));
@@ -241,9 +263,31 @@ public final class LiveSettings {
                     .map(Fault::toString)
                     .collect(
                             Collectors.joining("; ", "the dynamic configuration is invalid and was not applied: ", ""));
-            inForce = new InForce(inForce.file(), inForce.dynamic(), revision, inForce.cluster(), Optional.of(refusal));
+            inForce =
+                    new InForce(inForce.member(), inForce.dynamic(), revision, inForce.cluster(), Optional.of(refusal));
         }
         return faults.isEmpty();
+    }
+
+    /** The same object while the shared sections are unchanged: the backup scheduler takes a new one for a reload. */
+    private MemberSections sectionsWith(DynamicConfig config) {
+        return SharedSections.of(config).equals(SharedSections.of(inForce.dynamic()))
+                ? inForce.member()
+                : MemberSections.of(inForce.file(), config);
+    }
+
+    private static Optional<String> unusable(MemberSections member) {
+        return member.faults().isEmpty()
+                ? Optional.empty()
+                : Optional.of(member.faults().stream()
+                        .map(Fault::toString)
+                        .collect(Collectors.joining("; ", "a section cannot be used on this member: ", "")));
+    }
+
+    private static MemberSections logged(MemberSections member) {
+        member.warnings().forEach(warning -> LOG.warn("{}", warning));
+        member.faults().forEach(fault -> LOG.error("A section cannot be used on this member: {}", fault));
+        return member;
     }
 
     /**
@@ -305,10 +349,16 @@ public final class LiveSettings {
     /** A dynamic document that the old file could not be used with gets its chance with the new one, in the next cycle. */
     private synchronized boolean use(AgentSettings read) {
         AgentSettings before = inForce.file();
-        List<String> refusals = UnchangeableSettings.refusals(before, read);
+        MemberSections member = MemberSections.of(read, inForce.dynamic());
+        var refusals = new ArrayList<>(UnchangeableSettings.refusals(before, read));
+        // A fault that the dynamic configuration has brought must not hold back a new password.
+        member.faults().stream()
+                .filter(fault -> inForce.member().faults().stream()
+                        .noneMatch(known -> known.setting().equals(fault.setting())))
+                .forEach(fault -> refusals.add(fault.toString()));
         refusals.forEach(LiveSettings::tellRefusal);
         boolean used = refusals.isEmpty()
-                && replace("configuration", read, inForce.dynamic(), OptionalLong.empty())
+                && replace("configuration", member, inForce.dynamic(), OptionalLong.empty())
                         .isEmpty();
         if (used) {
             tellChanges(before.written().changedBy(read.written()));
@@ -337,11 +387,11 @@ public final class LiveSettings {
     }
 
     /** Puts these settings in force, unless they have faults. */
-    private List<Fault> replace(String what, AgentSettings file, DynamicConfig dynamic, OptionalLong revision) {
-        return switch (ClusterSettings.effective(dynamic, file.postgresql())) {
+    private List<Fault> replace(String what, MemberSections member, DynamicConfig dynamic, OptionalLong revision) {
+        return switch (ClusterSettings.effective(dynamic, member.settings().postgresql())) {
             case EffectiveSettings.InForce(ClusterSettings cluster, List<String> warnings) -> {
                 warnings.forEach(LOG::warn);
-                inForce = new InForce(file, dynamic, revision, cluster, Optional.empty());
+                inForce = new InForce(logged(member), dynamic, revision, cluster, Optional.empty());
                 yield List.of();
             }
             case EffectiveSettings.Refused(var faults) -> {

@@ -45,7 +45,9 @@ public final class BootstrapGuard {
                 || settings.cluster().standbyCluster().isPresent()) {
             return Optional.empty();
         }
-        return tool.get().flatMap(this::latest);
+        return settings.sections().hasUnusableBackup()
+                ? Optional.of(InitializeClaim.BACKUPS_UNKNOWN)
+                : tool.get().flatMap(this::latest);
     }
 
     private Optional<InitializeClaim> latest(BackupTool repository) {

@@ -5,6 +5,7 @@ import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.files.Conninfo;
 import io.regent.postgres.server.ServerEnvironment;
 import io.regent.settings.PgbouncerSettings;
+import io.regent.settings.secret.UnreadableSecret;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -56,17 +57,24 @@ final class PsqlSession implements PoolerConnector.Session {
         // a PgBouncer refuses who sends options
         builder.environment().remove("PGOPTIONS");
         builder.environment().put("LC_ALL", "C");
-        settings.password().ifPresent(password -> builder.environment().put("PGPASSWORD", password));
         try {
+            settings.readPassword().ifPresent(password -> builder.environment().put("PGPASSWORD", password));
             var session = new PsqlSession(builder.start());
             Thread.ofVirtual().name("console of " + where).start(session::listen);
             return session;
+        } catch (UnreadableSecret e) {
+            return failed("regent.pgbouncer.password_file: %s %s"
+                    .formatted(settings.passwordFile().orElseThrow(), e.getMessage()));
         } catch (IOException e) {
-            var session = new PsqlSession(null);
-            session.lines.add(Optional.of(String.valueOf(e.getMessage())));
-            session.lines.add(Optional.empty());
-            return session;
+            return failed(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static PsqlSession failed(String cause) {
+        var session = new PsqlSession(null);
+        session.lines.add(Optional.of(cause));
+        session.lines.add(Optional.empty());
+        return session;
     }
 
     private void listen() {

@@ -5,6 +5,7 @@ import io.regent.dcs.Drain;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.WriteHold;
 import io.regent.settings.PermanentSlot;
+import io.regent.settings.SharedSections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ final class RestoredConfig {
 
     /** The saved one without the modes in which no member would be promoted. A clone also loses the slots of its source's consumers. */
     static DynamicConfig of(DynamicConfig saved, boolean isClone) {
-        var config = new LinkedHashMap<>(Drain.with(WriteHold.off(saved.document()), List.of()));
+        DynamicConfig copy = isClone ? SharedSections.forAnotherCluster(saved) : SharedSections.forReplacement(saved);
+        var config = new LinkedHashMap<>(Drain.with(WriteHold.off(copy.document()), List.of()));
         config.remove("pause");
         config.remove("standby_cluster");
         if (isClone) {

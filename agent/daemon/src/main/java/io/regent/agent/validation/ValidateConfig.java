@@ -2,12 +2,15 @@ package io.regent.agent.validation;
 
 import io.regent.agent.address.AddressCheck;
 import io.regent.agent.configuration.Backends;
+import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.startup.HostChecks;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.StoreDescription;
 import io.regent.dcs.StoreDescription.Contact;
+import io.regent.dcs.Versioned;
 import io.regent.postgres.catalogue.ParameterReview;
 import io.regent.postgres.os.Privileges;
 import io.regent.settings.AgentSettings;
@@ -16,7 +19,9 @@ import io.regent.settings.ExaminedConfiguration;
 import io.regent.settings.Fault;
 import io.regent.settings.InvalidSettings;
 import io.regent.settings.LeaseTiming;
+import io.regent.settings.MemberSections;
 import io.regent.settings.Problems;
+import io.regent.settings.VipSettings;
 import io.regent.settings.validation.InstalledServer;
 import io.regent.settings.validation.Validation;
 import io.regent.settings.validation.Validation.Ports;
@@ -30,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** {@code regent --validate-config}: says all that is wrong with a configuration. */
 public final class ValidateConfig {
@@ -112,36 +118,47 @@ public final class ValidateConfig {
         for (Fault fault : HostChecks.unusable(examinedConfiguration.settings())) {
             problems.fault(fault.setting(), fault.problem());
         }
-        for (Fault fault : AddressCheck.faults(examinedConfiguration.settings().vip())) {
-            problems.fault(fault.setting(), fault.problem());
-        }
-        AddressCheck.missingRight(examinedConfiguration.settings().vip())
-                .ifPresent(fault -> problems.warn(fault.setting(), fault.problem()));
-        examinedConfiguration
-                .settings()
-                .dcs()
+        AgentSettings file = examinedConfiguration.settings();
+        DynamicConfig dynamic = file.dcs()
                 .store()
-                .ifPresent(store -> store(store.description(), examinedConfiguration.settings(), problems));
+                .flatMap(store -> store(store.description(), file, problems))
+                .or(() -> new DynamicConfigFile(file.postgresql().dataDir()).load())
+                .orElseGet(file::firstDocument);
+        sections(MemberSections.of(file, dynamic), problems);
     }
 
-    /** Members of the embedded store need not run yet; any other one must let this member in. */
-    private static void store(StoreDescription store, AgentSettings settings, Problems problems) {
+    private static void sections(MemberSections member, Problems problems) {
+        VipSettings vip = member.settings().vip();
+        Stream.concat(member.faults().stream(), AddressCheck.faults(vip).stream())
+                .forEach(fault -> problems.fault(fault.setting(), fault.problem()));
+        Stream.concat(member.warnings().stream(), AddressCheck.missingRight(vip).stream())
+                .filter(warning ->
+                        problems.faults().stream().map(Fault::problem).noneMatch(warning.problem()::equals))
+                .forEach(warning -> problems.warn(warning.setting(), warning.problem()));
+    }
+
+    /** Members of the embedded store need not run yet; any other one must let this member in. Returns the dynamic configuration, if it was read. */
+    private static Optional<DynamicConfig> store(StoreDescription store, AgentSettings settings, Problems problems) {
         String section = store.section();
         try {
             Backends.open(settings).close();
-            if (store.contact() != Contact.AGENTS
-                    && !problems.isFaulty(section)
-                    && !problems.isFaulty("scope")
-                    && Backends.look(settings, PATIENCE) instanceof ReadAnswer.Unreachable(String cause)) {
-                problems.fault(
-                        section,
-                        "cannot read %s from the DCS: %s"
-                                .formatted(settings.storePath().prefix(), cause));
+            if (store.contact() != Contact.AGENTS && !problems.isFaulty(section) && !problems.isFaulty("scope")) {
+                switch (Backends.look(settings, PATIENCE)) {
+                    case ReadAnswer.Seen(Cluster cluster) -> {
+                        return cluster.config().map(Versioned::value);
+                    }
+                    case ReadAnswer.Unreachable(String cause) ->
+                        problems.fault(
+                                section,
+                                "cannot read %s from the DCS: %s"
+                                        .formatted(settings.storePath().prefix(), cause));
+                }
             }
         } catch (InvalidDcsSettings e) {
             if (problems.faults().stream().map(Fault::setting).noneMatch(e.setting()::equals)) {
                 problems.fault(e.setting(), e.problem());
             }
         }
+        return Optional.empty();
     }
 }

@@ -121,6 +121,38 @@ class LiveSettingsTest {
     }
 
     @Test
+    void a_section_of_the_cluster_is_used_without_a_reload_and_survives_one() {
+        adopt("{\"regent\":{\"pgbouncer\":{\"port\":6433}}}", 5);
+        AgentSettings first = settings.file();
+        adopt("{\"ttl\":40,\"regent\":{\"pgbouncer\":{\"port\":6433}}}", 6);
+
+        assertThat(settings.file()).isSameAs(first);
+        assertThat(settings.reload()).isTrue();
+        assertThat(settings.file().pgbouncer().orElseThrow().port()).isEqualTo(6433);
+
+        adopt("{\"ttl\":40}", 7);
+
+        assertThat(settings.file().pgbouncer()).isEmpty();
+    }
+
+    @Test
+    void an_incomplete_section_is_refused_at_a_reload_and_waits_for_the_cluster_at_a_start() throws IOException {
+        write(yaml() + "vip: {interface: ens3}\n");
+
+        assertThat(settings.reload()).isFalse();
+
+        settings = started(Optional.empty());
+
+        assertThat(settings.refusal().orElseThrow()).contains("vip.address: is missing");
+
+        adopt("{\"regent\":{\"vip\":{\"address\":\"10.0.0.100/24\",\"interface\":\"eth0\"}}}", 5);
+
+        assertThat(settings.refusal()).isEmpty();
+        assertThat(settings.file().vip().leader().orElseThrow().networkInterface())
+                .isEqualTo("ens3");
+    }
+
+    @Test
     void a_changed_file_is_used() throws IOException {
         write(yaml() + "tags: {nofailover: true}\n");
 

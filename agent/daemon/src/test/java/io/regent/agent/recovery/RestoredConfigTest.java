@@ -26,6 +26,16 @@ class RestoredConfigTest {
     }
 
     @Test
+    void no_copy_takes_the_virtual_ip_and_only_a_restored_cluster_goes_on_with_the_backups() {
+        Map<String, Object> backup = Map.of("tool", "wal-g");
+        var saved = new DynamicConfig(
+                Map.of("regent", Map.of("backup", backup, "vip", Map.of("address", "10.0.0.100/24"))));
+
+        assertThat(RestoredConfig.of(saved, false).document()).isEqualTo(Map.of("regent", Map.of("backup", backup)));
+        assertThat(RestoredConfig.of(saved, true).document()).isEqualTo(Map.of("regent", Map.of("clone", true)));
+    }
+
+    @Test
     void a_clone_has_neither_the_slots_nor_the_scripts_of_its_source() {
         assertThat(RestoredConfig.of(new DynamicConfig(SAVED), true).document())
                 .isEqualTo(Map.of(

@@ -1,0 +1,117 @@
+package io.regent.settings;
+
+import static io.regent.settings.SharedSections.BACKUP;
+import static io.regent.settings.SharedSections.PGBOUNCER;
+import static io.regent.settings.SharedSections.TLS_NAMES;
+import static io.regent.settings.SharedSections.VIP;
+
+import io.regent.dcs.DynamicConfig;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A member's file laid over the {@link SharedSections}, key by key. Reads no file.
+ *
+ * @param settings what the member uses. In place of a section with faults it has that of the file alone, or none.
+ * @param faults of the combination; they keep no other setting from being used
+ * @param warnings that neither the file nor the dynamic configuration causes alone
+ */
+public record MemberSections(AgentSettings settings, List<Fault> faults, List<Fault> warnings) {
+
+    public MemberSections {
+        faults = List.copyOf(faults);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** The file may be as it was read, or the {@link #settings} of an earlier combination. */
+    public static MemberSections of(AgentSettings file, DynamicConfig config) {
+        return new Combination(file, SharedSections.of(config).values()).read();
+    }
+
+    /** Whether a section {@code backup} is written but not in use. */
+    public boolean hasUnusableBackup() {
+        return settings.backup().isEmpty()
+                && faults.stream().anyMatch(fault -> fault.setting().startsWith(BACKUP));
+    }
+
+    private static final class Combination {
+        private final AgentSettings file;
+        private final Map<String, Object> own;
+        private final Map<String, Object> shared;
+        private final List<Fault> faults = new ArrayList<>();
+        private final Problems crossChecks;
+
+        Combination(AgentSettings file, Map<String, Object> shared) {
+            this.file = file;
+            this.own = file.configuration().document();
+            this.shared = shared;
+            this.crossChecks = problems();
+        }
+
+        MemberSections read() {
+            VipSettings vip = section(VIP, this::vip, VipSettings.NONE);
+            if (shared.containsKey(VIP)) {
+                vip.checkListen(crossChecks, file);
+            }
+            AgentSettings settings = file.withSections(
+                    vip,
+                    section(PGBOUNCER, PgbouncerSettings::from, Optional.empty()),
+                    section(BACKUP, BackupSettings::from, Optional.empty()),
+                    file.tls().map(tls -> new TlsSettings(tls.directory(), tlsNames())));
+            return new MemberSections(settings, faults, crossChecks.warnings());
+        }
+
+        private VipSettings vip(Section root) {
+            VipSettings vip = VipSettings.from(root.section(VIP));
+            vip.check(root, file);
+            return vip;
+        }
+
+        private <T> T section(String name, Function<Section, T> reader, T none) {
+            var both = new HashMap<>(own);
+            if (shared.get(name) instanceof Map<?, ?> below) {
+                Map<?, ?> above = own.get(name) instanceof Map<?, ?> given ? Maps.withoutNulls(given) : Map.of();
+                both.put(name, Maps.overlaid(Maps.withTextKeys(below), above));
+            }
+            for (Map<String, Object> document : List.of(both, own)) {
+                Problems problems = problems();
+                T value = reader.apply(new Section("", document, problems));
+                if (problems.faults().isEmpty()) {
+                    return value;
+                }
+                if (document.equals(both)) {
+                    problems.faults().stream()
+                            .filter(fault -> !faults.contains(fault))
+                            .forEach(faults::add);
+                }
+            }
+            return none;
+        }
+
+        private List<String> tlsNames() {
+            List<String> ofCluster = TlsSettings.names(new Section("", shared, problems()), TLS_NAMES);
+            Section tls = new Section("", own, problems()).section("tls");
+            if (!tls.has("names")) {
+                return ofCluster;
+            }
+            List<String> names = TlsSettings.names(tls, "names");
+            List<String> hidden =
+                    ofCluster.stream().filter(name -> !names.contains(name)).toList();
+            if (!hidden.isEmpty()) {
+                crossChecks.warn(
+                        "tls.names",
+                        "overrides regent.tls_names, so this member's certificate lacks %s."
+                                .formatted(String.join(", ", hidden)));
+            }
+            return names;
+        }
+
+        private Problems problems() {
+            return new Problems(file.configuration().written().origins(), List.of());
+        }
+    }
+}

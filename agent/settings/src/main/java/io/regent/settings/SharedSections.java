@@ -1,0 +1,122 @@
+package io.regent.settings;
+
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.SecretMask;
+import io.regent.dcs.Secrets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The sections of a member's file that can be set once for the cluster, under {@code regent} in the dynamic configuration.
+ * {@link MemberSections} lays a member's file over them.
+ *
+ * @param values by the names in {@link #NAMES}, without null values
+ */
+public record SharedSections(Map<String, Object> values) {
+    static final String BACKUP = "backup";
+    static final String VIP = "vip";
+    static final String PGBOUNCER = "pgbouncer";
+    static final String TLS_NAMES = "tls_names";
+    static final List<String> NAMES = List.of(BACKUP, VIP, PGBOUNCER, TLS_NAMES);
+
+    private static final String REGENT = "regent";
+    private static final String SSH_BACK = "ssh_back";
+    private static final String PUBLIC =
+            "is not allowed in the dynamic configuration, which every REST API client can read";
+
+    /** Succeeds and stores nothing. An empty command would make PostgreSQL keep all WAL. */
+    private static final String NO_ARCHIVE = "/bin/true";
+
+    public static SharedSections of(DynamicConfig config) {
+        return config.document().get(REGENT) instanceof Map<?, ?> regent ? in(regent) : new SharedSections(Map.of());
+    }
+
+    private static SharedSections in(Map<?, ?> regent) {
+        var values = new LinkedHashMap<>(Maps.withoutNulls(regent));
+        values.keySet().retainAll(NAMES);
+        return new SharedSections(values);
+    }
+
+    /**
+     * A copy of the configuration for a cluster that runs beside its source, such as a clone or a standby cluster. It takes neither the virtual IPs,
+     * the PgBouncers nor the TLS names of the source, and writes neither backups nor WAL into its repository.
+     */
+    public static DynamicConfig forAnotherCluster(DynamicConfig source) {
+        Map<String, Object> copy = without(source, NAMES);
+        if (copy.get("postgresql") instanceof Map<?, ?> server && server.get("parameters") instanceof Map<?, ?> given) {
+            Map<String, Object> parameters = Maps.withTextKeys(given);
+            if (parameters.keySet().removeIf(name -> name.matches("(?i)archive_(command|library)"))) {
+                parameters.put("archive_command", NO_ARCHIVE);
+                copy = Maps.with(copy, List.of("postgresql", "parameters"), parameters);
+            }
+        }
+        return new DynamicConfig(copy);
+    }
+
+    /**
+     * A copy for the cluster that replaces a lost source. It continues the source's backups and keeps its TLS names. Virtual IPs and PgBouncers belong
+     * to the lost hosts' network.
+     */
+    public static DynamicConfig forReplacement(DynamicConfig source) {
+        return new DynamicConfig(without(source, List.of(VIP, PGBOUNCER)));
+    }
+
+    private static Map<String, Object> without(DynamicConfig config, List<String> names) {
+        Map<String, Object> rest = config.document();
+        for (String name : names) {
+            if (of(config).values.containsKey(name)) {
+                rest = DocumentPatch.set(rest, List.of(REGENT, name), null);
+            }
+        }
+        return rest;
+    }
+
+    /** Each section must be complete without a member's file, because a host that joins has nothing to add. */
+    static void check(Section regent) {
+        regent.know(NAMES);
+        Problems problems = regent.problems().apart();
+        var sections = new Section(regent.path(), in(regent.values()).values, problems);
+        BackupSettings.from(sections);
+        VipSettings.from(sections.section(VIP));
+        PgbouncerSettings.from(sections);
+        TlsSettings.names(sections, TLS_NAMES);
+
+        Section backup = sections.section(BACKUP);
+        problems.excuseMissing(backup.at(SSH_BACK));
+        if (backup.has(SSH_BACK)) {
+            problems.fault(
+                    backup.at(SSH_BACK),
+                    "is not allowed in the dynamic configuration, because it names one host. Set backup.ssh_back in each member's file");
+        }
+        refuseSecrets(backup);
+        refuseSecrets(sections.section(PGBOUNCER));
+        problems.faults().forEach(regent.problems()::fault);
+        problems.warnings().forEach(regent.problems()::warn);
+    }
+
+    private static void refuseSecrets(Section section) {
+        section.values().forEach((key, value) -> {
+            if (Secrets.isName(key)) {
+                section.problems()
+                        .fault(
+                                section.at(key),
+                                PUBLIC + ". Put the secret into a file on each member, and set "
+                                        + section.at(key.replace(SecretSetting.COMMAND, "") + SecretSetting.FILE));
+            } else if (containsSecret(value)) {
+                section.problems()
+                        .fault(
+                                section.at(key),
+                                "contains a secret. That " + PUBLIC
+                                        + ". Move the secret into the program's own configuration, or this setting into each member's file");
+            }
+        });
+    }
+
+    private static boolean containsSecret(Object value) {
+        return value instanceof Map<?, ?> map
+                ? map.values().stream().anyMatch(SharedSections::containsSecret)
+                : !SecretMask.text(value.toString()).equals(value.toString());
+    }
+}

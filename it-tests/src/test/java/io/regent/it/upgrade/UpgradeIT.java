@@ -114,14 +114,14 @@ class UpgradeIT {
                 "max_parallel_workers: 0",
                 "vacuum_defer_cleanup_age: 1");
         for (Node node : members.nodes()) {
-            Path etc = clusters.workspace().path("etc-" + node);
+            Path etc = clusters.workspace().path(node + "/etc/postgresql/13/main");
             Files.writeString(
                     Files.createDirectories(etc.resolve("conf.d")).resolve("own.conf"),
                     "stats_temp_directory = 'pg_stat_tmp'\nwork_mem = 7MB\n");
             Files.writeString(
                     etc.resolve("postgresql.conf"),
                     "data_directory = '%s'\ninclude_dir = 'conf.d'\n".formatted(node.dataDirectory()));
-            Account.own(etc);
+            Account.own(clusters.workspace().path(node + "/etc"));
             UpgradedCluster.edit(
                     node,
                     "  pgpass: ",
@@ -159,6 +159,11 @@ class UpgradeIT {
                 .output();
         assertThat(validation).contains("unknown parameter in PostgreSQL 17").doesNotContain("data_dir", "bin_dir");
         cluster.assertHealthy(17);
+        assertThat(cluster.ask("SHOW config_file")).endsWith("/etc/postgresql/17/main/postgresql.conf");
+        for (Node node : members.nodes()) {
+            assertThat(clusters.workspace().path(node + "/etc/postgresql/13/main/postgresql.conf"))
+                    .doesNotExist();
+        }
         assertThat(cluster.ask("SELECT current_setting('work_mem') || current_setting('debug_parallel_query')"))
                 .isEqualTo("7MBregress");
         assertThat(cluster.ask("SELECT count(*) FROM pg_stats WHERE tablename = 'orders'"))

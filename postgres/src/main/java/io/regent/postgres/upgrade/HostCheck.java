@@ -109,10 +109,13 @@ final class HostCheck {
             throw new UpgradeFailure(
                     "--mode: swap is not allowed before PostgreSQL 18, it must be link, clone or copy");
         }
-        if (settings.configDir().startsWith("/etc/postgresql/" + order.from())) {
-            notes.add(
-                    "data_dir and config_dir keep their paths. Never purge the package postgresql-%d or run pg_dropcluster: both would delete the upgraded data"
-                            .formatted(order.from()));
+        Optional<DebianLayout> debian = DebianLayout.of(settings.configDir());
+        if (debian.isPresent()) {
+            debian.get()
+                    .target(order.to())
+                    .ifPresent(
+                            target -> notes.add("%s moves to %s, so that Debian's tools see version %d. data_dir stays"
+                                    .formatted(settings.configDir(), target, order.to())));
         }
         Optional<String> obstacle = LayoutObstacle.of(DataPlace.of(settings.dataDir()));
         if (obstacle.isPresent()) {

@@ -351,19 +351,37 @@ public final class LocalUpgrade implements HostUpgrade {
 
     private void useNewVersion(Binaries to) throws IOException, UpgradeFailure {
         new ConfigurationUpgrade(member.settings(), VersionChanges.of(to.version())).apply();
+        Optional<DebianLayout> debian = movableConfiguration();
+        if (debian.isPresent()) {
+            debian.get().moveTo(to.version());
+        }
         member.versionChanged();
     }
 
     private void useOldVersion(UpgradeOrder order) throws IOException, InterruptedException, UpgradeFailure {
         SelectedVersion.returnTo(dataDir(), Binaries.ofOldVersion(member.settings(), order), member.configuredBinDir());
         new ConfigurationUpgrade(member.settings(), VersionChanges.of(order.to())).revert();
+        Optional<DebianLayout> debian = movableConfiguration();
+        if (debian.isPresent()) {
+            debian.get().moveBackFrom(order.to());
+        }
         member.versionChanged();
     }
 
-    private void beginChange(UpgradeOrder order) throws UpgradeFailure {
-        if (new LinuxServerProcess(dataDir(), "postgres")
+    /** A running server reads its configuration from the path that it was started with. */
+    private Optional<DebianLayout> movableConfiguration() {
+        return DebianLayout.of(DebianLayout.locate(member.settings().configDir()))
+                .filter(_ -> !isRunning());
+    }
+
+    private boolean isRunning() {
+        return new LinuxServerProcess(dataDir(), "postgres")
                 .adopt(new DataDirectory(dataDir()))
-                .isPresent()) {
+                .isPresent();
+    }
+
+    private void beginChange(UpgradeOrder order) throws UpgradeFailure {
+        if (isRunning()) {
             throw new UpgradeFailure("PostgreSQL is still running in " + dataDir());
         }
         begun = Optional.of(new Begun(order, false));

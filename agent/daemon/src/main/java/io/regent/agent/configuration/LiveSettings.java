@@ -8,6 +8,7 @@ import io.regent.dcs.Tags;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.SlotSync;
 import io.regent.postgres.control.CloneMarker;
+import io.regent.postgres.upgrade.DebianLayout;
 import io.regent.postgres.upgrade.SelectedVersion;
 import io.regent.restapi.RestApiSettings;
 import io.regent.restapi.access.Encryption;
@@ -76,6 +77,7 @@ public final class LiveSettings {
     private volatile boolean hasCloneKey;
     private volatile boolean reliedOn;
     private volatile Optional<SelectedVersion> selectedVersion = Optional.empty();
+    private volatile Optional<Path> movedConfigDir = Optional.empty();
     private volatile Optional<String> refusalOfServer = Optional.empty();
     private volatile Optional<String> refusedParameters = Optional.empty();
     private volatile Optional<String> refusalOfSecrets = Optional.empty();
@@ -155,8 +157,14 @@ public final class LiveSettings {
         return selectedVersion;
     }
 
-    /** Reads {@link #selectedVersion} from the disk. */
+    /** {@code postgresql.config_dir}, or where an upgrade has moved it. */
+    Path configDir() {
+        return movedConfigDir.orElse(file().postgresql().configDir());
+    }
+
+    /** Reads {@link #selectedVersion} and {@link #configDir} from the disk. */
     public void readSelectedVersion() {
+        movedConfigDir = Optional.of(DebianLayout.locate(file().postgresql().configDir()));
         selectedVersion = SelectedVersion.of(file().postgresql().dataDir());
     }
 

@@ -80,7 +80,7 @@ public final class ServerConfiguration {
                 file.name().value(),
                 file.path().scope(),
                 local.dataDir(),
-                local.configDir(),
+                live.configDir(),
                 local.configBaseName(),
                 server.customConf(),
                 new Programs(local.binDir(), local.binNames()),

@@ -143,6 +143,18 @@ class InitAdoptionIT {
 
     @Test
     @FullRun.Only
+    void a_server_that_archives_is_adopted_although_it_has_no_table() {
+        host.installDebian();
+        host.sh("echo \"$1\" >$CONF/conf.d/shop.conf; systemctl start $UNIT", SETTINGS);
+
+        assertThat(host.sh(INIT.replace("--ttl 60", "--ttl 20"))).contains("adopted without a restart");
+
+        host.sh("regent --validate-config --ignore-listen-port /etc/regent/regent.yml");
+        host.await("test -e /srv/archive/" + host.sh("pg psql -Atc 'SELECT pg_walfile_name(pg_switch_wal())'"));
+    }
+
+    @Test
+    @FullRun.Only
     void a_refusal_or_a_failure_leaves_the_server_as_it_was() throws IOException {
         startRedHat();
         host.sh(

@@ -17,13 +17,15 @@ record DebianCluster(String version, String name, int port, boolean isRunning, S
 
     /** 16384 is the first OID of objects that users create. */
     private static final String IS_UNUSED = """
-            SELECT NOT pg_is_in_recovery() AND current_setting('listen_addresses') = 'localhost' AND NOT EXISTS (
+            SELECT NOT pg_is_in_recovery() AND current_setting('listen_addresses') = 'localhost'
+              AND current_setting('archive_mode') = 'off' AND NOT EXISTS (
               SELECT 1 FROM pg_database WHERE oid >= 16384
               UNION ALL SELECT 1 FROM pg_authid WHERE oid >= 16384 OR rolpassword IS NOT NULL
               UNION ALL SELECT 1 FROM pg_depend WHERE objid >= 16384
               UNION ALL SELECT 1 FROM pg_namespace WHERE oid >= 16384
               UNION ALL SELECT 1 FROM pg_largeobject_metadata
               UNION ALL SELECT 1 FROM pg_replication_slots
+              UNION ALL SELECT 1 FROM pg_db_role_setting
               UNION ALL SELECT 1 FROM pg_file_settings WHERE sourcefile LIKE '%.auto.conf'
               UNION ALL SELECT 1 FROM pg_stat_activity WHERE client_port IS NOT NULL AND pid <> pg_backend_pid())
             """;

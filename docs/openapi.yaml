@@ -366,6 +366,44 @@ paths:
         '411': {$ref: '#/components/responses/ErrorPage'}
         '413': {$ref: '#/components/responses/ErrorPage'}
         '503': {$ref: '#/components/responses/Refusal'}
+  /password-store:
+    post:
+      tags: [server]
+      summary: Write a generated password to the next_password_file of a role, unless that file has another one
+      security: [{basic: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [role, password]
+              properties:
+                role: {type: string, enum: [superuser, replication, rewind]}
+                password: {type: string, description: As regentctl rotate-password generates it}
+            example: {role: superuser, password: regent-000000000000000000000000000000000000000000000000}
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refusal'}
+        '401': {$ref: '#/components/responses/NotAuthenticated'}
+        '403': {$ref: '#/components/responses/Refusal'}
+        '411': {$ref: '#/components/responses/ErrorPage'}
+        '413': {$ref: '#/components/responses/ErrorPage'}
+        '503': {$ref: '#/components/responses/Refusal'}
+  /password-finish:
+    post:
+      tags: [server]
+      summary: Rename the next_password_file of a role to its password_file, if the local server has that password
+      security: [{basic: []}]
+      requestBody: {$ref: '#/components/requestBodies/NewPassword'}
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Refusal'}
+        '401': {$ref: '#/components/responses/NotAuthenticated'}
+        '403': {$ref: '#/components/responses/Refusal'}
+        '411': {$ref: '#/components/responses/ErrorPage'}
+        '413': {$ref: '#/components/responses/ErrorPage'}
+        '503': {$ref: '#/components/responses/Refusal'}
   /restore:
     post:
       tags: [server]

@@ -3,6 +3,7 @@ package io.regent.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
+import io.regent.postgres.GeneratedPassword;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,11 @@ class RotatePasswordTest {
     private static final String CHANGE = "POST /password-change";
     private static final String PREPARED = told(false, true, false);
     private static final String CHANGED = told(false, true, true);
+    private static final String STORE = "POST /password-store";
+    private static final String FINISH = "POST /password-finish";
+    private static final String SETTLED = """
+            {"roles": [{"role": "superuser", "username": "postgres", "password": true, "at_server": true}]}""";
+    private static final String UNPREPARED = SETTLED.replace("true", "false");
 
     private final StubMembers members = new StubMembers().answering(CHECK, 200, PREPARED);
 
@@ -140,6 +146,115 @@ class RotatePasswordTest {
                         .errors())
                 .contains("pg_dist_authinfo");
         assertThat(members.requests()).isEmpty();
+    }
+
+    @Test
+    void a_generated_password_is_stored_changed_and_renamed_on_all_members(@TempDir Path folder) throws IOException {
+        agentsWithFiles();
+
+        Outcome outcome = generated(folder).run("rotate-password", "superuser", "demo", "--force");
+
+        assertThat(outcome.code()).as(outcome.errors()).isZero();
+        assertThat(outcome.output())
+                .endsWith("with the new password. It is in %s\n".formatted(folder.resolve("agent")));
+        assertThat(changes())
+                .containsExactly(
+                        "pg-2 " + STORE,
+                        "pg-1 " + STORE,
+                        "pg-3 " + STORE,
+                        "pg-1 " + CHANGE,
+                        "pg-3 " + FINISH,
+                        "pg-1 " + FINISH,
+                        "pg-2 " + FINISH);
+    }
+
+    @Test
+    void an_interrupted_rotation_continues_with_its_password(@TempDir Path folder) throws IOException {
+        String begun = GeneratedPassword.next();
+        Files.writeString(folder.resolve("agent.next"), begun);
+        agentsWithFiles();
+        members.answering(CHECK, 200, PREPARED).answering("pg-3", CHECK, 200, UNPREPARED);
+
+        Outcome outcome = generated(folder).run("rotate-password", "superuser", "demo", "--force");
+
+        assertThat(outcome.code()).as(outcome.errors()).isZero();
+        assertThat(members.requests())
+                .filteredOn(request -> request.contains(STORE))
+                .singleElement()
+                .asString()
+                .contains("pg-3", begun);
+    }
+
+    @Test
+    void the_primary_keeps_its_password_when_a_member_cannot_store_the_next(@TempDir Path folder) throws IOException {
+        agentsWithFiles();
+        members.refusing("pg-3", STORE, 503, "password not stored", "the disk is full");
+
+        Outcome outcome = generated(folder).run("rotate-password", "superuser", "demo", "--force");
+
+        assertThat(outcome.errors()).contains("pg-3", "the disk is full", "run this command again on this host");
+        assertThat(changes()).allMatch(request -> request.endsWith(STORE));
+    }
+
+    @Test
+    void no_password_is_generated_while_a_member_is_absent_or_without_a_yes(@TempDir Path folder) throws IOException {
+        agentsWithFiles();
+        members.answering(CHECK, 200, SETTLED);
+        Cli cli = generated(folder);
+
+        assertThat(cli.answering("n")
+                        .run("rotate-password", "superuser", "demo")
+                        .errors())
+                .contains("Aborted");
+        cli.put("status", "{\"optime\":9,\"retain_slots\":[\"pg_4\"]}");
+        assertThat(cli.run("rotate-password", "superuser", "demo", "--force").errors())
+                .contains("slot pg_4 is absent", "regentctl member remove");
+        assertThat(changes()).isEmpty();
+    }
+
+    @Test
+    void an_operators_own_password_is_never_replaced_by_a_generated_one(@TempDir Path folder) throws IOException {
+        agentsWithFiles();
+        Cli cli = generated(folder);
+        Files.writeString(folder.resolve("agent"), "my own");
+        members.answering(CHECK, 200, SETTLED);
+
+        assertThat(cli.run("rotate-password", "superuser", "demo", "--force").output())
+                .contains("next_password is not set");
+        assertThat(changes()).isEmpty();
+    }
+
+    /** Members whose answers follow from what they were asked to do. */
+    private void agentsWithFiles() {
+        members.answering(CHECK, 200, SETTLED);
+        List.of(STORE, CHANGE, FINISH).forEach(request -> members.answering(request, 200, "done"));
+        members.whenAsked(request -> {
+            String member = request.substring(0, request.indexOf(' '));
+            if (request.endsWith(STORE)) {
+                members.answering(member, CHECK, 200, PREPARED);
+            } else if (request.endsWith(CHANGE)) {
+                members.answering(CHECK, 200, CHANGED);
+            } else if (request.endsWith(FINISH)) {
+                members.answering(member, CHECK, 200, SETTLED);
+            }
+        });
+        List.of("pg-1", "pg-2", "pg-3").forEach(member -> members.andThen(member, CHECK, 200, UNPREPARED));
+    }
+
+    private List<String> changes() {
+        return members.requests().stream()
+                .filter(request -> !request.contains(CHECK))
+                .map(request -> request.substring(0, request.indexOf(" {")))
+                .toList();
+    }
+
+    /** On the host of pg-2. */
+    private Cli generated(Path folder) throws IOException {
+        Path current = Files.writeString(folder.resolve("agent"), GeneratedPassword.first());
+        return members.cluster()
+                .variable("PATRONI_RESTAPI_CONNECT_ADDRESS", members.address("pg-2"))
+                .variable("PATRONI_SUPERUSER_PASSWORD_FILE", current.toString())
+                .variable("PATRONI_SUPERUSER_NEXT_PASSWORD_FILE", current + ".next");
     }
 
     private String lastStep(String currentSetting, String current, String nextSetting, String next) {

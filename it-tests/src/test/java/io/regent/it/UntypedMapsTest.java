@@ -94,7 +94,7 @@ class UntypedMapsTest {
             "ctl.command.BackupTrial",
             "ctl.command.LeaderChange",
             "ctl.command.RestartCommand",
-            "ctl.command.RotatePasswordCommand",
+            "ctl.command.PasswordRotation",
             "dcs.WritesBlocked",
             "dcs.audit.AuditEntry",
             "dcs.audit.AuditText",

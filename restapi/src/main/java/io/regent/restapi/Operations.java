@@ -148,6 +148,12 @@ public interface Operations {
     /** Gives a role the new password at the server here, if this member has it as the next one. Blocks like {@link #comparePassword}. */
     Outcome changePassword(LoginRole role, ScramVerifier wanted);
 
+    /** Writes the role's {@code next_password_file}, unless it has another password. */
+    Outcome storePassword(LoginRole role, String password);
+
+    /** Renames the role's {@code next_password_file} to its {@code password_file}, if the local server has that password. */
+    Outcome finishPassword(LoginRole role, ScramVerifier wanted);
+
     /**
      * Begins what a restore asks of this member, or tells how far that is. Blocks for {@code retry_timeout}, and to tell how large the data are.
      *

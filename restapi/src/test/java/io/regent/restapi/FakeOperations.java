@@ -228,6 +228,18 @@ public final class FakeOperations implements Operations {
     }
 
     @Override
+    public Outcome storePassword(LoginRole role, String password) {
+        calls.add("store password of " + role);
+        return passwordChange;
+    }
+
+    @Override
+    public Outcome finishPassword(LoginRole role, ScramVerifier wanted) {
+        calls.add("finish password of " + role);
+        return passwordChange;
+    }
+
+    @Override
     public Optional<String> leaveReaderAddress(Duration time) {
         calls.add("leave the readers' address for " + time.toSeconds());
         return readerAddressRefusal;

@@ -102,6 +102,14 @@ record PasswordStanding(LoginRole role, List<OfMember> members) {
         return members.stream().anyMatch(member -> member.obstacle().equals(Optional.of(KNOWS_ONE)));
     }
 
+    /** Whether that member has the new password, as its present or its next one. */
+    boolean knowsPassword(MemberName name) {
+        return members.stream()
+                .filter(member -> member.name().equals(name))
+                .flatMap(member -> member.roles().stream())
+                .anyMatch(of -> of.isNext().orElse(of.isPassword()));
+    }
+
     /** The standbys that have their log from another server at this moment. */
     List<MemberName> streaming() {
         return members.stream().filter(OfMember::streams).map(OfMember::name).toList();

@@ -177,6 +177,12 @@ class InitAndJoinIT {
                 "a synchronous standby",
                 WaitFor.PATIENCE,
                 () -> a.ctl("list").output().contains("Quorum Standby"));
+        String output = b.ctl("rotate-password", "superuser", "--force").orFail();
+        String rotated = Files.readString(b.path("secrets/agent")).strip();
+        assertThat(rotated).isNotEqualTo(agentPassword);
+        assertThat(a.path("secrets/agent")).hasContent(rotated);
+        assertThat(a.path("secrets/agent.next")).doesNotExist();
+        assertThat(output + Files.readString(a.log()) + b.ctl("audit").orFail()).doesNotContain(rotated);
         try (var writer = Writer.start(() -> SetupHost.connectToPrimary(List.of(a, b)))) {
             a.kill();
             writer.awaitProgress();

@@ -1,5 +1,6 @@
 package io.regent.restapi.operations;
 
+import io.regent.postgres.GeneratedPassword;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.RolePassword;
@@ -13,12 +14,13 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * {@code POST /password-check} and {@code POST /password-change}: a role gets a new password. The caller sends its verifier, and learns whether this
+ * {@code POST /password-check}, {@code -store}, {@code -change} and {@code -finish}: a role gets a new password. The caller sends its verifier, and learns whether this
  * member has the same one: no password and nothing to find one out by ever leaves a member.
  */
 public final class Passwords {
 
     private static final String BODY = "%s is not allowed, it must be %s";
+    private static final String ROLES = "superuser, replication or rewind";
 
     private final Operations operations;
 
@@ -41,17 +43,34 @@ public final class Passwords {
 
     /** Has the server take it. */
     public ApiReply change(Map<String, Object> body) {
-        return asked(body, (role, wanted) -> switch (operations.changePassword(role, wanted)) {
-            case Outcome.Done _ -> new Sentence(200, "password changed");
-            case Outcome.Failed(String reason) -> refused(reason);
-            case Outcome.Impossible(String reason) -> refused(reason);
-            case Outcome.NotReady(String reason) -> refused(reason);
-            case Outcome.StillUnderWay _, Outcome.Cancelled _ -> refused("the request to PostgreSQL timed out");
-        });
+        return asked(body, (role, wanted) -> reply(operations.changePassword(role, wanted), "changed"));
     }
 
-    private static ApiReply refused(String reason) {
-        return new Sentence(503, "password not changed").because(reason);
+    /** The only request with a password in it, which must be one that Regent has generated. */
+    public ApiReply store(Map<String, Object> body) {
+        Optional<LoginRole> role = LoginRole.of(String.valueOf(body.get("role")));
+        if (role.isEmpty()) {
+            return new Sentence(400, BODY.formatted("role", ROLES));
+        }
+        return body.get("password") instanceof String password && GeneratedPassword.isNext(password)
+                ? reply(operations.storePassword(role.get(), password), "stored")
+                : new Sentence(400, BODY.formatted("password", "one that regentctl rotate-password has generated"));
+    }
+
+    /** Makes it the member's only one. */
+    public ApiReply finish(Map<String, Object> body) {
+        return asked(body, (role, wanted) -> reply(operations.finishPassword(role, wanted), "replaced"));
+    }
+
+    private static ApiReply reply(Outcome outcome, String verb) {
+        var refusal = new Sentence(503, "password not " + verb);
+        return switch (outcome) {
+            case Outcome.Done _ -> new Sentence(200, "password " + verb);
+            case Outcome.Failed(String reason) -> refusal.because(reason);
+            case Outcome.Impossible(String reason) -> refusal.because(reason);
+            case Outcome.NotReady(String reason) -> refusal.because(reason);
+            case Outcome.StillUnderWay _, Outcome.Cancelled _ -> refusal.because("the request to PostgreSQL timed out");
+        };
     }
 
     private static ApiReply asked(Map<String, Object> body, BiFunction<LoginRole, ScramVerifier, ApiReply> action) {
@@ -59,7 +78,7 @@ public final class Passwords {
         Optional<ScramVerifier> wanted =
                 ScramVerifier.parse(String.valueOf(body.get("verifier"))).filter(ScramVerifier::isQuick);
         if (role.isEmpty()) {
-            return new Sentence(400, BODY.formatted("role", "superuser, replication or rewind"));
+            return new Sentence(400, BODY.formatted("role", ROLES));
         }
         return wanted.map(verifier -> action.apply(role.get(), verifier))
                 .orElseGet(() ->

@@ -17,6 +17,8 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
 
     private static final String PASSWORD_CHECK = "password-check";
     private static final String PASSWORD_CHANGE = "password-change";
+    private static final String PASSWORD_STORE = "password-store";
+    private static final String PASSWORD_FINISH = "password-finish";
 
     private static final String CONSOLE = "console";
     private static final String RESTORE_TEST = "restore-test";
@@ -27,8 +29,15 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
      * What is not for strangers, even where no password is set. They could try passwords that PostgreSQL lets nobody try from where they are, and
      * operations and console orders go to other members with the credentials of this one, and the test of a restore tells what is in the databases.
      */
-    static final Set<String> NOT_FOR_STRANGERS =
-            Set.of(PASSWORD_CHECK, PASSWORD_CHANGE, CONSOLE, RESTORE_TEST, OPERATION, UPGRADE);
+    static final Set<String> NOT_FOR_STRANGERS = Set.of(
+            PASSWORD_CHECK,
+            PASSWORD_STORE,
+            PASSWORD_CHANGE,
+            PASSWORD_FINISH,
+            CONSOLE,
+            RESTORE_TEST,
+            OPERATION,
+            UPGRADE);
 
     /**
      * The actions by method and first path segment. Nobody stops an agent with {@code POST /sigterm}, nor does the original.
@@ -65,6 +74,9 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
         actions.put("POST " + PASSWORD_CHECK, new UnsafeAction(RequestBody.MANDATORY, apiResponses.passwords()::check));
         actions.put(
                 "POST " + PASSWORD_CHANGE, new UnsafeAction(RequestBody.MANDATORY, apiResponses.passwords()::change));
+        actions.put("POST " + PASSWORD_STORE, new UnsafeAction(RequestBody.MANDATORY, apiResponses.passwords()::store));
+        actions.put(
+                "POST " + PASSWORD_FINISH, new UnsafeAction(RequestBody.MANDATORY, apiResponses.passwords()::finish));
         actions.put("POST prewarm", new UnsafeAction(RequestBody.MANDATORY, apiResponses.prewarm()::perform));
         actions.put("POST enroll", new UnsafeAction(RequestBody.MANDATORY, apiResponses.enroll()::answer));
         actions.put("POST upgrade-files", new UnsafeAction(RequestBody.MANDATORY, apiResponses::upgradeFiles));

@@ -8,6 +8,8 @@ import io.regent.Spec;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.GeneratedPassword;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.ScramVerifier;
 import io.regent.restapi.CitusEvent;
 import io.regent.restapi.ConfigAnswer;
@@ -89,6 +91,19 @@ class ActionsTest {
                         body.replace("rewind", "root").formatted(verifier)))
                 .contains("role is not allowed, it must be superuser, replication or rewind");
         assertThat(agent.calls).isEmpty();
+    }
+
+    @Test
+    void only_a_generated_password_is_stored() {
+        String body = "{\"role\": \"rewind\", \"password\": \"%s\"}";
+
+        assertThat(client.send("POST", "/password-store", body.formatted("hush")))
+                .contains("password is not allowed, it must be one that regentctl rotate-password has generated")
+                .doesNotContain("hush");
+        assertThat(agent.calls).isEmpty();
+        assertThat(client.send("POST", "/password-store", body.formatted(GeneratedPassword.next())))
+                .endsWith("password stored");
+        assertThat(agent.calls).containsExactly("store password of " + LoginRole.REWIND);
     }
 
     @Test

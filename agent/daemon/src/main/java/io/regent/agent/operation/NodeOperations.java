@@ -343,6 +343,20 @@ public final class NodeOperations implements Operations {
     }
 
     @Override
+    public Outcome storePassword(LoginRole role, String password) {
+        return NextPasswordFile.of(settings.file().configuration(), role, file -> file.store(password));
+    }
+
+    @Override
+    public Outcome finishPassword(LoginRole role, ScramVerifier wanted) {
+        return NextPasswordFile.of(
+                settings.file().configuration(),
+                role,
+                file -> file.finish(
+                        wanted, () -> comparePassword(role, wanted).stream().anyMatch(RolePassword::isAtServer)));
+    }
+
+    @Override
     public RestoreAnswer restore(RestoreOrder order, String ticket) {
         return restore.give(order, ticket);
     }

@@ -6,13 +6,12 @@ import static io.regent.agent.setup.MemberFile.ordered;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.RaftSettings;
+import io.regent.postgres.GeneratedPassword;
 import io.regent.settings.DcsSection;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.ShortLease;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +22,6 @@ public final class InitialCluster {
     static final String AGENT_USER = "regent";
     static final String REPLICATION_USER = "replicator";
 
-    private static final int PASSWORD_BYTES = 24;
     private static final int SHORTEST_TTL = 3;
 
     /** In seconds. */
@@ -57,7 +55,7 @@ public final class InitialCluster {
                 "regent");
         DcsSection dcs = options.dcsCertificates.applyTo(dcs(options));
         var secrets = new TreeMap<String, String>();
-        users.keySet().forEach(login -> secrets.put(login, password()));
+        users.keySet().forEach(login -> secrets.put(login, GeneratedPassword.first()));
         options.dcsSecretFile.ifPresent(file -> secrets.put(
                 ClusterProfile.DCS + (options.consul.isPresent() ? "token" : "password"),
                 HostOptions.secretIn("--dcs-secret-file", file)));
@@ -199,11 +197,5 @@ public final class InitialCluster {
 
     private static String scheme(String url) {
         return url.startsWith("https://") ? "https" : "http";
-    }
-
-    private static String password() {
-        byte[] random = new byte[PASSWORD_BYTES];
-        new SecureRandom().nextBytes(random);
-        return HexFormat.of().formatHex(random);
     }
 }

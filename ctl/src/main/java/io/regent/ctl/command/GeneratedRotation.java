@@ -1,0 +1,124 @@
+package io.regent.ctl.command;
+
+import io.regent.ctl.command.PasswordStanding.Step;
+import io.regent.ctl.output.Roles;
+import io.regent.ctl.session.Refusal;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.operation.model.AbsentMembers;
+import io.regent.postgres.Credentials;
+import io.regent.postgres.GeneratedPassword;
+import io.regent.postgres.ScramVerifier;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.client.RestAnswer.Replied;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Rotates a password that Regent has generated, with the steps that an operator does otherwise: the members store the next password, and rename its file
+ * in the end. This host's member stores it first and renames it last, so a repeated command finds it and continues.
+ *
+ * @param own towards the newest password in this host's files
+ * @param ownUrl of this host's REST API
+ */
+record GeneratedRotation(
+        PasswordRotation own, Function<ScramVerifier, PasswordRotation> rotations, Optional<String> ownUrl) {
+
+    static boolean appliesTo(Credentials credentials, PasswordFiles files) {
+        return files.current().isPresent()
+                && files.next().isPresent()
+                && credentials
+                        .nextPassword()
+                        .map(GeneratedPassword::isNext)
+                        .or(() -> credentials.password().map(GeneratedPassword::isAny))
+                        .orElse(false);
+    }
+
+    /** @param begun the next password of an interrupted rotation */
+    void run(Optional<String> begun, boolean isForced) {
+        PasswordStanding standing = own.standing();
+        if (begun.isEmpty() && !(standing.next() instanceof Step.Nothing)) {
+            // This host has finished a rotation that others have not, or something is in the way of a new one.
+            finish(own, standing);
+            return;
+        }
+        List<Member> members = members();
+        own.confirm(standing.user().orElse(own.role().word()), isForced);
+        String password = begun.orElseGet(GeneratedPassword::next);
+        PasswordRotation rotation = rotations.apply(ScramVerifier.of(password));
+        PasswordStanding before = rotation.standing();
+        for (Member member : members) {
+            if (!before.knowsPassword(member.name())) {
+                send(member, "password-store", Map.of("role", own.role().word(), "password", password));
+            }
+        }
+        finish(rotation, rotation.apply(true));
+    }
+
+    private void finish(PasswordRotation rotation, PasswordStanding applied) {
+        PasswordStanding standing = applied;
+        if (standing.next() instanceof Step.Settle(List<MemberName> where)) {
+            ownFirst(own.recorded().read()).reversed().stream()
+                    .filter(member -> where.contains(member.name()))
+                    .forEach(member -> send(member, "password-finish", rotation.question()));
+            standing = rotation.await(PasswordRotation.TO_READ_FILES, now -> now.next() instanceof Step.Nothing);
+        }
+        if (standing.next() instanceof Step.Nothing) {
+            own.terminal()
+                    .say("All members log in as %s with the new password. It is in %s"
+                            .formatted(
+                                    standing.user().orElse(own.role().word()),
+                                    own.files().current().orElseThrow()));
+        } else {
+            rotation.conclude(standing);
+        }
+    }
+
+    /** All members, if each can be given a password safely. */
+    private List<Member> members() {
+        Cluster cluster = own.recorded().read();
+        if (new Roles(cluster).isStandbyCluster()) {
+            throw new Refusal("%s is a standby cluster, and replicates its passwords from its primary cluster"
+                    .formatted(own.recorded().name()));
+        }
+        List<String> absent = AbsentMembers.warnings(
+                cluster, "It could not log in afterwards. Start it, or remove it with regentctl member remove.");
+        if (!absent.isEmpty()) {
+            throw new Refusal(String.join("\n", absent));
+        }
+        for (Member member : cluster.members()) {
+            if (member.apiUrl().filter(GeneratedRotation::isPrivate).isEmpty()) {
+                throw new Refusal(
+                        "The REST API of %s has no TLS, so no password is sent to it. Write the new password to %s on every member, and run this command again"
+                                .formatted(member.name(), own.files().next().orElseThrow()));
+            }
+        }
+        return ownFirst(cluster);
+    }
+
+    private static boolean isPrivate(String url) {
+        return url.matches("https://.*|http://127\\.0\\.0\\.[0-9]+:[0-9]+(/.*)?");
+    }
+
+    private List<Member> ownFirst(Cluster cluster) {
+        return cluster.members().stream()
+                .sorted(Comparator.comparing(member -> !member.apiUrl().equals(ownUrl)))
+                .toList();
+    }
+
+    private void send(Member member, String route, Map<String, String> body) {
+        String failure = switch (own.rest().ask(member, route, body)) {
+            case Replied reply -> reply.status() == PasswordRotation.OK ? "" : Replies.failure(route, member, reply);
+            case RestAnswer.Unreachable(String cause) -> "%s is unreachable: %s".formatted(member.name(), cause);
+            case RestAnswer.Unanswered(String cause) -> "%s did not respond: %s".formatted(member.name(), cause);
+        };
+        if (!failure.isEmpty()) {
+            throw new Refusal(
+                    failure + "\nAll members can still log in. Fix the cause, and run this command again on this host");
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.regent.ctl.command;
+
+import io.regent.ctl.command.PasswordStanding.OfMember;
+import io.regent.ctl.command.PasswordStanding.Step;
+import io.regent.ctl.output.Roles;
+import io.regent.ctl.session.MemberApis;
+import io.regent.ctl.session.RecordedCluster;
+import io.regent.ctl.session.Refusal;
+import io.regent.ctl.session.Terminal;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.Deadline;
+import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
+import io.regent.operation.model.AbsentMembers;
+import io.regent.postgres.LoginRole;
+import io.regent.postgres.RolePassword;
+import io.regent.postgres.ScramVerifier;
+import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.client.RestAnswer.Replied;
+import io.regent.transport.json.Json;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One role's way to its new password. */
+record PasswordRotation(
+        LoginRole role,
+        ScramVerifier wanted,
+        PasswordFiles files,
+        RecordedCluster recorded,
+        MemberApis rest,
+        Terminal terminal) {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** Members that were told to reload, or whose files have changed, have read them by then; an agent that was just started answers. */
+    static final Duration TO_READ_FILES = Duration.ofSeconds(10);
+
+    /** For standbys to replay the change. */
+    private static final Duration TO_FOLLOW = Duration.ofMinutes(1);
+
+    static final int OK = 200;
+    private static final int NOT_FOUND = 404;
+    private static final int UNKNOWN_REQUEST = 501;
+
+    /** With a {@code next_password} that the operator has given to the members. */
+    void run(boolean isForced) {
+        conclude(apply(isForced));
+    }
+
+    /** Has the primary take the password once all members have it, and waits until they log in with it. */
+    PasswordStanding apply(boolean isForced) {
+        PasswordStanding standing = await(
+                TO_READ_FILES,
+                now -> now.isHopeless()
+                        || !(now.next() instanceof Step.Prepare || now.next() instanceof Step.Leaderless));
+        if (standing.next() instanceof Step.Change) {
+            List<MemberName> streaming = standing.streaming();
+            change(standing, isForced);
+            standing = await(
+                    TO_FOLLOW,
+                    now -> (now.next() instanceof Step.Settle || now.next() instanceof Step.Nothing)
+                            && now.streaming().containsAll(streaming));
+        }
+        return standing;
+    }
+
+    /** Says what is left to do, and fails unless all members log in with the password. */
+    void conclude(PasswordStanding standing) {
+        tell(standing);
+        switch (standing.next()) {
+            case Step.Leaderless _, Step.Prepare _, Step.Change _ -> throw new Refusal("The password was not changed");
+            case Step.Wait _ ->
+                throw new Refusal(
+                        "Not all members use the new password yet. Leave their configuration files unchanged, and run this command again");
+            case Step.Settle _, Step.Nothing _ -> {}
+        }
+    }
+
+    private void change(PasswordStanding standing, boolean isForced) {
+        Cluster cluster = recorded.read();
+        if (new Roles(cluster).isStandbyCluster()) {
+            throw new Refusal(
+                    "All members have next_password, but %s is a standby cluster and replicates its passwords: run this command on the source cluster"
+                            .formatted(recorded.name()));
+        }
+        Member leader = cluster.leaderMember()
+                .orElseThrow(() -> new Refusal(
+                        new Selection(recorded.named(cluster), recorded.place(), RoleFilter.LEADER).nobody()));
+        String user = standing.user().orElse(role.word());
+        tell(standing);
+        AbsentMembers.warnings(
+                        cluster, "Give it the new password as next_password before it starts, or it cannot log in.")
+                .forEach(terminal::warn);
+        confirm(user, isForced);
+        switch (rest.ask(leader, "password-change", question())) {
+            case Replied(int status, String _, var _)
+            when status == OK -> terminal.say("%s has the new password on %s".formatted(user, leader.name()));
+            case Replied reply -> throw new Refusal(Replies.failure("password-change", leader, reply));
+            case RestAnswer.Unreachable(String cause) ->
+                throw new Refusal("%s is unreachable, nothing was changed: %s".formatted(leader.name(), cause));
+            case RestAnswer.Unanswered(String cause) ->
+                terminal.warn("%s did not confirm the password change: %s".formatted(leader.name(), cause));
+        }
+    }
+
+    void confirm(String user, boolean isForced) {
+        if (!isForced
+                && !terminal.confirm(
+                        ("Change the password of %s now? Other clients that log in as %1$s, such as backup tools, need the new one from"
+                                        + " then on.")
+                                .formatted(user))) {
+            throw new Refusal("Aborted, the password was not changed");
+        }
+    }
+
+    /** What the members say when they have come so far, or when the time is over. */
+    PasswordStanding await(Duration atMost, Predicate<PasswordStanding> far) {
+        var deadline = Deadline.after(System.nanoTime(), atMost);
+        PasswordStanding standing = standing();
+        while (!far.test(standing) && !deadline.passedAt(System.nanoTime())) {
+            terminal.pause(POLL);
+            standing = standing();
+        }
+        return standing;
+    }
+
+    PasswordStanding standing() {
+        Cluster cluster = recorded.read();
+        if (cluster.members().isEmpty()) {
+            throw new Refusal(new Selection(recorded.named(cluster), recorded.place(), RoleFilter.ANY).nobody());
+        }
+        return new PasswordStanding(
+                role,
+                cluster.members().stream()
+                        .map(member -> ask(member, cluster.isLedBy(member.name())))
+                        .toList());
+    }
+
+    private OfMember ask(Member member, boolean leads) {
+        return switch (rest.ask(member, "password-check", question())) {
+            case Replied(int status, String body, var _)
+            when status == OK ->
+                new OfMember(member.name(), leads, member.isStreaming(), roles(body), Optional.empty());
+            case Replied(int status, String _, var _)
+            when status == UNKNOWN_REQUEST || status == NOT_FOUND -> silent(member, leads, PasswordStanding.KNOWS_ONE);
+            case Replied(int status, String body, var _) ->
+                silent(
+                        member,
+                        leads,
+                        "did not report its password state: status code=%d, (%s)".formatted(status, body));
+            case RestAnswer.Unreachable(String cause) -> silent(member, leads, "is unreachable: " + cause);
+            case RestAnswer.Unanswered(String cause) -> silent(member, leads, "did not respond: " + cause);
+        };
+    }
+
+    private static OfMember silent(Member member, boolean leads, String why) {
+        return new OfMember(member.name(), leads, member.isStreaming(), List.of(), Optional.of(why));
+    }
+
+    Map<String, String> question() {
+        return Map.of("role", role.word(), "verifier", wanted.text());
+    }
+
+    private static List<RolePassword> roles(String body) {
+        return Json.parseObject(body).map(document -> document.get("roles")).stream()
+                .flatMap(roles -> roles instanceof List<?> list ? list.stream() : Stream.empty())
+                .flatMap(role -> role instanceof Map<?, ?> map ? role(map).stream() : Stream.empty())
+                .toList();
+    }
+
+    private static Optional<RolePassword> role(Map<?, ?> told) {
+        return LoginRole.of(String.valueOf(told.get("role")))
+                .map(role -> new RolePassword(
+                        role,
+                        Optional.ofNullable(told.get("username")).map(Object::toString),
+                        Boolean.TRUE.equals(told.get("password")),
+                        Optional.ofNullable(told.get("next_password")).map(Boolean.TRUE::equals),
+                        Boolean.TRUE.equals(told.get("at_server")),
+                        Optional.ofNullable(told.get("trouble")).map(Object::toString)));
+    }
+
+    /** What is to be done next, in the words of somebody who has other things in mind at three in the morning. */
+    void tell(PasswordStanding standing) {
+        String user = standing.user().orElse(role.word());
+        if (standing.next() instanceof Step.Prepare || standing.next() instanceof Step.Change) {
+            standing.others()
+                    .forEach(other ->
+                            say("%s also uses the role %s, so its password changes too".formatted(other, user)));
+        }
+        switch (standing.next()) {
+            case Step.Prepare(List<String> lacks) -> {
+                lacks.forEach(this::say);
+                say(
+                        "Give every member the same next_password in postgresql.authentication.%s, reload it, and run this command again"
+                                .formatted(role.word()));
+            }
+            case Step.Leaderless() -> say("%s has no leader. See why: regentctl explain".formatted(recorded.name()));
+            case Step.Change() -> say("All members have the next_password of %s".formatted(user));
+            case Step.Wait(List<String> lags) -> lags.forEach(this::say);
+            case Step.Settle(List<MemberName> where) ->
+                say("All members log in as %s with the new password. Now %s, and run this command again to verify"
+                        .formatted(
+                                user,
+                                files.lastStep(
+                                        where.stream().map(MemberName::value).collect(Collectors.joining(", ")))));
+            case Step.Nothing() ->
+                say(
+                        ("All members log in as %s with the same password, and next_password is not set. To change the password, give them"
+                                        + " the new one as next_password first")
+                                .formatted(user));
+        }
+    }
+
+    private void say(String sentence) {
+        terminal.say(sentence);
+    }
+}

@@ -1,0 +1,34 @@
+package io.regent.postgres;
+
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/** The passwords that Regent makes up. Their form tells {@code regentctl rotate-password} that no operator has chosen them. */
+public final class GeneratedPassword {
+
+    private static final String PREFIX = "regent-";
+    private static final int BYTES = 24;
+    private static final String RANDOM_PART = "[0-9a-f]{%d}".formatted(2 * BYTES);
+
+    private GeneratedPassword() {}
+
+    /** For a new cluster. */
+    public static String first() {
+        byte[] random = new byte[BYTES];
+        new SecureRandom().nextBytes(random);
+        return HexFormat.of().formatHex(random);
+    }
+
+    /** For a rotation. The prefix tells it from an operator's {@code next_password}, which may come from {@code openssl rand -hex}. */
+    public static String next() {
+        return PREFIX + first();
+    }
+
+    public static boolean isNext(String password) {
+        return password.matches(PREFIX + RANDOM_PART);
+    }
+
+    public static boolean isAny(String password) {
+        return password.matches(RANDOM_PART) || isNext(password);
+    }
+}

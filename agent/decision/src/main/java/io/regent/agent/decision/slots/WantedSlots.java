@@ -157,7 +157,11 @@ public final class WantedSlots {
                 .orElse(Lsn.NONE);
         Lsn wanted = primary ? reached : published.max(reached);
         Lsn end = facts.replay().map(ReplayProgress::replayed).orElse(facts.flushed());
-        return wanted.isAfter(end) ? Lsn.NONE : wanted;
+        if (!wanted.isAfter(end)) {
+            return wanted;
+        }
+        // A delayed standby is always behind the leader's slots, and would retain all WAL if it waited to reach them.
+        return primary ? Lsn.NONE : end;
     }
 
     private static Optional<Lsn> reached(Member member, View view) {

@@ -129,13 +129,13 @@ class EndOfTurnTasksTest {
 
     @Spec("HA-123")
     @Test
-    void a_slot_is_never_moved_past_what_was_replayed() {
+    void a_slot_is_moved_up_to_what_was_replayed_and_never_past_it() {
         var views = seenBy("pg-2")
                 .asStandbyOf("pg-1")
                 .whileLeaseIsHeldBy("pg-1")
                 .with(published(Map.of("pg_3", "0/3000001")));
 
-        assertThat(slots(views)).containsEntry("pg_3", Lsn.NONE);
+        assertThat(slots(views)).containsEntry("pg_3", Lsn.parse("0/3000000"));
     }
 
     @Spec("HA-122")

@@ -10,6 +10,9 @@ public final class MajorVersion {
     /** The oldest supported version, as people write it. */
     public static final String OLDEST = "9.6";
 
+    /** From this version on, PostgreSQL enables logical decoding by itself while a logical slot exists. */
+    public static final int DECODES_ON_DEMAND = 19;
+
     private static final Pattern VERSION = Pattern.compile("([0-9]+)(?:\\.([0-9]+))?.*");
     private static final int NINE = 9;
     private static final int SIX = 6;

@@ -5,6 +5,7 @@ import io.regent.dcs.operation.SwitchRecord;
 import io.regent.operation.model.Facts;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.SlotFates;
+import io.regent.postgres.version.MajorVersion;
 import io.regent.settings.ClusterSettings;
 import java.util.Optional;
 import java.util.Set;
@@ -13,9 +14,6 @@ import java.util.Set;
 record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, ClusterSettings remoteSettings) {
 
     private static final String PARAMETER = "wal_level";
-
-    /** From this version on, PostgreSQL enables logical decoding by itself while a logical slot exists. */
-    private static final int DECODES_ON_DEMAND = 19;
 
     /** The state with a warning if the other cluster cannot have logical slots; a refusal if this one has some. */
     SwitchRecord checked(SwitchRecord state) {
@@ -33,7 +31,7 @@ record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, ClusterSet
     }
 
     private Optional<String> shortfall() {
-        if (majorVersion >= DECODES_ON_DEMAND || !isLogical(ClusterSettings.lenient(facts.config()))) {
+        if (majorVersion >= MajorVersion.DECODES_ON_DEMAND || !isLogical(ClusterSettings.lenient(facts.config()))) {
             return Optional.empty();
         }
         if (!isLogical(remoteSettings)) {

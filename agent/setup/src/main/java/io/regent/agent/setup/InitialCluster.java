@@ -7,6 +7,7 @@ import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.RaftSettings;
 import io.regent.postgres.GeneratedPassword;
+import io.regent.postgres.version.MajorVersion;
 import io.regent.settings.DcsSection;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.ShortLease;
@@ -32,9 +33,6 @@ public final class InitialCluster {
 
     /** Raising the limits needs a restart. They suffice for 20 subscriptions with their table synchronizations, beside members and backups. */
     private static final int SENDERS_AND_SLOTS = 40;
-
-    /** From this version on, PostgreSQL enables logical decoding by itself while a logical slot exists. */
-    private static final int DECODES_ON_DEMAND = 19;
 
     private static final int ETCD_PORT = 2379;
     private static final int CONSUL_PORT = 8500;
@@ -113,7 +111,7 @@ public final class InitialCluster {
 
     /** The same for a known major version. */
     static Map<String, Object> dynamic(int ttl, List<String> hba, int majorVersion) {
-        return majorVersion < DECODES_ON_DEMAND
+        return majorVersion < MajorVersion.DECODES_ON_DEMAND
                 ? dynamic(ttl, hba)
                 : DocumentPatch.set(dynamic(ttl, hba), List.of("postgresql", "parameters", "wal_level"), "replica");
     }

@@ -86,7 +86,7 @@ public final class SlotFindings {
                         "Use PostgreSQL 11 or later, and turn use_slots on:", edit + " -s postgresql.use_slots=true");
             case UNMANAGED ->
                 new Remedy(
-                        "Let Regent keep every logical slot on the standbys, which may restart one at a time for that:",
+                        "Let Regent keep every logical slot on the standbys. They may have to restart for that, one at a time:",
                         edit + " -s regent.logical_slot_failover=true");
             case OLD_VERSION ->
                 new Remedy(

@@ -1,7 +1,10 @@
 package io.regent.pki;
 
 import io.regent.dcs.HostPort;
+import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -28,6 +31,27 @@ public record Applicant(String name, boolean witness, List<String> addresses) {
                 throw new PkiFailure("'%.100s' is not allowed in a certificate, it must be a DNS name or an IP address"
                         .formatted(address));
             }
+        }
+    }
+
+    /**
+     * Real DNS names come first, because clients name the first entry in their errors. A witness has no clients, and one of an older release
+     * would ask again and again for a certificate in another order.
+     */
+    List<String> certifiedNames() {
+        return witness
+                ? addresses
+                : addresses.stream()
+                        .sorted(Comparator.comparing(address ->
+                                address.equals("localhost") || literal(address).isPresent()))
+                        .toList();
+    }
+
+    private static Optional<InetAddress> literal(String address) {
+        try {
+            return Optional.of(InetAddress.ofLiteral(address));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
         }
     }
 

@@ -62,7 +62,7 @@ public record Renewal(PkiDirectory directory, Supplier<List<String>> moreNames, 
             Instant expires = Authority.expiry(chain);
             chain.getFirst().verify(issuer.certificate().getPublicKey());
             return !chain.subList(1, chain.size()).equals(Keys.certificates(issuer.chain()))
-                    || !names(chain.getFirst()).equals(wanted.addresses())
+                    || !names(chain.getFirst()).equals(wanted.certifiedNames())
                     || now.isBefore(chain.getFirst().getNotBefore().toInstant())
                     || (now.isAfter(expires.minus(state.lifetime().dividedBy(2)))
                             && expires.isBefore(issuer.expires()));

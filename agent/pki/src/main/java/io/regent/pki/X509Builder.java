@@ -72,7 +72,7 @@ final class X509Builder {
                     .addExtension(
                             Extension.subjectAlternativeName,
                             false,
-                            new GeneralNames(host.addresses().stream()
+                            new GeneralNames(host.certifiedNames().stream()
                                     .flatMap(X509Builder::names)
                                     .toArray(GeneralName[]::new)));
             SubjectKeyIdentifier issuerKey = SubjectKeyIdentifier.fromExtensions(issuer.getExtensions());

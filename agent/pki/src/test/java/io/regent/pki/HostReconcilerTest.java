@@ -76,11 +76,11 @@ class HostReconcilerTest {
     }
 
     @Test
-    void a_new_name_gets_into_the_certificate() throws GeneralSecurityException {
+    void a_new_dns_name_comes_first_in_the_certificate() throws GeneralSecurityException {
         new Renewal(hosts.directory("second"), () -> List.of("db.example.com"), () -> start).renewIfDue();
 
         assertThat(hosts.directory("second").chain().getFirst().getSubjectAlternativeNames())
-                .contains(List.of(2, "db.example.com"), List.of(7, "127.0.0.1"));
+                .startsWith(List.of(2, "db.example.com"), List.of(7, "127.0.0.1"));
     }
 
     @Test

@@ -100,7 +100,8 @@ public record HbaReview(List<String> faults, List<String> warnings) {
         return new HbaReview(List.copyOf(faults), List.copyOf(warnings));
     }
 
-    private static List<String> entries(ServerSettings server, ServerRole role) {
+    /** The lines for a server in this role; none when the agent leaves the file alone. */
+    public static List<String> entries(ServerSettings server, ServerRole role) {
         return ofRole(server, role).or(server::pgHba).orElse(List.of());
     }
 

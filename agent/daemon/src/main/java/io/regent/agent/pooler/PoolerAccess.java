@@ -5,8 +5,10 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.program.OperatorPrograms;
 import io.regent.dcs.ClusterStore;
 import io.regent.dcs.HostPort;
+import io.regent.postgres.ServerRole;
 import io.regent.postgres.server.Program;
 import io.regent.restapi.client.MemberApi;
+import io.regent.settings.HbaReview;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.PgbouncerSettings;
 import java.time.Duration;
@@ -37,6 +39,15 @@ record PoolerAccess(
     Duration patience() {
         LeaseTiming timing = settings.cluster().timing();
         return timing.ttl().plus(timing.loopWait());
+    }
+
+    /** Whether the primary's pg_hba is known, and has no line for TCP connections without TLS. */
+    boolean requiresTls() {
+        List<String> lines = HbaReview.entries(settings.cluster().server(), ServerRole.PRIMARY);
+        return !lines.isEmpty()
+                && lines.stream()
+                        .flatMap(String::lines)
+                        .allMatch(line -> line.matches("\\s*((hostssl|local)\\s.*|#.*)?"));
     }
 
     /** Runs {@code on_new_primary}, if it is set, and returns how it failed. */

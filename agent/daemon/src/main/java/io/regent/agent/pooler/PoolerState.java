@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  * What one PgBouncer process shows.
  *
  * @param databases the rows of {@code SHOW DATABASES}
- * @param closing the rows of {@code SHOW SERVERS} that were opened under a previous configuration and are still in use
+ * @param servers the rows of {@code SHOW SERVERS}
  * @param paused as far as it tells, which it does from version 1.19 on
  * @param failure why it showed nothing
  */
-record PoolerState(List<Row> databases, List<Row> closing, boolean paused, Optional<String> failure) {
+record PoolerState(List<Row> databases, List<Row> servers, boolean paused, Optional<String> failure) {
 
     private static final int FIRST_WITH_SHOW_STATE = 19;
 
@@ -36,13 +36,7 @@ record PoolerState(List<Row> databases, List<Row> closing, boolean paused, Optio
                         .anyMatch(row -> row.get("key").equals("active")
                                 && row.get("value").equals("no"));
         return new PoolerState(
-                databases.rows().toList(),
-                servers.rows()
-                        .filter(row -> row.get("state").equals("active")
-                                && row.get("close_needed").equals("1"))
-                        .toList(),
-                paused,
-                servers.failure("SHOW SERVERS"));
+                databases.rows().toList(), servers.rows().toList(), paused, servers.failure("SHOW SERVERS"));
     }
 
     /** Where a row of {@code SHOW DATABASES} leads to. */
@@ -52,9 +46,18 @@ record PoolerState(List<Row> databases, List<Row> closing, boolean paused, Optio
     }
 
     /** The databases that lead to one of these servers. */
-    List<Row> leadingTo(Set<HostPort> servers) {
-        Set<String> places = servers.stream().map(HostPort::text).collect(Collectors.toSet());
+    List<Row> leadingTo(Set<HostPort> targets) {
+        Set<String> places = targets.stream().map(HostPort::text).collect(Collectors.toSet());
         return databases.stream().filter(row -> places.contains(place(row))).toList();
+    }
+
+    /** Whether a database that leads to this server has a connection that has logged in. */
+    boolean isConnectedTo(HostPort target) {
+        List<Row> leading = leadingTo(Set.of(target));
+        return servers.stream()
+                .filter(server -> !server.get("state").equals("new"))
+                .flatMap(server -> database(server.get("database")).stream())
+                .anyMatch(leading::contains);
     }
 
     Optional<Row> database(String name) {
@@ -89,7 +92,9 @@ record PoolerState(List<Row> databases, List<Row> closing, boolean paused, Optio
     List<Row> deadConnections(HostPort primary, Set<HostPort> others) {
         Set<String> moved =
                 leadingTo(Set.of(primary)).stream().map(row -> row.get("name")).collect(Collectors.toSet());
-        List<Row> candidates = closing.stream()
+        List<Row> candidates = servers.stream()
+                .filter(server -> server.get("state").equals("active")
+                        && server.get("close_needed").equals("1"))
                 .filter(server -> moved.contains(server.get("database")))
                 .filter(server -> literal(server.get("addr")).isPresent())
                 .toList();

@@ -7,6 +7,7 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
+import io.regent.pki.PkiDirectory;
 import io.regent.postgres.error.ErrorText;
 import io.regent.settings.PgbouncerSettings;
 import java.io.IOException;
@@ -57,6 +58,7 @@ final class Reconciler {
     private final Consumer<Deadline> wakeAt;
     private final MemberName me;
     private final UnattendedPoolers unattended;
+    private final PoolerCertificates certificates;
     private final AtomicBoolean running = new AtomicBoolean();
 
     /** Poolers that a switchover has paused and that have not confirmed their RESUME, each with its number of processes. */
@@ -79,6 +81,7 @@ final class Reconciler {
         this.wakeAt = wakeAt;
         this.me = access.settings().file().name();
         this.unattended = new UnattendedPoolers(access);
+        this.certificates = new PoolerCertificates(access);
     }
 
     /** Returns at once. While a check is still running no second one starts. */
@@ -151,8 +154,19 @@ final class Reconciler {
         }
         if (!cycle.pauseNoted()) {
             problems.addAll(resumeUnconfirmed(cycle));
+            problems.addAll(reloadCertificates(cycle));
         }
-        return problems;
+        return problems.stream().distinct().toList();
+    }
+
+    private List<String> reloadCertificates(Cycle cycle) throws InterruptedException {
+        Optional<PkiDirectory> directory = access.settings().file().tls().map(tls -> new PkiDirectory(tls.directory()));
+        Optional<Pooler> local = Pooler.all(cycle.own(), cycle.cluster()).stream()
+                .filter(pooler -> pooler.beside().equals(Optional.of(me)))
+                .findFirst();
+        return directory.isPresent() && local.isPresent()
+                ? certificates.reloadIfChanged(cycle.own(), local.get().console(), directory.get())
+                : List.of();
     }
 
     /** Repeats RESUME for this agent and for all others. The pooler of a member that has left the DCS stays in the key until the member is back. */
@@ -218,7 +232,7 @@ final class Reconciler {
     }
 
     private Reconciliation reconciliation(HostPort pooler) {
-        return poolers.computeIfAbsent(pooler, Reconciliation::new);
+        return poolers.computeIfAbsent(pooler, _ -> new Reconciliation(pooler, new ServerLogins(access)));
     }
 
     private Map<HostPort, String> differences(PgbouncerSettings own, Map<HostPort, Wanted> wanted)
@@ -239,7 +253,13 @@ final class Reconciler {
             if (hasFile ? pooler.beside().get().equals(me) : cycle.leadsUntil().isPresent()) {
                 wanted.put(
                         pooler.console(),
-                        new Wanted(own, primary, others, hasFile ? own.databases() : Map.of(), cycle.pauseNoted()));
+                        new Wanted(
+                                own,
+                                primary,
+                                others,
+                                hasFile ? own.databases() : Map.of(),
+                                cycle.pauseNoted(),
+                                !RemotePrimary.appliesTo(cycle.cluster()) && access.requiresTls()));
             }
         }
         return wanted;

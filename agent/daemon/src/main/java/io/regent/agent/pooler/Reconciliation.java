@@ -27,13 +27,15 @@ final class Reconciliation {
      * @param others the other members, and former primaries
      * @param written the databases in the file that this agent writes for the pooler; empty when it writes none
      * @param pauseExpected whether a switchover has paused the poolers
+     * @param requiresTls whether the primary is known to refuse every TCP connection without TLS
      */
     record Wanted(
             PgbouncerSettings own,
             HostPort primary,
             Set<HostPort> others,
             Map<String, String> written,
-            boolean pauseExpected) {
+            boolean pauseExpected,
+            boolean requiresTls) {
 
         Optional<String> misdirection(PoolerState state) {
             var named = new TreeSet<>(written.keySet());
@@ -48,6 +50,7 @@ final class Reconciliation {
     }
 
     private final HostPort pooler;
+    private final ServerLogins logins;
     private final AtomicBoolean fileChanged = new AtomicBoolean();
 
     /** What all its processes had when they were last found in order. */
@@ -59,8 +62,9 @@ final class Reconciliation {
     /** KILL leaves a database paused. These have had no answer to their RESUME yet. */
     private final Set<String> killed = new TreeSet<>();
 
-    Reconciliation(HostPort pooler) {
+    Reconciliation(HostPort pooler, ServerLogins logins) {
         this.pooler = pooler;
+        this.logins = logins;
     }
 
     /** The pooler has to read {@code databases_file} again, whatever it shows. */
@@ -88,7 +92,7 @@ final class Reconciliation {
         PoolerState sample = PoolerState.read(processes.first());
         boolean unchanged = !differed && isConfirmed(wanted) && !fileChanged.get();
         if (unchanged && difference(sample, wanted).isEmpty()) {
-            return Optional.empty();
+            return logins.problem(processes.first(), sample, wanted);
         }
         differed = true;
         if (sample.failure().isPresent()) {

@@ -45,6 +45,7 @@ class PgBouncersTest {
             for words; do :; done
             port=${words#*port=} port=${port%% *}
             [ "$port" = 6666 ] && echo 'psql: error: Connection refused' && exit 2
+            case $words in *sslmode=*) echo "$words" >>logins; user=${words#*user=}; cat "refusal-${user%% *}" >&2; exit 2 ;; esac
             shared=0
             [ "$port" = 6668 ] && shared=1 && if mkdir turn 2>/dev/null; then port=6668a; else rmdir turn 2>/dev/null; port=6668b; fi
             echo 'NOTICE:  welcome'
@@ -52,8 +53,8 @@ class PgBouncersTest {
             while read -r command; do
                 case $command in
                     'SHOW VERSION;') printf 'version\\nPgBouncer %s\\n' "$(cat version)" ;;
-                    'SHOW POOLS;') table 'database|sv_login' 'app|0' ;;
-                    'SHOW CONFIG;') table 'key|value' "so_reuseport|$shared" ;;
+                    'SHOW POOLS;') table 'database|sv_login|user|maxwait' "$(cat pools)" ;;
+                    'SHOW CONFIG;') table 'key|value' "so_reuseport|$shared" "$(cat config)" ;;
                     'SHOW STATE;') table 'key|value' "active|$(cat active)" ;;
                     'SHOW CLIENTS;') table 'database|addr|port|link|id' "pgbouncer|127.0.0.1|$port||1" 'app|10.0.0.5|1|0xa|7' 'app|10.0.0.5|2|0xb|8' ;;
                     'SHOW DATABASES;') table 'name|host|port|paused' "$(cat databases)" ;;
@@ -91,15 +92,22 @@ class PgBouncersTest {
         put("active", "yes");
         put("databases", AT_NODE_1);
         put("servers", "");
+        put("pools", "app|0|ann|0");
+        put("config", "");
         put("rejected", "");
         put("checks", "");
-        with("hosts: ['127.0.0.1:6432', '127.0.0.1:6666', '127.0.0.1:6667']");
+        with("hosts: ['127.0.0.1:6432', '127.0.0.1:6666', '127.0.0.1:6667']", "");
     }
 
     private void with(String settings) {
+        with(settings, "");
+    }
+
+    /** @param more continues the section {@code postgresql} */
+    private void with(String settings, String more) {
         close();
         node = new FakeNode(Samples.settings(
-                Samples.yaml(folder) + "  bin_dir: '%s'\npgbouncer: {%s}\n".formatted(folder, settings)));
+                Samples.yaml(folder) + "  bin_dir: '%s'\n%s\npgbouncer: {%s}\n".formatted(folder, more, settings)));
         node.initialized();
         node.member("node-1", "{\"conn_url\": \"postgres://10.0.0.11:5432/postgres\", \"role\": \"replica\"}");
         node.member(
@@ -159,8 +167,12 @@ class PgBouncersTest {
 
     /** This member follows node-2, and writes the file of the pooler beside it. */
     private Path besideStandby(String more) {
+        return besideStandby(more, "");
+    }
+
+    private Path besideStandby(String more, String sections) {
         Path file = folder.resolve("primary.ini");
-        with("databases_file: '%s'%s".formatted(file, more));
+        with("databases_file: '%s'%s".formatted(file, more), sections);
         node.member(
                 "node-1", "{\"conn_url\": \"postgres://10.0.0.11:5432/postgres\", \"pgbouncer\": \"127.0.0.1:6432\"}");
         node.dcs.put(FakeNode.PREFIX + "leader", "node-2");
@@ -568,6 +580,85 @@ class PgBouncersTest {
 
         assertThat(String.join(" ", told())).isEqualTo(commands);
         assertThat(poolers.problem()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hostssl, disable, true", "host, disable, false", "hostssl, prefer, false"})
+    void a_pooler_without_tls_is_reported_before_any_client_comes(String type, String sslmode, boolean reported)
+            throws IOException {
+        put("databases", "");
+        put("pools", "");
+        put("config", "server_tls_sslmode|" + sslmode);
+        besideStandby("", "  pg_hba: [local all all peer, %s all all 10.0.0.0/24 md5]".formatted(type));
+
+        someCycles(node::view);
+
+        assertThat(poolers.problem().orElse("").contains("pg_hba admits only TLS"))
+                .isEqualTo(reported);
+    }
+
+    @Test
+    void a_pooler_is_reported_while_the_primary_refuses_all_of_its_pools() throws IOException {
+        put("databases", AT_NODE_2 + "\npgbouncer||6432|0");
+        put("pools", "app|0|ann|0\nunlisted|0|bob|0\npgbouncer|0|pgbouncer|0");
+        put("config", "server_tls_sslmode|verify-full\nserver_tls_ca_file|/ca.crt");
+        put("refusal-ann", "FATAL:  no pg_hba.conf entry for ann");
+        put("refusal-bob", "fe_sendauth: no password supplied");
+        besideStandby("");
+        someCycles(node::view);
+        assertThat(poolers.problem()).isEmpty();
+        assertThat(folder.resolve("logins"))
+                .content()
+                .contains("user=bob dbname=unlisted", "sslmode=verify-full sslrootcert=/ca.crt");
+
+        put("refusal-bob", "FATAL:  no pg_hba.conf entry for bob");
+        skipped = Duration.ofMinutes(1);
+
+        cyclesUntil(node::view, () -> poolers.problem().isPresent());
+        assertThat(poolers.problem().orElseThrow())
+                .contains("cannot log in to the primary at 10.0.0.12:5432: FATAL:  no pg_hba.conf entry for bob");
+        put("servers", "app|idle|10.0.0.12|5432|0|0xa");
+        cyclesUntil(node::view, () -> poolers.problem().isEmpty());
+    }
+
+    @Test
+    void a_pooler_elsewhere_is_reported_when_its_clients_wait_longer_than_a_failover_takes() throws IOException {
+        put("pools", "app|1|ann|41");
+        put("servers", "app|new|10.0.0.11|5432|0|0xa");
+        with("hosts: ['127.0.0.1:6432']");
+        View first = leading();
+
+        cyclesUntil(
+                () -> node.view().with(first.lease()), () -> poolers.problem().isPresent());
+
+        assertThat(poolers.problem().orElseThrow()).contains("its clients wait, and it has no server connection");
+        assertThat(folder.resolve("logins")).doesNotExist();
+    }
+
+    @Test
+    void every_process_beside_a_member_is_reloaded_for_a_new_certificate_or_ca_until_that_works() throws IOException {
+        put("config", "client_tls_cert_file|/tls/host.crt");
+        put("host.crt", "first");
+        put("ca.crt", "first");
+        with("", "tls: {directory: '%s'}".formatted(folder));
+        node.member("node-1", "{\"pgbouncer\": \"127.0.0.1:6668\"}");
+        Await.Condition idle = () -> !poolers.isChecking();
+        cyclesUntil(node::view, () -> told().size() == 2);
+        Await.until(idle);
+        seen();
+        Await.until(idle);
+        assertThat(told()).containsExactlyInAnyOrder("6668a RELOAD;", "6668b RELOAD;");
+
+        put("ca.crt", "second");
+        cyclesUntil(node::view, () -> told().size() == 4);
+        put("rejected", "RELOAD");
+        put("host.crt", "second");
+        cyclesUntil(node::view, () -> poolers.problem().isPresent());
+        put("rejected", "");
+
+        cyclesUntil(
+                node::view,
+                () -> told().stream().filter(line -> line.endsWith("RELOAD;")).count() >= 6);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.regent.agent.simulation.engine.SimulatedProcess;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.files.Conninfo;
 import io.regent.settings.PgbouncerSettings;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -33,6 +34,11 @@ final class PoolerLink implements PoolerConnector {
     @Override
     public PoolerConnector.Session connect(PgbouncerSettings own, HostPort console) {
         return new Connection(world.node(new MemberName(console.host())));
+    }
+
+    @Override
+    public String loginWithoutPassword(Conninfo login) {
+        return "fe_sendauth: no password supplied";
     }
 
     @Override

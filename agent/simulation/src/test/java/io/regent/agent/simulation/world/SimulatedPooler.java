@@ -58,7 +58,7 @@ public final class SimulatedPooler {
             case "SHOW CONFIG" -> List.of(row("key", "value"), row("so_reuseport", "0"));
             case "SHOW STATE" -> List.of(row("key", "value"), row("active", pausedAt.isEmpty() ? "yes" : "no"));
             case "SHOW POOLS" -> List.of(row("database", "sv_login"), row("app", "0"));
-            case "SHOW SERVERS" -> List.of(row("database", "state", "close_needed"));
+            case "SHOW SERVERS" -> List.of(row("database", "state", "close_needed"), row("app", "idle", "0"));
             case "SHOW DATABASES" ->
                 Stream.concat(
                                 Stream.of(row("name", "host", "port")),

@@ -6,6 +6,9 @@ rule_files: [prometheus/alerts.yml]   # alerting rules; the dashboard for Grafan
 scrape_configs:
   - job_name: regent
     metrics_path: /metrics
+    # Delete these two lines for a REST API without TLS.
+    scheme: https
+    tls_config: {ca_file: ca.crt}     # a copy of /var/lib/regent/tls/ca.crt, beside this file
     static_configs:
       - targets:
           - 10.0.0.11:8008

@@ -239,7 +239,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The REST API certificate of {{ $labels.name }} of {{ $labels.scope }} expires in {{ $value | humanizeDuration }}"
-          description: "Members need the REST API for failover. Replace restapi.certfile and restapi.keyfile; no reload is needed."
+          description: "Members need the REST API for failover. Replace restapi.certfile and restapi.keyfile, or for a managed certificate find out why its renewal fails."
           manual: monitoring.md#regentcertificateends
 
       - alert: RegentAgentRestarts

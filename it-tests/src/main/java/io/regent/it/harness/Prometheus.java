@@ -45,20 +45,27 @@ public final class Prometheus {
                   file_sd_configs:
                   - {files: [targets.yml], refresh_interval: 2s}
                 """);
+        return prometheus.run(file, nodes.size());
+    }
+
+    /** The same with a configuration of the caller's, which has so many targets. */
+    public static Prometheus start(Workspace workspace, Path configuration, int targets) {
+        return new Prometheus(workspace, List.of()).run(configuration, targets);
+    }
+
+    private Prometheus run(Path configuration, int targets) {
         workspace.closing(Child.start(
                 List.of(
                         "prometheus",
-                        "--config.file=" + file,
-                        "--storage.tsdb.path=" + workspace.path("prometheus"),
-                        "--web.listen-address=127.0.0.1:" + prometheus.port),
+                        "--config.file=" + configuration,
+                        "--storage.tsdb.path=" + workspace.path("prometheus-data"),
+                        "--web.listen-address=127.0.0.1:" + port),
                 Map.of(),
                 workspace.path("."),
                 workspace.log("prometheus")));
         WaitFor.until(
-                "every member to be scraped",
-                START,
-                () -> prometheus.result("up == 1").size() == nodes.size());
-        return prometheus;
+                "every member to be scraped", START, () -> result("up == 1").size() == targets);
+        return this;
     }
 
     /** These members are asked over TLS from now on, and the others without. */

@@ -87,13 +87,13 @@ record Programs(
     /** The sample's section for writes, with the members of this cluster. */
     private Service haproxy(Host gateway) {
         String sample = read(Distribution.top().resolve("config-samples/haproxy.cfg"));
-        String https = tls.map(files -> " check-ssl verify required ca-file " + files.ca())
-                .orElse("");
+        String adapted = tls.map(files ->
+                        sample.replace("/etc/haproxy/ca.crt", files.ca().toString()))
+                .orElseGet(() -> sample.replaceAll(".*check-ssl.*\n", ""));
         String servers = members().stream()
-                .map(host ->
-                        "    server %s %s:5432 maxconn 100 check port 8008%s\n".formatted(host, host.address(), https))
+                .map(host -> "    server %s %s:5432 maxconn 100 check port 8008\n".formatted(host, host.address()))
                 .collect(Collectors.joining());
-        var file = gateway.write("haproxy.cfg", sample.substring(0, sample.indexOf("    server ")) + servers);
+        var file = gateway.write("haproxy.cfg", adapted.substring(0, adapted.indexOf("    server ")) + servers);
         return service(gateway, "haproxy", List.of("haproxy", "-db", "-f", file.toString()));
     }
 

@@ -123,6 +123,30 @@ class UpgradeBackupsIT {
 
     @Test
     @FullRun.Only
+    void after_a_rollback_pgbackrest_has_the_backups_from_before_the_upgrade_again() throws Exception {
+        var members = prepared(clusters, 13, 2);
+        var repository = new PgBackRest(clusters.workspace(), members, Repository.WATCH_ONLY);
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        repository.open();
+        String before = repository.backUp();
+        String kept = members.replicas().getFirst().name();
+        cluster.upgrade("run", "--to", "15", "--bin-dir", binDir(15), "--keep", kept, "--force")
+                .orFail();
+        repository.backUp();
+
+        cluster.upgrade("rollback", "--force").orFail();
+
+        members.awaitSettled();
+        cluster.recoverDroppedTable(repository::archiveNow);
+        InProcessRegentctl.run(members, "reload", members.scope(), "--force").orFail();
+        awaitListed(members, "Newest backup: " + before, "Restore: to any point in time", "WAL archiving works");
+        String after = repository.backUp();
+        InProcessRegentctl.run(members, "reload", members.scope(), "--force").orFail();
+        awaitListed(members, "Newest backup: " + after);
+    }
+
+    @Test
+    @FullRun.Only
     void a_pgbackrest_that_is_too_old_is_refused() {
         assumeThat(Shell.run("pgbackrest", "version").output()).startsWith("pgBackRest 2.4");
         var members = prepared(clusters, 15, 1);

@@ -5,6 +5,7 @@ import io.regent.postgres.server.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A tool that keeps backups and an archive of the log. Any thread may call it; whatever may be interrupted blocks, and an interrupt ends the
@@ -21,6 +22,11 @@ public interface BackupTool {
     /** Whether it lists a backup. A repository that has not been created yet has none, and is no failure. */
     default boolean hasBackups() throws BackupFailure, InterruptedException {
         return backups().filter(all -> !all.isEmpty()).isPresent();
+    }
+
+    /** The major version of PostgreSQL of the {@link #backups}; empty when the tool cannot tell. */
+    default OptionalInt majorVersion() throws BackupFailure, InterruptedException {
+        return OptionalInt.empty();
     }
 
     /**

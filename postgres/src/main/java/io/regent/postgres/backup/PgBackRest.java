@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -148,21 +149,49 @@ public final class PgBackRest implements RelocatingTool {
         return stanza;
     }
 
-    /** After an upgrade a stanza still has what belongs to the data before it. */
+    @Override
+    public OptionalInt majorVersion() throws BackupFailure, InterruptedException {
+        ToolAnswer stanza = stanza();
+        List<ToolAnswer> backups = ofPresentVersion(stanza, "backup");
+        return backups.isEmpty()
+                ? OptionalInt.empty()
+                : OptionalInt.of(database(stanza, backups.getLast())
+                        .read("version", text -> Integer.parseInt(text.replaceFirst("\\..*", ""))));
+    }
+
+    /**
+     * After an upgrade a stanza still has what belongs to the data before it. A rollback gives those data a new ID, and {@code archive-get} reads the
+     * archives of both.
+     */
     private static List<ToolAnswer> ofPresentVersion(ToolAnswer stanza, String list) throws BackupFailure {
         var present = new ArrayList<ToolAnswer>();
         for (ToolAnswer item : stanza.items(list)) {
-            ToolAnswer its = item.at("database");
-            boolean superseded = false;
+            ToolAnswer its = database(stanza, item);
+            ToolAnswer newest = its;
             for (ToolAnswer database : stanza.items("db")) {
-                superseded |= database.number("repo-key") == its.number("repo-key")
-                        && database.number("id") > its.number("id");
+                if (database.number("repo-key") == its.number("repo-key")
+                        && database.number("id") > newest.number("id")) {
+                    newest = database;
+                }
             }
-            if (!superseded) {
+            if (its.text("system-id").equals(newest.text("system-id"))
+                    && its.text("version").equals(newest.text("version"))) {
                 present.add(item);
             }
         }
         return present;
+    }
+
+    /** The entry of the stanza's history that a backup or an archive belongs to. */
+    private static ToolAnswer database(ToolAnswer stanza, ToolAnswer item) throws BackupFailure {
+        ToolAnswer its = item.at("database");
+        for (ToolAnswer database : stanza.items("db")) {
+            if (database.number("repo-key") == its.number("repo-key") && database.number("id") == its.number("id")) {
+                return database;
+            }
+        }
+        throw new BackupFailure("%s does not list the database %s of stanza %s. Run pgbackrest verify"
+                .formatted(INFO, its.text("id"), stanza.text("name")));
     }
 
     @Override

@@ -59,6 +59,11 @@ public record PkiDirectory(Path path) {
         return Files.exists(stateFile());
     }
 
+    /** The names of the cluster's members and witnesses, as this host last saw them. */
+    public List<String> hostNames() {
+        return state().hosts().stream().map(EnrolledHost::name).toList();
+    }
+
     /** The certificate files that cannot be read, and that the agent replaces. Empty for a user who cannot enter the directory. */
     public List<Path> damagedCertificates() {
         return Stream.of(certificate(), issuers(), caBundle())

@@ -2,6 +2,7 @@ package io.regent.it.restore;
 
 import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.it.backup.Barman;
@@ -17,6 +18,7 @@ import io.regent.it.harness.Rest;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
+import io.regent.postgres.PostgresVersions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -69,20 +71,26 @@ class DisasterRecoveryIT {
 
     @Test
     @FullRun.Only
-    void a_backup_without_the_agents_role_is_refused_with_the_remedy() throws Exception {
-        start(1);
+    void a_backup_of_another_version_without_the_agents_role_is_restored_with_its_own_binaries() throws Exception {
+        assumeThat(PostgresVersions.present()).as("see .ci/postgres-versions").containsKeys(13, 17);
+        prepare(1, SettingsOfCluster.QUICK.asInitMakesIt().with(PostgresVersions.server(13)));
+        start(new PgBackRest(clusters.workspace(), cluster, Repository.WATCH_ONLY));
         repository.backUp();
         loseEverything();
         var host = new HostCommand(cluster.node("pg-1"));
         client.edit("superuser: {username: postgres", "superuser: {username: regent");
 
-        assertThat(host.refusal("--restore"))
-                .contains("role \"regent\" does not exist", "set postgresql.authentication.superuser.username");
-
-        client.edit("superuser: {username: regent", "superuser: {username: postgres");
-        host.succeeds("--restore");
+        client.edit(PostgresVersions.server(13).toString(), "/uninstalled/bin");
+        if (Files.notExists(Path.of("/usr/lib/postgresql/13/bin/pg_ctl"))) {
+            assertThat(host.refusal("--restore")).contains("of PostgreSQL 13, whose binaries were not found");
+        }
+        client.edit("/uninstalled/bin", PostgresVersions.server(17).toString());
+        assertThat(host.succeeds("--restore")).contains("of PostgreSQL 13, so this member uses");
         cluster.startAgents();
-        assertThat(client.ask(ROWS)).isEqualTo("1");
+
+        client.commit("INSERT INTO orders VALUES (2)");
+        assertThat(client.ask(ROWS)).isEqualTo("1,2");
+        assertThat(client.ask("SHOW server_version")).startsWith("13.");
     }
 
     @Test
@@ -220,12 +228,13 @@ class DisasterRecoveryIT {
     }
 
     private void prepare(int members) {
+        prepare(members, SettingsOfCluster.QUICK.asInitMakesIt());
+    }
+
+    private void prepare(int members, SettingsOfCluster settings) {
         dcs = new AgentsStore(clusters.workspace(), members);
         cluster = ProcessCluster.prepare(
-                clusters.workspace(),
-                dcs::section,
-                SettingsOfCluster.QUICK.asInitMakesIt(),
-                Collections.nCopies(members, Product.REGENT));
+                clusters.workspace(), dcs::section, settings, Collections.nCopies(members, Product.REGENT));
     }
 
     /** As in every first installation, the repository is set up after the cluster. */

@@ -106,7 +106,7 @@ class RestoreManualIT {
             assertThat(Sql.query(node, "SELECT to_regclass('orders') IS NULL")).containsExactly("t");
         }
 
-        assertThat(type(cluster, steps.remove().replaceFirst("psql .* -U postgres", found("  (psql -h .*)", ready))))
+        assertThat(type(cluster, steps.remove().replaceFirst("psql .* -U regent", found("  (psql -h .*)", ready))))
                 .contains(" 150\n");
         assertThat(Integer.parseInt(RestoredCluster.askCopy(ready, "SELECT count(*) FROM pgbench_history")))
                 .isBetween(before, after);

@@ -29,6 +29,13 @@ class StagingCloneIT {
 
     private static final String ROWS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM orders";
 
+    /** The catalog entry and the table of pg_cron, which is no part of PostgreSQL's packages. */
+    private static final String CRON = """
+            INSERT INTO pg_extension (oid, extname, extowner, extnamespace, extrelocatable, extversion) VALUES (99999, 'pg_cron', 10, 11, false, '1.6');
+            CREATE SCHEMA cron;
+            CREATE TABLE cron.job (jobid bigint, schedule text, active boolean, jobname text);
+            INSERT INTO cron.job VALUES (1, '0 3 * * *', true, 'invoices'), (2, '0 4 * * *', false, 'retired')""";
+
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
@@ -43,6 +50,7 @@ class StagingCloneIT {
         repository.open();
         subscribe(production, source.awaitLeader());
         production.execute("ALTER SYSTEM SET archive_mode = always");
+        production.execute(CRON);
         repository.backUp();
         production.commit("INSERT INTO orders VALUES (1)");
         repository.archiveNow();
@@ -57,7 +65,9 @@ class StagingCloneIT {
         assertThat(host.refusal("--clone")).contains("a scope of its own");
         staging.edit("scope: demo", "scope: staging");
         assertThat(host.refusal("--restore")).contains("the base backup is of the cluster demo");
-        assertThat(host.succeeds("--clone")).contains("Subscription feed is disabled");
+        assertThat(host.succeeds("--clone"))
+                .contains("Subscription feed is disabled", "pg_cron job invoices (0 3 * * *)", "cron.unschedule(1)")
+                .doesNotContain("retired");
         Files.delete(calls());
         clone.nodes().getFirst().startAgent();
         clone.awaitLeader();

@@ -17,13 +17,16 @@ import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.server.Complaint;
 import io.regent.postgres.server.LinuxServerProcess;
+import io.regent.postgres.server.Program;
 import io.regent.postgres.server.ServerControl;
 import io.regent.postgres.server.Tools;
+import io.regent.postgres.sql.FirstRoles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +164,33 @@ final class PrivateServer {
         Outcome started = new ServerControl(own, process).start(file("postgresql.conf"), commandLine(plan, purpose));
         if (!(started instanceof Outcome.Done)) {
             throw ended();
+        }
+    }
+
+    /** Stops a copy that has left recovery, and makes the agents' role a superuser. Single-user mode needs no role to log in with. */
+    void createSuperuser(RestorePlan plan) throws IOException, InterruptedException, RestoreFailure {
+        stop(StopMode.FAST);
+        String role = own.authentication().superuser().username().orElse(System.getProperty("user.name"));
+        AtomicFile.write(file("superuser.sql"), FirstRoles.superuserLines(role), false);
+        var command = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                "exec \"$@\" <\"$0\"",
+                file("superuser.sql").toString(),
+                own.programs().command("postgres"),
+                "--single",
+                "-D",
+                folder.data().toString(),
+                "--config_file=" + file("postgresql.conf")));
+        Map<String, String> parameters = commandLine(plan, Purpose.END);
+        parameters.put("default_transaction_read_only", "off");
+        parameters.put("exit_on_error", "off");
+        parameters.forEach((name, value) -> command.add("--%s=%s".formatted(name, value)));
+        command.add(own.database());
+        Program.Result result = Program.of(command).inOwnLocale().run();
+        if (!result.succeeded()) {
+            throw new RestoreFailure("The restored copy lacks the superuser %s, and creating it failed with %s"
+                    .formatted(role, result.lastWords()));
         }
     }
 

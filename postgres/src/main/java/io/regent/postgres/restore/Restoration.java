@@ -382,7 +382,7 @@ public final class Restoration {
             copy.end(plan);
         }
         save(state().at(Stage.ENDED));
-        copy.open(plan);
+        copy.openForAgent(plan);
     }
 
     private boolean isOnNewTimeline(RestoreWish wish) throws InterruptedException, RestoreFailure {

@@ -16,6 +16,7 @@ import io.regent.postgres.restore.PrivateServer.Purpose;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.server.ConditionWait;
 import io.regent.postgres.server.Program;
+import io.regent.postgres.server.ServerVersion;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.RestoredDatabases;
 import io.regent.postgres.sql.RestoredDatabases.Replay;
@@ -38,7 +39,6 @@ import org.slf4j.LoggerFactory;
 /** The steps that make a backup a database at a point in time. Which of them is due, {@link Restoration} knows. */
 final class RestoreCopy {
 
-    private static final String INVALID_AUTHORIZATION = "28000";
     private static final Logger LOG = LoggerFactory.getLogger(RestoreCopy.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
 
@@ -82,6 +82,15 @@ final class RestoreCopy {
         phase("fetching " + backup.map(one -> "backup " + one.name()).orElse("a backup"));
         try (var _ = new DirectoryGrowth(new DirectoryTree(folder.data()), run)) {
             fetchFiles(backup);
+        }
+        int installed = ServerVersion.installedMajor(live);
+        if (data.content() == DataDirectory.Content.CLUSTER && data.majorVersion() != installed) {
+            throw new RestoreFailure(
+                    cluster.isPresent()
+                            ? "The base backup is of PostgreSQL %s, but this cluster runs %d. Check the backup section of the configuration"
+                                    .formatted(data.version(), installed)
+                            : "The base backup is of PostgreSQL %1$s, but postgresql.bin_dir has %2$d. Install PostgreSQL %1$s, and set that setting"
+                                    .formatted(data.version(), installed));
         }
         SystemIdentifier system = control().system();
         if (cluster.filter(ours -> !ours.equals(system)).isPresent()) {
@@ -137,6 +146,8 @@ final class RestoreCopy {
         PAUSED,
         /** It waits, and a transaction holds a table for ever: the one that drops it, when the stop is before its commit. */
         LOCKED,
+        /** The agents' role does not exist yet, so the replay cannot be watched. The role can only be created after recovery. */
+        UNWATCHED,
         /** It could not answer queries there, and has left recovery. */
         ENDED
     }
@@ -145,13 +156,24 @@ final class RestoreCopy {
     Arrival replay(RestorePlan plan) throws IOException, InterruptedException, RestoreFailure {
         phase("replaying WAL");
         server.start(plan, tool.restoreCommand(), Purpose.PAUSE);
-        Optional<Replay> replay = look();
+        try {
+            return watch(plan);
+        } catch (SQLException e) {
+            if (RestoredDatabases.isRoleRefused(e)) {
+                return Arrival.UNWATCHED;
+            }
+            throw failure(e);
+        }
+    }
+
+    private Arrival watch(RestorePlan plan) throws SQLException, InterruptedException, RestoreFailure {
+        Optional<Replay> replay = databases().replay();
         while (replay.isPresent() && !replay.get().paused()) {
             long total = plan.log().bytes();
             long left = replay.get().replayed().bytesBehind(plan.stop().lsn());
             run.reached(Math.max(0, total - left), OptionalLong.of(total));
             Thread.sleep(BETWEEN_LOOKS);
-            replay = look();
+            replay = databases().replay();
         }
         if (replay.isEmpty()) {
             return Arrival.ENDED;
@@ -160,9 +182,15 @@ final class RestoreCopy {
         return replay.get().locked() ? Arrival.LOCKED : Arrival.PAUSED;
     }
 
-    private Optional<Replay> look() throws IOException, InterruptedException, RestoreFailure {
+    /** Starts a copy that has left recovery, with the agents' superuser in it. */
+    void openForAgent(RestorePlan plan) throws IOException, InterruptedException, RestoreFailure {
+        open(plan);
         try {
-            return databases().replay();
+            if (!databases().admitsSuperuser()) {
+                phase("creating the agents' superuser");
+                server.createSuperuser(plan);
+                open(plan);
+            }
         } catch (SQLException e) {
             throw failure(e);
         }
@@ -188,14 +216,6 @@ final class RestoreCopy {
 
     /** Of a server that has ended, its log says more than the session that was lost. */
     private RestoreFailure failure(SQLException refusal) throws IOException, InterruptedException {
-        // The copy asks for no password, so only the role itself can be the cause.
-        if (INVALID_AUTHORIZATION.equals(refusal.getSQLState())) {
-            return new RestoreFailure(
-                    ("The restored copy refuses the agents' superuser (%s). On every member, set postgresql.authentication.superuser.username"
-                                    + " to a superuser that the base backup has, and repeat the command. If regent init of release 0.2 created the"
-                                    + " cluster, that is postgres")
-                            .formatted(refusal.getMessage()));
-        }
         boolean ended = ConditionWait.of(TO_END)
                 .await(() -> Optional.of(server).filter(looked -> !looked.isAlive()))
                 .isPresent();

@@ -39,6 +39,19 @@ public record StandaloneRestore(String id, PostgresSettings settings, BackupTool
      */
     public record Checked(RestoreWish wish, RestorePlan plan, Optional<Map<Timeline, String>> archiveEnd) {}
 
+    /**
+     * What a clone has taken over from its source.
+     *
+     * @param subscriptions they are disabled
+     * @param cronJobs they stay active
+     */
+    public record Isolated(List<String> subscriptions, List<RestoredDatabases.CronJob> cronJobs) {}
+
+    /** The same restore with other settings. */
+    public StandaloneRestore with(PostgresSettings others) {
+        return new StandaloneRestore(id, others, tool, run);
+    }
+
     /** Where the restored data are until they are installed. */
     public Path copy() throws IOException {
         return folder().data();
@@ -99,12 +112,8 @@ public record StandaloneRestore(String id, PostgresSettings settings, BackupTool
         return plan;
     }
 
-    /**
-     * Cuts the recovered copy off from the archive and the publishers of its source.
-     *
-     * @return the subscriptions that are disabled
-     */
-    public List<String> isolate(RestorePlan plan) throws IOException, InterruptedException, RestoreFailure {
+    /** Cuts the recovered copy off from the archive and the publishers of its source. */
+    public Isolated isolate(RestorePlan plan) throws IOException, InterruptedException, RestoreFailure {
         AtomicFile.write(
                 new CloneMarker(copy()).file(),
                 "This cluster is a clone. While this file exists, Regent turns WAL archiving and backups off.\n",
@@ -119,10 +128,12 @@ public record StandaloneRestore(String id, PostgresSettings settings, BackupTool
         var server = new RestoreCopy(settings, tool, folder(), run);
         server.open(plan);
         try {
-            return new RestoredDatabases(new PrivateServer(settings, folder()).settings()).detachSubscriptions();
+            var databases = new RestoredDatabases(new PrivateServer(settings, folder()).settings());
+            return new Isolated(databases.detachSubscriptions(), databases.cronJobs());
         } catch (SQLException e) {
             throw new RestoreFailure(
-                    "The subscriptions of the clone cannot be disabled, so it is not safe to start: " + e.getMessage());
+                    "The subscriptions and pg_cron jobs of the clone cannot be checked, so it is not safe to start: "
+                            + e.getMessage());
         } finally {
             server.stop();
         }

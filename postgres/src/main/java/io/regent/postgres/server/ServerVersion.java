@@ -26,6 +26,11 @@ public final class ServerVersion {
         return parse(answer(settings));
     }
 
+    /** The first number of {@link #installed}; 0 when the program cannot be run. */
+    public static int installedMajor(PostgresSettings settings) throws InterruptedException {
+        return Integer.parseInt(installed(settings).orElse("0").replaceFirst("\\D.*", ""));
+    }
+
     private static String answer(PostgresSettings settings) throws InterruptedException {
         return new Tools(settings)
                 .program("postgres", List.of("--version"))

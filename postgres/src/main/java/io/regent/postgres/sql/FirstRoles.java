@@ -61,6 +61,29 @@ public record FirstRoles(Authentication authentication) {
         });
     }
 
+    /** Gives the roles of {@link #makeOthers} the database, where it is closed to PUBLIC. */
+    void grantConnect(SqlSession sqlSession, String database) throws SQLException {
+        List<String> roles = Stream.of(authentication.replication(), authentication.rewinder())
+                .flatMap(role -> role.username().stream())
+                .toList();
+        UnloggedStatements.run(sqlSession, statement -> {
+            for (String role : roles) {
+                if (hasRow(
+                        statement,
+                        "SELECT WHERE NOT pg_catalog.has_database_privilege(%s, %s, 'CONNECT')"
+                                .formatted(literal(role), literal(database)))) {
+                    statement.execute(
+                            "GRANT CONNECT ON DATABASE %s TO %s".formatted(identifier(database), identifier(role)));
+                }
+            }
+        });
+    }
+
+    /** Two lines for single-user mode that make this role a superuser. The first fails harmlessly if the role exists. */
+    public static String superuserLines(String name) {
+        return "CREATE ROLE %1$s\nALTER ROLE %1$s WITH SUPERUSER LOGIN\n".formatted(identifier(name));
+    }
+
     /** The statements that add all roles to a server that has none of them, for PostgreSQL 10 and later. */
     public String creationScript() {
         var statements = new ArrayList<>(UnloggedStatements.QUIET);
@@ -130,7 +153,11 @@ public record FirstRoles(Authentication authentication) {
     }
 
     private static boolean exists(Statement statement, String name) throws SQLException {
-        try (var rows = statement.executeQuery("SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = " + literal(name))) {
+        return hasRow(statement, "SELECT 1 FROM pg_catalog.pg_roles WHERE rolname = " + literal(name));
+    }
+
+    private static boolean hasRow(Statement statement, String query) throws SQLException {
+        try (var rows = statement.executeQuery(query)) {
             return rows.next();
         }
     }

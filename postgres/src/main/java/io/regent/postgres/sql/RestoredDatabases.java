@@ -7,9 +7,13 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What a restore asks the server on its copy. */
 public record RestoredDatabases(PostgresSettings settings) {
+
+    /** The states invalid_authorization_specification and insufficient_privilege. */
+    private static final Set<String> ROLE_REFUSED = Set.of("28000", "42501");
 
     /**
      * How far the server has come.
@@ -21,6 +25,13 @@ public record RestoredDatabases(PostgresSettings settings) {
 
     /** What is in one database; unlogged tables are in no backup, and do not count. */
     public record Content(String database, int tables, long rows) {}
+
+    /**
+     * An active job of pg_cron. Its command is left out, because it may hold a secret.
+     *
+     * @param database the one that has the extension
+     */
+    public record CronJob(String database, long id, String name, String schedule) {}
 
     /** Empty when the server has left recovery. */
     public Optional<Replay> replay() throws SQLException {
@@ -36,12 +47,30 @@ public record RestoredDatabases(PostgresSettings settings) {
         }
     }
 
-    /** Gives the agents' roles the passwords of today; the backup has those of its time. */
+    /** Whether the agents' role exists, may log in, and is a superuser. In data from before an adoption it is not. */
+    public boolean admitsSuperuser() throws SQLException {
+        try (var session = Sessions.local(settings, Optional.empty())) {
+            return texts(session, "SHOW is_superuser").equals(List.of("on"));
+        } catch (SQLException e) {
+            if (isRoleRefused(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** The copy asks for no password, so only the role itself can be the cause: it is missing, or may not do what a session begins with. */
+    public static boolean isRoleRefused(SQLException refusal) {
+        return ROLE_REFUSED.contains(String.valueOf(refusal.getSQLState()));
+    }
+
+    /** Creates the agents' roles, or gives them the passwords of today; the backup has those of its time. */
     public void admit(Authentication agents) throws SQLException {
         try (var session = Sessions.local(settings, Optional.empty())) {
             var roles = new FirstRoles(agents);
             roles.makeSuperuser(session);
             roles.makeOthers(session);
+            roles.grantConnect(session, settings.database());
         }
     }
 
@@ -59,18 +88,43 @@ public record RestoredDatabases(PostgresSettings settings) {
         }
     }
 
+    /** Releases of pg_cron before 1.3 have no job names. */
+    public List<CronJob> cronJobs() throws SQLException {
+        var jobs = new ArrayList<CronJob>();
+        for (String database : databases()) {
+            try (var session = Sessions.local(settings, database, Optional.empty());
+                    var statement = session.createStatement()) {
+                if (texts(session, "SELECT 1 FROM pg_extension WHERE extname = 'pg_cron'")
+                        .isEmpty()) {
+                    continue;
+                }
+                try (var rows = statement.executeQuery(
+                        "SELECT jobid, coalesce(to_jsonb(job) ->> 'jobname', jobid::text), schedule FROM cron.job WHERE active ORDER BY 1")) {
+                    while (rows.next()) {
+                        jobs.add(new CronJob(database, rows.getLong(1), rows.getString(2), rows.getString(3)));
+                    }
+                }
+            }
+        }
+        return jobs;
+    }
+
     /** Reads every table to its end, and no index in its place. */
     public List<Content> count() throws SQLException {
-        List<String> databases;
-        try (var session = Sessions.local(settings, Optional.empty())) {
-            databases = texts(
-                    session, "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1");
-        }
         var contents = new ArrayList<Content>();
-        for (String database : databases) {
+        for (String database : databases()) {
             contents.add(count(database));
         }
         return contents;
+    }
+
+    /** A connection limit of -2 marks a database whose {@code DROP} was interrupted. */
+    private List<String> databases() throws SQLException {
+        try (var session = Sessions.local(settings, Optional.empty())) {
+            return texts(
+                    session,
+                    "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND datconnlimit <> -2 ORDER BY 1");
+        }
     }
 
     private Content count(String database) throws SQLException {

@@ -33,6 +33,12 @@ record Binaries(int version, Path directory) {
                 : search(settings, order.to(), order.from());
     }
 
+    /** For a base backup of another version than {@code bin_dir} has. */
+    static Binaries ofBackup(PostgresSettings settings, int version, int installed)
+            throws IOException, InterruptedException, UpgradeFailure {
+        return search(settings, version, installed);
+    }
+
     /** Packages put the major version into the path, so the other version's path with the number replaced is a candidate. */
     private static Binaries search(PostgresSettings settings, int version, int other)
             throws IOException, InterruptedException, UpgradeFailure {

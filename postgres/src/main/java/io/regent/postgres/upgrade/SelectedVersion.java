@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 import org.slf4j.LoggerFactory;
 
 /**
- * The major version that an upgrade has selected for this member in place of {@code postgresql.bin_dir}. It is stored beside the data directory, so that
+ * The major version that an upgrade or a disaster recovery has selected for this member in place of {@code postgresql.bin_dir}. It is stored beside the data directory, so that
  * it survives a reinitialization.
  *
  * @param replaced {@code bin_dir} at that time, or the empty text. Once the operator changes the setting, the setting counts again
@@ -43,6 +43,28 @@ public record SelectedVersion(int version, Path binDir, String replaced) {
                             ErrorText.of(e));
             return Optional.empty();
         }
+    }
+
+    /**
+     * The installed binaries for a base backup. Stores nothing.
+     *
+     * @param installed the version of the binaries in use; 0 if they are missing
+     * @return empty when that version is not installed
+     */
+    public static Optional<SelectedVersion> forBackup(
+            PostgresSettings settings, int version, int installed, Optional<Path> configured)
+            throws IOException, InterruptedException {
+        try {
+            return Optional.of(new SelectedVersion(
+                    version, Binaries.ofBackup(settings, version, installed).directory(), text(configured)));
+        } catch (UpgradeFailure notFound) {
+            return Optional.empty();
+        }
+    }
+
+    /** Makes the agent use this selection. */
+    public void storeFor(Path dataDir) throws IOException {
+        store(dataDir, new Binaries(version, binDir), Optional.of(replaced).map(Path::of));
     }
 
     static OptionalInt versionOf(Path dataDir) {

@@ -168,6 +168,11 @@ public final class LiveSettings {
         selectedVersion = SelectedVersion.of(file().postgresql().dataDir());
     }
 
+    /** Uses a selection that is not on the disk yet. */
+    public void select(SelectedVersion version) {
+        selectedVersion = Optional.of(version);
+    }
+
     /** Whether the DCS has the key {@code clone}. Set at each reading. */
     public void cloneKey(boolean exists) {
         hasCloneKey = exists;

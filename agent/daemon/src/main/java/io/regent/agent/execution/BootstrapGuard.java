@@ -2,8 +2,10 @@ package io.regent.agent.execution;
 
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.setup.LostDcs;
 import io.regent.agent.view.InitializeClaim;
 import io.regent.dcs.Deadline;
+import io.regent.pki.PkiFailure;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.settings.BootstrapSettings;
@@ -45,9 +47,23 @@ public final class BootstrapGuard {
                 || settings.cluster().standbyCluster().isPresent()) {
             return Optional.empty();
         }
+        if (hadOtherHosts()) {
+            return Optional.of(InitializeClaim.LOST);
+        }
         return settings.sections().hasUnusableBackup()
                 ? Optional.of(InitializeClaim.BACKUPS_UNKNOWN)
                 : tool.get().flatMap(this::latest);
+    }
+
+    /** The first host of {@code regent init} keeps its section {@code bootstrap}, and must not outrun another host that was restored. */
+    private boolean hadOtherHosts() {
+        try {
+            return LostDcs.of(settings.file())
+                    .filter(dcs -> !dcs.otherHosts().isEmpty())
+                    .isPresent();
+        } catch (PkiFailure e) {
+            return false;
+        }
     }
 
     private Optional<InitializeClaim> latest(BackupTool repository) {

@@ -5,9 +5,12 @@ import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.agent.setup.LostDcs;
 import io.regent.agent.startup.CannotStart;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.wire.Wire;
+import io.regent.pki.PkiFailure;
+import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupTool;
@@ -19,6 +22,8 @@ import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.RestoreFailure;
 import io.regent.postgres.restore.StandaloneRestore;
 import io.regent.postgres.restore.plan.RestorePlan;
+import io.regent.postgres.server.ServerVersion;
+import io.regent.postgres.upgrade.SelectedVersion;
 import io.regent.postgres.wal.ByteCount;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.ClusterSettings;
@@ -36,6 +41,9 @@ public final class HostRecovery {
     private final RecoveryRequest request;
     private final RecoveryChecks checks;
     private final PrintStream out;
+
+    /** The binaries of the backup's version, if they are not the configured ones. */
+    private Optional<SelectedVersion> otherBinaries = Optional.empty();
 
     public HostRecovery(AgentSettings file, RecoveryRequest request, PrintStream out) {
         this.file = file;
@@ -60,17 +68,18 @@ public final class HostRecovery {
             var restore = new StandaloneRestore(request.kind(), ServerConfiguration.of(settings), tool, progress);
             Optional<String> interrupted = restore.halfInstalled();
             if (interrupted.isEmpty()) {
-                checks.host(searchPath);
                 checks.member(settings);
                 checks.dcs();
-                restore(restore);
+                otherBinaries = binariesOfBackup(tool, restore.settings());
+                checks.host(searchPath, otherBinaries.isEmpty());
+                restore(restore.with(ServerConfiguration.of(settings(file.firstDocument()))));
             } else if (interrupted.get().equals(request.options())) {
                 install(restore);
             } else {
                 throw new CannotStart(
                         "An earlier restore was interrupted in its last step. Finish it with " + interrupted.get());
             }
-        } catch (RestoreFailure | BackupFailure e) {
+        } catch (RestoreFailure | BackupFailure | PkiFailure e) {
             throw new CannotStart(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new CannotStart(
@@ -79,6 +88,25 @@ public final class HostRecovery {
             Thread.currentThread().interrupt();
             throw new CannotStart("The restore was interrupted. Repeat the command");
         }
+    }
+
+    /** A major upgrade leaves {@code bin_dir} as it was, and its record of the new binaries is lost with the data. */
+    private Optional<SelectedVersion> binariesOfBackup(BackupTool tool, PostgresSettings server)
+            throws IOException, InterruptedException, BackupFailure {
+        int installed = ServerVersion.installedMajor(server);
+        int version = tool.majorVersion().orElse(installed);
+        if (version == installed) {
+            return Optional.empty();
+        }
+        SelectedVersion found = SelectedVersion.forBackup(
+                        server, version, installed, file.postgresql().binDir())
+                .orElseThrow(() -> new CannotStart(
+                        "The base backups are of PostgreSQL %1$d, whose binaries were not found. Install them (apt install postgresql-%1$d), or set postgresql.bin_dir"
+                                .formatted(version)));
+        out.printf(
+                "The base backups are of PostgreSQL %d, so this member uses %s. Set that postgresql.bin_dir on the other members%n",
+                version, found.binDir());
+        return Optional.of(found);
     }
 
     private void restore(StandaloneRestore first)
@@ -97,18 +125,26 @@ public final class HostRecovery {
         }
         // The replay may need the shared_preload_libraries and the limits of the saved configuration.
         LiveSettings settings = settings(saved(first).orElseGet(file::firstDocument));
-        var restore = new StandaloneRestore(first.id(), ServerConfiguration.of(settings), first.tool(), first.run());
+        var restore = first.with(ServerConfiguration.of(settings));
         RestorePlan plan = restore.recover(checked);
         report(plan);
         if (request.isClone()) {
-            restore.isolate(plan)
+            StandaloneRestore.Isolated clone = restore.isolate(plan);
+            clone.subscriptions()
                     .forEach(name -> out.printf("Subscription %s is disabled, and detached from its slot%n", name));
+            clone.cronJobs()
+                    .forEach(job -> out.printf(
+                            "Warning: pg_cron job %s (%s) runs in the clone too. To stop it, run in database %s: SELECT cron.unschedule(%s)%n",
+                            job.name(), job.schedule(), job.database(), job.id()));
         } else {
             restore.refuseRunningSource(checked);
             out.println(
                     "A base backup has no replication slots. Consumers of logical slots must start over, also where a permanent slot is created again");
         }
         configure(restore);
+        if (otherBinaries.isPresent()) {
+            otherBinaries.get().storeFor(restore.settings().dataDir());
+        }
         install(restore);
     }
 
@@ -140,6 +176,10 @@ public final class HostRecovery {
         // A marker that has outlived the lost data would keep the restored ones from starting.
         HalfDoneMarker.of(restore.settings().dataDir(), restore.settings().pgpass())
                 .clear();
+        Optional<LostDcs> dcs = LostDcs.of(file);
+        if (dcs.isPresent()) {
+            dcs.get().permitNew();
+        }
         restore.install(request.options());
         if (request.isClone()) {
             out.println(
@@ -148,6 +188,11 @@ public final class HostRecovery {
         out.printf(
                 "Success: %s is restored. Start the agent of %s, then the other agents%n",
                 file.postgresql().dataDir(), file.name());
+        dcs.map(LostDcs::otherHosts)
+                .filter(hosts -> !hosts.isEmpty())
+                .ifPresent(hosts -> out.printf(
+                        "The new DCS starts when the agents of %s run with an empty raft.data_dir. Only if those hosts are powered off, run here: regentctl raft recover%n",
+                        String.join(", ", hosts)));
     }
 
     private void report(RestorePlan plan) {
@@ -162,7 +207,7 @@ public final class HostRecovery {
 
     private LiveSettings settings(DynamicConfig config) {
         var settings = new LiveSettings(Optional.empty(), Map.of(), file, config);
-        settings.readSelectedVersion();
+        otherBinaries.ifPresentOrElse(settings::select, settings::readSelectedVersion);
         return settings;
     }
 }

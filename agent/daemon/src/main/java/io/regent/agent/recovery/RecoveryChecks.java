@@ -3,6 +3,7 @@ package io.regent.agent.recovery;
 import io.regent.agent.backup.RestoreObstacle;
 import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.setup.LostDcs;
 import io.regent.agent.startup.CannotStart;
 import io.regent.agent.startup.HostChecks;
 import io.regent.dcs.Cluster;
@@ -47,8 +48,11 @@ record RecoveryChecks(AgentSettings file, RecoveryRequest request) {
         }
     }
 
-    void host(Optional<String> searchPath) {
-        List<Fault> faults = HostChecks.faults(file, searchPath);
+    /** With the binaries of the backup's version in its place, {@code bin_dir} may be uninstalled. */
+    void host(Optional<String> searchPath, boolean usesBinDir) {
+        List<Fault> faults = HostChecks.faults(file, searchPath).stream()
+                .filter(fault -> usesBinDir || !fault.setting().equals("postgresql.bin_dir"))
+                .toList();
         if (!faults.isEmpty()) {
             throw new InvalidSettings(faults);
         }
@@ -73,6 +77,13 @@ record RecoveryChecks(AgentSettings file, RecoveryRequest request) {
 
     /** The embedded DCS has no quorum before the agents run. */
     void dcs() {
+        LostDcs.of(file).filter(LostDcs::hasSurvived).ifPresent(dcs -> {
+            throw new CannotStart((request.isClone()
+                            ? "raft.data_dir: %2$s still has the DCS of %1$s. To replace an earlier clone, stop its agents and empty that directory on every host"
+                            : "raft.data_dir: %2$s still has the DCS of %1$s. Start its agents and run: regentctl restore %1$s --to latest."
+                                    + " If the DCS is lost, empty that directory on every host")
+                    .formatted(file.path().scope(), dcs.directory()));
+        });
         switch (Backends.look(file, DCS_TIMEOUT)) {
             case ReadAnswer.Seen(Cluster cluster) -> {
                 if (!(cluster.initialization() instanceof Initialization.Absent)

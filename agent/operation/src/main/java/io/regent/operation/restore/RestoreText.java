@@ -56,7 +56,7 @@ public record RestoreText(String cluster, ZoneId zone) {
                 + commits(reply.plan().commits())
                 + "Inspect the restored copy on %s, as the operating system user %s:\n"
                         .formatted(record.member(), ready.osUser())
-                + "  psql -h %s -p %s -U %s\nThen:\n".formatted(ready.socket(), ready.port(), ready.user())
+                + "  psql -h %s -p %s -d postgres -U %s\nThen:\n".formatted(ready.socket(), ready.port(), ready.user())
                 + choices(ready.goesOn());
     }
 

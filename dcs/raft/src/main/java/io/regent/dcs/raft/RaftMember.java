@@ -13,6 +13,7 @@ import io.regent.dcs.raft.member.ParticipantFiles;
 import io.regent.dcs.raft.member.RaftMemberState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +81,17 @@ public final class RaftMember implements StoreMember {
 
     /** Lets the first host of a new cluster with {@code raft.auto_voters} initialize the DCS at its next start. */
     public static void permitBootstrap(Path dataDirectory) throws IOException {
-        new ParticipantFiles(dataDirectory).permitBootstrap();
+        permitBootstrap(dataDirectory, List.of());
+    }
+
+    /** The same for a restored host, which first waits until the other hosts, by name, have confirmed that they have lost the DCS too. */
+    public static void permitBootstrap(Path dataDirectory, List<String> otherHosts) throws IOException {
+        new ParticipantFiles(dataDirectory).permitBootstrap(otherHosts);
+    }
+
+    /** Whether a host with {@code raft.auto_voters} has been part of a DCS since this directory was empty. */
+    public static boolean hasParticipated(Path dataDirectory) {
+        return new ParticipantFiles(dataDirectory).peers().isPresent();
     }
 
     @Override

@@ -203,6 +203,57 @@ class AutoVotersIT {
         }
     }
 
+    @Test
+    void a_restored_host_starts_a_new_dcs_when_all_others_have_lost_the_old_one() throws Exception {
+        try (var members = new TestMembers(folder, 3, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            RaftMember.permitBootstrap(members.directory(1), List.of("node-0", "node-2"));
+            members.start(1, FIRST);
+            members.start(0, FIRST);
+            awaitReason(admin, "this restored host waits for node-2,");
+            assertThat(admin.status().leader()).isEmpty();
+
+            members.start(2, List.of(0, 1));
+
+            awaitVoters(members, admin, 0, 1, 2);
+        }
+    }
+
+    @Test
+    void a_restored_host_rejoins_a_dcs_that_still_lives() throws Exception {
+        try (var members = new TestMembers(folder, 3, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            stopThreeAndRestoreFirst(members, admin);
+
+            members.start(1, FIRST);
+            awaitReason(admin, "still has the embedded DCS");
+            members.start(2, FIRST);
+
+            awaitVoters(members, admin, 0, 1, 2);
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    @FullRun.Only
+    void voters_that_return_give_up_their_dcs_for_that_of_a_restored_host() throws Exception {
+        try (var members = new TestMembers(folder, 3, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            stopThreeAndRestoreFirst(members, admin);
+
+            admin.recover();
+            admin.awaitVoters(members.address(0));
+            members.start(1, FIRST);
+            members.start(2, FIRST);
+
+            awaitVoters(members, admin, 0, 1, 2);
+            members.stop(0);
+            try (DcsStore store = members.open()) {
+                assertThat(RaftMemberIT.seen(store).config()).isEmpty();
+            }
+        }
+    }
+
     /** Takes the minute after which a voter counts as lost. */
     @Test
     @FullRun.Only
@@ -221,6 +272,24 @@ class AutoVotersIT {
             members.stop(2);
             assertHasData(members);
         }
+    }
+
+    private static void stopThreeAndRestoreFirst(TestMembers members, RaftAdmin admin) throws Exception {
+        init(members, admin);
+        join(members, admin, 1);
+        join(members, admin, 2);
+        awaitVoters(members, admin, 0, 1, 2);
+        members.stopAll();
+        FileUtils.deleteFully(members.directory(0));
+        RaftMember.permitBootstrap(members.directory(0), List.of("node-1", "node-2"));
+        members.start(0, FIRST);
+        awaitReason(admin, "this restored host waits for node-1, node-2,");
+    }
+
+    private static void awaitReason(RaftAdmin admin, String words) throws Exception {
+        RaftMemberIT.await(() -> status(admin).members().stream()
+                .flatMap(member -> member.waitsFor().stream())
+                .anyMatch(reason -> reason.contains(words)));
     }
 
     private static void stopFirstOfTwo(TestMembers members, RaftAdmin admin) throws Exception {

@@ -179,7 +179,14 @@ public final class MemberLifecycle implements AutoCloseable {
                         progress.map(known -> texts(known.members())).orElseGet(this::configured)),
                 placement,
                 placement.isAutomatic() && files.hasCopy(),
-                damaged.or(() -> held).map(log -> OptionalLong.of(log.last())).orElse(OptionalLong.empty()));
+                damaged.or(() -> held)
+                        .map(log -> OptionalLong.of(log.last()))
+                        .orElseGet(() -> bootstrap().isPresent() ? OptionalLong.of(0) : OptionalLong.empty()));
+    }
+
+    /** The hosts that must have no DCS before this member initializes one alone; empty when it may not do that. */
+    private Optional<List<String>> bootstrap() {
+        return placement.isAutomatic() && memberDirectory.store().isEmpty() ? files.bootstrap() : Optional.empty();
     }
 
     private List<String> configured() {
@@ -192,7 +199,11 @@ public final class MemberLifecycle implements AutoCloseable {
 
     /** Asks the partners for their state, and introduces this member to them. */
     public PartnerViews askPartners() {
-        return PartnerViews.ask(partners, memberConnections, UnknownPartners.introduction(self.text(), configured()));
+        return ask(partners);
+    }
+
+    private PartnerViews ask(List<HostPort> members) {
+        return PartnerViews.ask(members, memberConnections, UnknownPartners.introduction(self.text(), configured()));
     }
 
     /** Why this member does not take part. */
@@ -290,12 +301,24 @@ public final class MemberLifecycle implements AutoCloseable {
     }
 
     private void found(Agreement agreement) {
-        if (placement.isAutomatic() && partners.isEmpty()) {
-            bootstrapAlone();
+        Optional<List<String>> otherHosts = bootstrap();
+        if (placement.isAutomatic() && partners.isEmpty() && otherHosts.isEmpty()) {
+            // The first host lists no partners, so after the loss of its disk it must not take itself for a new
+            // cluster.
+            waitFor(
+                    "raft.data_dir is empty, and raft.partner_addrs lists no other host: waiting for a peer of the existing DCS. If every host has lost its raft.data_dir, see docs/embedded-dcs.md#backup");
             return;
         }
-        PartnerViews views = askPartners();
-        switch (StoreFounding.next(self.text(), state(), views)) {
+        PartnerViews views = otherHosts.isPresent() ? ask(knownPeers()) : askPartners();
+        StoreFounding.Step step = StoreFounding.next(self.text(), state(), views);
+        // Hosts that list the same members initialize a DCS together, and must not get a second one.
+        if (otherHosts.isPresent() && (partners.isEmpty() || step instanceof StoreFounding.Step.Wait)) {
+            agreement.end();
+            StoreFounding.obstacleAlone(self.text(), otherHosts.get(), views)
+                    .ifPresentOrElse(this::waitFor, () -> bootstrapAlone(List.of()));
+            return;
+        }
+        switch (step) {
             case StoreFounding.Step.Join(StoreIdentity storeIdentity) -> join(storeIdentity);
             case StoreFounding.Step.Found(StoreIdentity storeIdentity) -> {
                 if (agreement.isOld(storeIdentity)) {
@@ -314,18 +337,13 @@ public final class MemberLifecycle implements AutoCloseable {
         }
     }
 
-    /** The first host lists no partners, so after the loss of its disk it must not take itself for a new cluster. */
-    private synchronized void bootstrapAlone() {
-        if (!files.mayBootstrap()) {
-            waitFor(
-                    "raft.data_dir is empty, and raft.partner_addrs lists no other host: waiting for a peer of the existing DCS. If every host has lost its raft.data_dir, see docs/embedded-dcs.md#backup");
-        } else if (memberDirectory.store().isEmpty()) {
-            begin(() -> {
-                memberDirectory.join(
-                        new StoreIdentity(UUID.randomUUID(), Map.of(self.text(), memberDirectory.disk()), List.of()));
-                files.endBootstrap();
-            });
+    private synchronized RaftReply bootstrapAlone(List<UUID> predecessors) {
+        // it may have been admitted in the meantime
+        if (memberDirectory.store().isPresent()) {
+            return RaftReply.done("");
         }
+        return begin(() -> memberDirectory.join(
+                new StoreIdentity(UUID.randomUUID(), Map.of(self.text(), memberDirectory.disk()), predecessors)));
     }
 
     /** Since when the members would found the same store. */
@@ -428,6 +446,9 @@ public final class MemberLifecycle implements AutoCloseable {
             endHold();
             return consensus == null ? new RaftReply.Failed(waitsFor) : RaftReply.done("");
         }
+        if (bootstrap().isPresent()) {
+            return bootstrapAlone(List.of(StoreIdentity.FORGOTTEN));
+        }
         Optional<ParticipantFiles.Copy> lost;
         try {
             Optional<String> image = image();
@@ -469,6 +490,7 @@ public final class MemberLifecycle implements AutoCloseable {
             change.make();
             mayBeSuperseded = false;
             files.deleteCopy();
+            files.endBootstrap();
         } catch (IOException e) {
             waitFor("raft.data_dir cannot be written: " + ErrorText.of(e));
             return new RaftReply.Failed(waitsFor);

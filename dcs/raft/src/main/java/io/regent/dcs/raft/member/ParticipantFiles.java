@@ -30,14 +30,17 @@ public record ParticipantFiles(Path directory) {
      */
     public record Copy(StoreIdentity store, String image) {}
 
-    /** Lets a participant without partners initialize a new DCS, once. */
-    public void permitBootstrap() throws IOException {
+    /** Lets a participant initialize a new DCS alone, once, when the hosts of these names have confirmed that they have none. */
+    public void permitBootstrap(List<String> otherHosts) throws IOException {
         Files.createDirectories(directory);
-        MemberDirectory.replace(directory.resolve(BOOTSTRAP), "");
+        MemberDirectory.replace(directory.resolve(BOOTSTRAP), String.join("\n", otherHosts));
     }
 
-    boolean mayBootstrap() {
-        return Files.exists(directory.resolve(BOOTSTRAP));
+    /** The hosts that {@link #permitBootstrap} has named. Empty without that permission, and when a DCS was reached since. */
+    Optional<List<String>> bootstrap() {
+        return read(BOOTSTRAP)
+                .filter(_ -> peers().isEmpty())
+                .map(names -> text(names).lines().toList());
     }
 
     void endBootstrap() throws IOException {

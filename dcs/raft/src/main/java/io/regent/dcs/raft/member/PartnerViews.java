@@ -60,7 +60,7 @@ public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, Str
     boolean knowSuccessorOf(StoreIdentity store) {
         return answers.values().stream()
                 .flatMap(partner -> partner.store().stream())
-                .anyMatch(theirs -> theirs.predecessors().contains(store.id()));
+                .anyMatch(theirs -> theirs.supersedes(store));
     }
 
     /** The members that did not reply, each with the cause. */

@@ -25,7 +25,8 @@ import java.util.TreeMap;
  * @param strangers members that look for a store here, though neither its configuration names them nor the store has them; each with the
  *     members that it names
  * @param hasCopy whether it has the keys of a DCS with a single voter, and so could recover that
- * @param readable the last entry that can be read from a Raft log which the member does not use, and from which it could recover the DCS
+ * @param readable the last entry that can be read from a Raft log which the member does not use, and from which it could recover the DCS;
+ *     0 on a restored host, which could initialize a new one
  */
 public record RaftMemberState(
         String disk,

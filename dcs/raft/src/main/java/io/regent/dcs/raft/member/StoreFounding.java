@@ -1,6 +1,7 @@
 package io.regent.dcs.raft.member;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,34 @@ final class StoreFounding {
         var founders = new TreeMap<>(Map.of(self, mine.disk()));
         partnerViews.answers().forEach((address, state) -> founders.put(address, state.disk()));
         return new Step.Found(new StoreIdentity(identity(founders), founders, List.of()));
+    }
+
+    /**
+     * Why a new or restored host must not initialize a DCS alone yet. Of two hosts, the later one lists the earlier one, so each running host
+     * is a partner or a caller.
+     *
+     * @param otherHosts the names of the cluster's other members and witnesses
+     */
+    static Optional<String> obstacleAlone(String self, List<String> otherHosts, PartnerViews views) {
+        var unreachable = new ArrayList<>(otherHosts);
+        for (Map.Entry<String, RaftMemberState> answer : views.answers().entrySet()) {
+            RaftMemberState peer = answer.getValue();
+            if (peer.store().isPresent() || peer.hasCopy()) {
+                return Optional.of(
+                        "%s still has the embedded DCS, so this restored host does not initialize a new one. See regentctl raft status on that host"
+                                .formatted(answer.getKey()));
+            }
+            if (peer.readable().isPresent() && answer.getKey().compareTo(self) < 0) {
+                return Optional.of("%s was restored too, and initializes the embedded DCS".formatted(answer.getKey()));
+            }
+            peer.placement().host().name().ifPresent(unreachable::remove);
+        }
+        return unreachable.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        ("this restored host waits for %s, where the old cluster may still run. Start the agents there with an empty"
+                                        + " raft.data_dir. Only if those hosts are powered off, run regentctl raft recover on this host")
+                                .formatted(String.join(", ", unreachable)));
     }
 
     /** Whom each member names that is heard of, by its address. */

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  */
 public record StoreIdentity(UUID id, Map<String, String> founders, List<UUID> predecessors) {
 
+    /** The predecessor of a DCS that a restored host has initialized without its peers: that host has lost the real identity. */
+    static final UUID FORGOTTEN = new UUID(0, 0);
+
     private static final String ID = "store";
     private static final String FOUNDERS = "founders";
     private static final String PREDECESSORS = "predecessors";
@@ -33,6 +36,14 @@ public record StoreIdentity(UUID id, Map<String, String> founders, List<UUID> pr
                 UUID.randomUUID(),
                 Map.of(founder, disk),
                 Stream.concat(predecessors.stream(), Stream.of(id)).toList());
+    }
+
+    /** Whether this DCS, which a peer of the other one belongs to, has taken its place. */
+    boolean supersedes(StoreIdentity other) {
+        return predecessors.contains(other.id)
+                || (predecessors.equals(List.of(FORGOTTEN))
+                        && !id.equals(other.id)
+                        && !other.predecessors.contains(id));
     }
 
     /** What a member that is added is told of it. */

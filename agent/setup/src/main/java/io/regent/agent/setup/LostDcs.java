@@ -1,0 +1,46 @@
+package io.regent.agent.setup;
+
+import io.regent.dcs.raft.RaftMember;
+import io.regent.dcs.raft.RaftSettings;
+import io.regent.pki.PkiDirectory;
+import io.regent.settings.AgentSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The embedded DCS of a cluster from {@code regent init}, as a host sees it that is being restored. Its hosts list different partners, so they
+ * never initialize a DCS by themselves.
+ *
+ * @param directory {@code raft.data_dir}
+ * @param otherHosts the members and witnesses that may still run the old DCS
+ */
+public record LostDcs(Path directory, List<String> otherHosts) {
+
+    /** Empty for any other DCS. */
+    public static Optional<LostDcs> of(AgentSettings file) {
+        if (file.tls().isEmpty() || !file.dcs().name().equals(RaftSettings.SECTION)) {
+            return Optional.empty();
+        }
+        RaftSettings raft = RaftSettings.of(file.dcs().settings());
+        return file.tls()
+                .map(tls -> new PkiDirectory(tls.directory()))
+                .filter(pki -> raft.autoVoters() && pki.isEnrolled())
+                .map(pki -> new LostDcs(
+                        raft.directory(),
+                        pki.hostNames().stream()
+                                .filter(name -> !name.equals(file.name().value()))
+                                .toList()));
+    }
+
+    /** Whether this host still has its part of the old DCS. */
+    public boolean hasSurvived() {
+        return RaftMember.hasParticipated(directory);
+    }
+
+    /** Lets the agent initialize a new DCS as soon as the other hosts have none. */
+    public void permitNew() throws IOException {
+        RaftMember.permitBootstrap(directory, otherHosts);
+    }
+}

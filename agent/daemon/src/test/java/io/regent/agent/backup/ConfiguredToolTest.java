@@ -314,9 +314,9 @@ class ConfiguredToolTest {
     @Test
     void an_offline_backup_of_pgbackrest_does_not_hide_the_others() throws Exception {
         Path standIn = script("""
-                echo '[{"name":"a","status":{"code":0},"backup":[
-                  {"label":"offline","database":{},"archive":{"start":null,"stop":null}},
-                  {"label":"online","database":{},"archive":{"start":"000000010000000000000002"},
+                echo '[{"name":"a","status":{"code":0},"db":[{"id":1,"repo-key":1,"system-id":7,"version":"15"}],"backup":[
+                  {"label":"offline","database":{"id":1,"repo-key":1},"archive":{"start":null,"stop":null}},
+                  {"label":"online","database":{"id":1,"repo-key":1},"archive":{"start":"000000010000000000000002"},
                    "lsn":{"start":"0/2000028","stop":"0/2000100"},"timestamp":{"stop":1},"info":{"size":7}}]}]'
                 """);
         BackupTool tool = configured(

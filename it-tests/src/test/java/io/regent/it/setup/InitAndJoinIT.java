@@ -182,7 +182,10 @@ class InitAndJoinIT {
         assertThat(rotated).isNotEqualTo(agentPassword);
         assertThat(a.path("secrets/agent")).hasContent(rotated);
         assertThat(a.path("secrets/agent.next")).doesNotExist();
-        assertThat(output + Files.readString(a.log()) + b.ctl("audit").orFail()).doesNotContain(rotated);
+        assertThat(output
+                        + Files.readString(a.log())
+                        + b.ctl("history", "--audit").orFail())
+                .doesNotContain(rotated);
         try (var writer = Writer.start(() -> SetupHost.connectToPrimary(List.of(a, b)))) {
             a.kill();
             writer.awaitProgress();

@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host whose process 1 is systemd: a container over this machine's files, in memory, with nothing in its network but itself. What is written
- * there outlives a power cut, and is gone when the host is closed. Of the services of this machine none starts there.
+ * A host whose process 1 is systemd: a container over the files of a system, in memory. What is written there outlives a power cut, and is gone
+ * when the host is closed. Its processes have sessions of their own, so that Ctrl-C does not end them before {@link #close} can remove their cgroups.
  */
 public final class SystemdHost implements AutoCloseable {
 
@@ -30,8 +30,8 @@ public final class SystemdHost implements AutoCloseable {
             command -V systemd-nspawn >&2 || exit
             mount -t tmpfs -o mode=755 tmpfs /run || exit
             mount -t tmpfs -o mode=755 tmpfs /mnt && mkdir /mnt/upper /mnt/work /mnt/root || exit
-            mount -t overlay -o lowerdir=/,upperdir=/mnt/upper,workdir=/mnt/work overlay /mnt/root || exit
-            rm -r /mnt/root/etc/systemd/system && mkdir -p /mnt/root/etc/systemd/system /mnt/root/opt/regent || exit
+            mount -t overlay -o "lowerdir=$1,upperdir=/mnt/upper,workdir=/mnt/work" overlay /mnt/root || exit
+            [ "$1" != / ] || { rm -r /mnt/root/etc/systemd/system && mkdir -p /mnt/root/etc/systemd/system /mnt/root/opt/regent; } || exit
             mount -t cgroup2 cgroup2 /sys/fs/cgroup && group=$(mktemp -d /sys/fs/cgroup/regent-host.XXXXXX) || exit
             ln -s "$group" /run/cgroup
             echo there
@@ -45,45 +45,80 @@ public final class SystemdHost implements AutoCloseable {
 
     private final Process ground;
     private final Path root;
+    private final List<String> options;
     private final Path log;
     private @Nullable Process machine;
     private Optional<ProcessHandle> systemd = Optional.empty();
 
-    private SystemdHost(Process ground, Path log) {
+    private SystemdHost(Process ground, List<String> options, Path log) {
         this.ground = ground;
+        this.options = options;
         this.root = Path.of("/proc", Long.toString(firstOf(ground).pid()), "root/mnt/root");
         this.log = log;
     }
 
     /**
-     * A host that is off.
+     * A host that is off, over this machine's files, with nothing in its network but itself. None of this machine's services starts there. The
+     * distribution is in {@code /opt/regent}.
      *
      * @param log gets what its services say
      * @throws org.opentest4j.TestAbortedException when this machine cannot have one
      */
     public static SystemdHost of(Path log) {
+        String java = System.getProperty("java.home");
+        var host = of(
+                Path.of("/"),
+                List.of(
+                        "--private-network",
+                        "--machine=regent-test",
+                        "--bind-ro=" + Distribution.top().resolve("target/regent") + ":/opt/regent",
+                        "--bind-ro=" + java),
+                log);
+        host.write("/etc/systemd/system.conf", "[Manager]\nDefaultEnvironment=REGENT_JAVA_HOME=" + java + "\n");
+        return host;
+    }
+
+    /**
+     * The same over the files of any system, which it does not change.
+     *
+     * @param options of systemd-nspawn, for the host's name, network and shared folders
+     */
+    public static SystemdHost of(Path system, List<String> options, Path log) {
         try {
-            var ground = new ProcessBuilder("unshare", "--mount", "--pid", "--fork", "--mount-proc", "sh", "-c", GROUND)
+            var ground = new ProcessBuilder(
+                            "setsid",
+                            "unshare",
+                            "--mount",
+                            "--pid",
+                            "--fork",
+                            "--mount-proc",
+                            "sh",
+                            "-c",
+                            GROUND,
+                            "sh",
+                            system.toString())
                     .redirectError(Redirect.appendTo(log.toFile()))
                     .start();
             assumeThat(ground.inputReader().readLine())
                     .as("a host with systemd: " + Files.readString(log))
                     .isEqualTo("there");
-            var host = new SystemdHost(ground, log);
+            var host = new SystemdHost(ground, options, log);
             host.write("/etc/systemd/journald.conf", "[Journal]\nStorage=volatile\n");
-            host.write(
-                    "/etc/systemd/system.conf",
-                    "[Manager]\nDefaultEnvironment=REGENT_JAVA_HOME=" + System.getProperty("java.home") + "\n");
             return host;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    /** Where this process finds a file of the host, whether it is on or off. */
+    public Path file(String path) {
+        return root.resolve(path.substring(1));
+    }
+
     /** Writes a file of the host, whether it is on or off. */
     public void write(String path, String text) {
         try {
-            var file = root.resolve(path.substring(1));
+            var file = file(path);
             Files.createDirectories(file.getParent());
             Files.writeString(file, text);
         } catch (IOException e) {
@@ -91,9 +126,10 @@ public final class SystemdHost implements AutoCloseable {
         }
     }
 
-    /** Starts the host, and with it the services that are enabled. The distribution is in {@code /opt/regent}. */
+    /** Starts the host, and with it the services that are enabled. */
     public void boot() {
-        var started = launch(List.of(
+        var command = new ArrayList<>(List.of(
+                "setsid",
                 "nsenter",
                 "--target=" + firstOf(ground).pid(),
                 "--mount",
@@ -107,15 +143,13 @@ public final class SystemdHost implements AutoCloseable {
                 "--boot",
                 "--register=no",
                 "--keep-unit",
-                "--private-network",
                 "--link-journal=no",
                 "--resolv-conf=off",
                 "--timezone=off",
                 "--console=pipe",
-                "--machine=regent-test",
-                "--directory=/mnt/root",
-                "--bind-ro=" + Distribution.top().resolve("target/regent") + ":/opt/regent",
-                "--bind-ro=" + System.getProperty("java.home")));
+                "--directory=/mnt/root"));
+        command.addAll(options);
+        var started = launch(command);
         machine = started;
         WaitFor.until(
                 "systemd to listen",

@@ -21,8 +21,8 @@ public final class Writer implements AutoCloseable {
         Connection open() throws SQLException;
     }
 
-    private final Duration betweenRows = Duration.ofMillis(Pace.of(10, 50));
-    private final Duration betweenAttempts = Duration.ofMillis(Pace.of(50, 500));
+    private final Duration betweenRows;
+    private final Duration betweenAttempts;
     private final Connector primary;
     private final Thread thread = new Thread(this::run, "writer");
     private final Set<Long> acknowledged = new ConcurrentSkipListSet<>();
@@ -30,7 +30,9 @@ public final class Writer implements AutoCloseable {
     private volatile long lastAcknowledgement = System.nanoTime();
     private volatile long longestWait;
 
-    private Writer(Connector primary) {
+    private Writer(Connector primary, Duration betweenRows, Duration betweenAttempts) {
+        this.betweenRows = betweenRows;
+        this.betweenAttempts = betweenAttempts;
         this.primary = primary;
     }
 
@@ -41,7 +43,11 @@ public final class Writer implements AutoCloseable {
     }
 
     public static Writer start(Connector primary) {
-        var writer = new Writer(primary);
+        return start(primary, Duration.ofMillis(Pace.of(10, 50)), Duration.ofMillis(Pace.of(50, 500)));
+    }
+
+    public static Writer start(Connector primary, Duration betweenRows, Duration betweenAttempts) {
+        var writer = new Writer(primary, betweenRows, betweenAttempts);
         writer.thread.setDaemon(true);
         writer.thread.start();
         writer.awaitProgress();
@@ -52,6 +58,11 @@ public final class Writer implements AutoCloseable {
     /** Rows acknowledged so far. */
     public int count() {
         return acknowledged.size();
+    }
+
+    /** The numbers of these rows. */
+    public Set<Long> acknowledged() {
+        return new TreeSet<>(acknowledged);
     }
 
     /** The longest time between two acknowledgements since the last call of {@link #forgetWaits}. */

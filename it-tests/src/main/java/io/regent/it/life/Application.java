@@ -1,0 +1,135 @@
+package io.regent.it.life;
+
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Writer;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** A client that keeps committing rows, and its ledger of the acknowledged ones. It has no privileges beyond its own database. */
+final class Application implements AutoCloseable {
+
+    static final String DATABASE = "shop";
+    static final String USER = "app";
+    static final String PASSWORD = "app-secret";
+
+    private static final Duration BETWEEN_ROWS = Duration.ofMillis(100);
+    private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(1);
+
+    private final Path caBundle;
+    private final String sslmode;
+    private final Set<Long> ofEarlierWriters = new TreeSet<>();
+    private volatile List<Host> servers = List.of();
+    private Optional<Writer> writer = Optional.empty();
+
+    Application(Path caBundle, String sslmode) {
+        this.caBundle = caBundle;
+        this.sslmode = sslmode;
+    }
+
+    void install(Host primary) {
+        primary.typeSql("postgres", "CREATE ROLE %s LOGIN REPLICATION PASSWORD '%s'".formatted(USER, PASSWORD));
+        primary.typeSql("postgres", "CREATE DATABASE %s OWNER %s".formatted(DATABASE, USER));
+        primary.typeSql(DATABASE, "CREATE EXTENSION amcheck");
+    }
+
+    /** Its connection string follows this list. */
+    void useServers(List<Host> hosts) {
+        servers = hosts;
+    }
+
+    /** Returns when it has committed rows. */
+    void start() {
+        writer = Optional.of(Writer.start(this::connectToPrimary, BETWEEN_ROWS, BETWEEN_ATTEMPTS));
+    }
+
+    void stop() {
+        writer.ifPresent(Writer::close);
+        ofEarlierWriters.addAll(acknowledged());
+        writer = Optional.empty();
+    }
+
+    void awaitCommits() {
+        writer.orElseThrow().awaitProgress();
+    }
+
+    Set<Long> acknowledged() {
+        var rows = new TreeSet<>(ofEarlierWriters);
+        writer.ifPresent(running -> rows.addAll(running.acknowledged()));
+        return rows;
+    }
+
+    /** Stops the client, and returns the rows of the primary. */
+    Set<Long> stopAndRead() {
+        stop();
+        return rowsOfPrimary();
+    }
+
+    /** After a task that discards commits on purpose: the primary must have exactly these rows, which become the ledger. */
+    void restartFrom(Set<Long> expected) {
+        stop();
+        Set<Long> held = rowsOfPrimary();
+        assertContains(held, expected, "rows that the primary lacks");
+        assertContains(expected, held, "rows that should have been discarded");
+        ofEarlierWriters.retainAll(expected);
+        start();
+    }
+
+    /** Waits until a server has all rows that are acknowledged now. */
+    void awaitLedgerOn(String server, Writer.Connector connector) {
+        Set<Long> promised = acknowledged();
+        WaitFor.until("all acknowledged commits on " + server, WaitFor.PATIENCE, () -> {
+            assertContains(rows(connector), promised, "missing rows");
+            return true;
+        });
+    }
+
+    /** The failure shows the difference alone, because the sets have thousands of rows. */
+    static void assertContains(Set<Long> all, Set<Long> part, String difference) {
+        List<Long> lacking = part.stream().filter(row -> !all.contains(row)).toList();
+        if (!lacking.isEmpty()) {
+            throw new AssertionError(difference + ": " + lacking);
+        }
+    }
+
+    Set<Long> rowsOfPrimary() {
+        return WaitFor.value("the primary's rows", WaitFor.PATIENCE, () -> Optional.of(rows(this::connectToPrimary)));
+    }
+
+    static Set<Long> rows(Writer.Connector server) throws SQLException {
+        try (var connection = server.open()) {
+            return Sql.query(connection, "SELECT n FROM written").stream()
+                    .map(Long::valueOf)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+    }
+
+    Connection connectToPrimary() throws SQLException {
+        return connect(servers.stream().map(Host::address).collect(Collectors.joining(",")), "primary", sslmode);
+    }
+
+    Connection connectTo(Host host) throws SQLException {
+        return connect(host.address(), "any", sslmode);
+    }
+
+    private Connection connect(String hosts, String type, String mode) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://%s/%s?targetServerType=%s&sslmode=%s&sslrootcert=%s&connectTimeout=3&socketTimeout=20&hostRecheckSeconds=0"
+                        .formatted(hosts, DATABASE, type, mode, caBundle),
+                USER,
+                PASSWORD);
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}

@@ -1,0 +1,114 @@
+package io.regent.it.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.it.harness.WaitFor;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** What must hold after every task. Each check waits until it holds, because the agents may still be at work when a command returns. */
+final class Checks {
+
+    private static final Pattern FINDING =
+            Pattern.compile("^(?:CRITICAL|WARNING|NOTICE) .*\\[([a-z-]+)]$", Pattern.MULTILINE);
+
+    /** These depend on the machine's load, its devices and the date, not on the tasks. */
+    private static final Set<String> OF_THE_MACHINE =
+            Set.of("host-pauses", "watchdog-absent", "postgresql-unsupported");
+
+    private final Life life;
+
+    Checks(Life life) {
+        this.life = life;
+    }
+
+    void all() throws SQLException {
+        ledger();
+        standbysStream();
+        subscriber();
+        slotOnEveryMember();
+        life.cluster().hosts().forEach(Checks::amcheck);
+        doctorReports();
+    }
+
+    /** The client commits, and every running member has what was acknowledged. */
+    void ledger() {
+        life.application.awaitCommits();
+        for (Host host : life.cluster().running()) {
+            life.application.awaitLedgerOn(host.toString(), () -> life.application.connectTo(host));
+        }
+    }
+
+    private void standbysStream() {
+        String standbys = Integer.toString(life.cluster().hosts().size() - 1);
+        WaitFor.until(
+                standbys + " quorum standbys",
+                WaitFor.PATIENCE,
+                () -> life.cluster()
+                        .primary()
+                        .query(
+                                "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'")
+                        .equals(standbys));
+    }
+
+    private void subscriber() throws SQLException {
+        life.application.awaitLedgerOn("the subscriber", life.subscriber::connect);
+        Set<Long> received = Application.rows(life.subscriber::connect);
+        Application.assertContains(life.application.rowsOfPrimary(), received, "rows that only the subscriber has");
+    }
+
+    /** Before PostgreSQL 17, slot-at-risk is always reported, so doctor's findings do not show this. */
+    private void slotOnEveryMember() {
+        for (Host host : life.cluster().hosts()) {
+            WaitFor.until(
+                    "the subscriber's slot on " + host,
+                    WaitFor.PATIENCE,
+                    () -> host.query("SELECT temporary FROM pg_replication_slots WHERE slot_name = '%s'"
+                                    .formatted(Subscriber.SLOT))
+                            .equals("f"));
+        }
+    }
+
+    static void amcheck(Host host) {
+        host.run(Host.POSTGRES + "pg_amcheck --heapallindexed " + Application.DATABASE)
+                .orFail();
+    }
+
+    /** Waits until doctor reports exactly these findings, besides those that a healthy cluster of this version has. */
+    void doctorReports(String... findings) {
+        doctorReports(life.oneOf(life.cluster().running()), findings);
+    }
+
+    void doctorReports(Host host, String... findings) {
+        var expected = new TreeSet<>(List.of(findings));
+        expected.add("no-backup");
+        if (life.cluster().version() < 17) {
+            expected.add("slot-at-risk");
+        }
+        life.lab.transcript().command("%s# regentctl doctor    # expecting %s".formatted(host, expected));
+        WaitFor.until("doctor to report exactly " + expected, WaitFor.PATIENCE, () -> {
+            String report = host.run("regentctl doctor").output();
+            life.lab.transcript().output(report);
+            assertThat(report).contains("cluster " + life.cluster().name() + ": ");
+            assertThat(FINDING.matcher(report)
+                            .results()
+                            .map(found -> found.group(1))
+                            .filter(id -> !OF_THE_MACHINE.contains(id)))
+                    .hasSameElementsAs(expected);
+            return true;
+        });
+    }
+
+    /** For whoever reads the transcript of a failed life. */
+    void recordState() {
+        life.cluster().running().stream()
+                .findFirst()
+                .ifPresent(host -> life.lab
+                        .transcript()
+                        .output(host.run("regentctl list -e || :; regentctl doctor || :; regentctl explain")
+                                .output()));
+    }
+}

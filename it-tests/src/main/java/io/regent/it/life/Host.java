@@ -1,0 +1,155 @@
+package io.regent.it.life;
+
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.SystemdHost;
+import io.regent.it.harness.WaitFor;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** A Debian host, and root's shell on it. Its name is its member's name. */
+final class Host implements AutoCloseable {
+
+    /** The newest client programs, without Debian's Perl wrapper, which takes longer than they do. */
+    static final String POSTGRES = "runuser -u postgres -- /usr/lib/postgresql/17/bin/";
+
+    private static final String COMMAND_TIMEOUT = "15m";
+
+    private final String name;
+    private final int site;
+    private final SystemdHost machine;
+    private final Lab lab;
+    private volatile String address;
+    private volatile boolean on;
+    private boolean closed;
+
+    Host(String name, int site, String address, SystemdHost machine, Lab lab) {
+        this.name = name;
+        this.site = site;
+        this.address = address;
+        this.machine = machine;
+        this.lab = lab;
+        machine.write("/etc/hostname", name + "\n");
+        machine.write("/etc/machine-id", "");
+        machine.write("/etc/systemd/system/multi-user.target.d/lan.conf", "[Unit]\nWants=lan.service\n");
+    }
+
+    int site() {
+        return site;
+    }
+
+    String address() {
+        return address;
+    }
+
+    boolean isOn() {
+        return on;
+    }
+
+    /** Takes effect at the next boot. */
+    void moveTo(String newAddress) {
+        address = newAddress;
+    }
+
+    void boot() {
+        lab.transcript().command("(%s boots at %s)".formatted(name, address));
+        machine.write("/etc/hosts", "127.0.0.1 localhost\n%s %s\n".formatted(address, name));
+        // The MAC address follows the IP address, so that no neighbor's ARP cache is outdated after a boot.
+        machine.write("/etc/systemd/system/lan.service", """
+                [Unit]
+                Before=network.target network-online.target
+                Wants=network.target
+                [Service]
+                Type=oneshot
+                RemainAfterExit=yes
+                ExecStart=ip link set host0 address 02:00:00:00:01:%02x up
+                ExecStart=ip address add %s/24 dev host0
+                ExecStart=ip route add default via %s
+                """.formatted(
+                Integer.parseInt(address.substring(address.lastIndexOf('.') + 1)), address, Network.router(site)));
+        machine.boot();
+        on = true;
+        WaitFor.until(
+                name + " to finish booting",
+                WaitFor.PATIENCE,
+                () -> run("systemctl is-active multi-user.target").code() == 0);
+    }
+
+    /** The cable goes first, because a host without power closes no connection. */
+    void cutPower() {
+        lab.transcript().command("(%s loses power)".formatted(name));
+        on = false;
+        Network.unplug(name);
+        machine.cutPower();
+    }
+
+    /** Types a line that must succeed, and returns its output. */
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency
+    String type(String format, Object... arguments) {
+        String line = format.formatted(arguments);
+        lab.transcript().command("%s# %s".formatted(name, line));
+        var result = run(line);
+        lab.transcript().output(result.output());
+        return result.orFail();
+    }
+
+    /** Types SQL as the user postgres. */
+    String typeSql(String database, String sql) {
+        return type("runuser -u postgres -- psql -XAtq -d %s -c \"%s\"", database, sql)
+                .strip();
+    }
+
+    /** For checks, which the transcript leaves out. */
+    Shell.Result run(String line) {
+        return machine.run(
+                "env",
+                "--ignore-environment",
+                "--chdir=/",
+                "HOME=/root",
+                "USER=root",
+                "LANG=C.UTF-8",
+                "PATH=/usr/sbin:/usr/bin",
+                "timeout",
+                COMMAND_TIMEOUT,
+                "bash",
+                "-eo",
+                "pipefail",
+                "-c",
+                line);
+    }
+
+    /** The same for SQL. */
+    String query(String sql) {
+        return run(POSTGRES + "psql -XAtq -c \"%s\"".formatted(sql)).orFail().strip();
+    }
+
+    /** Where this process finds a file of the host, whether it is on or off. */
+    Path file(String path) {
+        return machine.file(path);
+    }
+
+    /** The host is gone for good. Its logs are kept. */
+    @Override
+    public synchronized void close() throws IOException {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        try (machine) {
+            if (on) {
+                cutPower();
+            }
+            Shell.run(
+                    "sh",
+                    "-c",
+                    "cd \"$1\" && find var/lib/postgresql var/log/postgresql var/log/pgbackrest -name '*.log' -exec tail -vn 2000 {} + >\"$2\"",
+                    "sh",
+                    file("/").toString(),
+                    lab.workspace().log(name + "-servers").toAbsolutePath().toString());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

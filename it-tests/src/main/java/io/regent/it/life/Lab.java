@@ -1,0 +1,88 @@
+package io.regent.it.life;
+
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.SystemdHost;
+import io.regent.it.harness.Workspace;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Provides the hosts of one life. All of them mount one folder, as they would from an NFS server. They end with the workspace. */
+final class Lab {
+
+    static final String SHARED = "/shared";
+
+    private final Path system;
+    private final Workspace workspace;
+    private final Transcript transcript;
+    private int hosts;
+    private int sites;
+    private int lastAddress = 10;
+
+    Lab(Path system, Workspace workspace) {
+        this.system = system;
+        this.workspace = workspace;
+        transcript = workspace.closing(new Transcript(workspace.log("transcript")));
+        Shell.run("install", "-d", "-m", "1777", shared().toString()).orFail();
+    }
+
+    /** Returns a system with the package installed. It is the disk of a host that stays off, and lasts as long as the workspace. */
+    static Path install(Path deb, Path system, Workspace workspace) {
+        var host = workspace.closing(SystemdHost.of(
+                system,
+                List.of("--private-network", "--machine=image", "--bind-ro=" + deb.toAbsolutePath() + ":/regent.deb"),
+                workspace.log("image")));
+        host.boot();
+        host.run("apt-get", "-qy", "install", "--no-install-recommends", "/regent.deb")
+                .orFail();
+        host.run("sh", "-c", "systemctl start multi-user.target && systemctl stop 'postgresql@*' pgbouncer")
+                .orFail();
+        host.cutPower();
+        Path installed = workspace.path("system");
+        Shell.run("cp", "-a", host.file("/.").toString(), installed.toString()).orFail();
+        return installed;
+    }
+
+    Workspace workspace() {
+        return workspace;
+    }
+
+    Transcript transcript() {
+        return transcript;
+    }
+
+    /** Where this process finds {@link #SHARED}. */
+    Path shared() {
+        return workspace.path("shared");
+    }
+
+    /** Returns the number of a new subnet. */
+    int newSite() {
+        Network.addSite(sites);
+        return sites++;
+    }
+
+    String newAddress(int site) {
+        return Network.address(site, ++lastAddress);
+    }
+
+    /** Boots hosts with the packages installed, and nothing set up. */
+    List<Host> newHosts(int site, int count) {
+        List<Host> made = Stream.generate(() -> newHost(site)).limit(count).toList();
+        made.parallelStream().forEach(Host::boot);
+        return made;
+    }
+
+    private Host newHost(int site) {
+        String name = "db" + ++hosts;
+        var machine = SystemdHost.of(
+                system,
+                List.of(
+                        "--machine=" + name,
+                        "--network-bridge=" + Network.BRIDGE,
+                        "--capability=CAP_IPC_LOCK",
+                        "--bind=" + shared() + ":" + SHARED),
+                workspace.log(name));
+        return workspace.closing(new Host(name, site, newAddress(site), machine, this));
+    }
+}

@@ -1,0 +1,142 @@
+package io.regent.it.life;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/** One cluster from its first command on, with everything around it. Tasks find here what they act on. */
+final class Life {
+
+    static final int OLD_VERSION = 15;
+    static final int NEW_VERSION = 17;
+
+    private static final int TASKS_PER_POWER_CUT = 3;
+
+    final Lab lab;
+    final Random chance;
+    final Application application;
+    final Subscriber subscriber;
+    final Checks checks = new Checks(this);
+
+    private final Optional<Integer> ttl;
+    private final List<Task> only;
+    private final boolean adopted;
+    private final int firstVersion;
+    private Cluster cluster = new Cluster("main", List.of());
+
+    /** @param only the tasks in their order; if empty, the seed draws them */
+    Life(Lab lab, long seed, Optional<Integer> ttl, List<Task> only) {
+        this.lab = lab;
+        this.ttl = ttl;
+        this.only = only;
+        // Random's first values hardly differ between consecutive seeds.
+        chance = new Random(new Random(seed).nextLong());
+        adopted = chance.nextBoolean();
+        firstVersion =
+                chance.nextBoolean() || only.stream().anyMatch(Task::needsOldVersion) ? OLD_VERSION : NEW_VERSION;
+        // An adopted server keeps Debian's self-signed certificate.
+        application = lab.workspace().closing(new Application(caBundle(), adopted ? "require" : "verify-full"));
+        subscriber = new Subscriber(lab);
+    }
+
+    void live(int tasks) throws Exception {
+        try {
+            begin();
+            for (int done = 0; done < tasks; done++) {
+                Task task = only.isEmpty() ? draw() : only.get(done % only.size());
+                perform(task);
+                if (chance.nextInt(TASKS_PER_POWER_CUT) == 0 && !task.cutsPower()) {
+                    perform(Task.POWER_CUT);
+                }
+            }
+        } catch (Exception | AssertionError failure) {
+            checks.recordState();
+            throw failure;
+        }
+    }
+
+    private void begin() throws Exception {
+        lab.transcript().heading("%s, PostgreSQL %d".formatted(adopted ? "adoption" : "init", firstVersion));
+        List<Host> hosts = lab.newHosts(lab.newSite(), 3);
+        Host first = hosts.getFirst();
+        cluster.hosts().add(first);
+        application.useServers(cluster.hosts());
+        String printed = adopted ? adopt(first) : create(first);
+        cluster.join(hosts.subList(1, 3), printed);
+        subscriber.start(cluster);
+        checks.all();
+    }
+
+    private String create(Host first) {
+        String printed = init(first, "--bin-dir /usr/lib/postgresql/%d/bin".formatted(firstVersion));
+        distributeCaBundle();
+        application.install(first);
+        application.start();
+        return printed;
+    }
+
+    private String adopt(Host first) {
+        first.type("pg_dropcluster --stop %d main", NEW_VERSION);
+        first.type("pg_createcluster %d main -p 5432 -o 'listen_addresses=*'", firstVersion);
+        first.type("echo host all all 10.0.0.0/8 scram-sha-256 >>/etc/postgresql/%d/main/pg_hba.conf", firstVersion);
+        first.type("systemctl start postgresql@%d-main", firstVersion);
+        application.install(first);
+        application.start();
+        String printed = init(first, "");
+        distributeCaBundle();
+        first.type("regentctl rollout run main -p wal_level=logical -p logging_collector=on --force");
+        return printed;
+    }
+
+    private void perform(Task task) throws Exception {
+        if (!task.isPossibleIn(this)) {
+            throw new AssertionError("%s needs PostgreSQL %d; name it before upgrade".formatted(task, OLD_VERSION));
+        }
+        lab.transcript().heading(task.toString());
+        task.perform(this);
+        checks.all();
+    }
+
+    private Task draw() {
+        return oneOf(Arrays.stream(Task.values())
+                .filter(task -> task.isPossibleIn(this))
+                .toList());
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    <T> T oneOf(List<T> choices) {
+        return choices.get(chance.nextInt(choices.size()));
+    }
+
+    /** Types {@code regent init} with this life's ttl. */
+    String init(Host host, String options) {
+        return host.type(
+                "regent init --yes %s%s",
+                ttl.map(seconds -> "--ttl " + seconds + " ").orElse(""), options);
+    }
+
+    /** Types a regentctl command on any running member. */
+    String regentctl(String format, Object... arguments) {
+        return oneOf(cluster.running()).type("regentctl " + format, arguments);
+    }
+
+    /** Gives the clients the cluster's present addresses. */
+    void updateClients() throws SQLException {
+        subscriber.follow(cluster);
+    }
+
+    /** Gives the clients the cluster's present CA certificates. */
+    void distributeCaBundle() {
+        regentctl("ca bundle >%1$s/ca.new && mv %1$s/ca.new %1$s/ca.crt", Lab.SHARED);
+    }
+
+    private Path caBundle() {
+        return lab.shared().resolve("ca.crt");
+    }
+}

@@ -1,0 +1,70 @@
+package io.regent.it.life;
+
+import java.util.List;
+import java.util.Locale;
+
+/** What can happen in a life. A task finds a healthy cluster of three members, and leaves one. */
+enum Task {
+    SWITCHOVER(Maintenance::switchover),
+    PARAMETER(Maintenance::changeParameter),
+    REPLACEMENT(Maintenance::replaceHost),
+    REINIT(Maintenance::reinitialize),
+    DRAIN(Maintenance::drainAndReboot),
+    PAUSE(Maintenance::restartAgentInPause),
+    CA_ROTATION(Maintenance::rotateCa),
+    POWER_CUT(Outages::cutPrimary, Trait.CUTS_POWER),
+    STANDBY_AWAY(Outages::cutStandby),
+    REBOOT_ALL(Outages::rebootAll, Trait.CUTS_POWER),
+    UPGRADE(Upgrades::upgrade, Trait.NEEDS_OLD_VERSION),
+    ROLLBACK(Upgrades::rollBack, Trait.NEEDS_OLD_VERSION),
+    POSTGRES_PASSWORD(Habits::changePostgresPassword, Trait.CUTS_POWER),
+    ALTER_SYSTEM(Habits::alterSystem),
+    ALTER_ROLE(Habits::alterRole, Trait.CUTS_POWER),
+    NEW_HBA(Habits::replaceHba, Trait.CUTS_POWER),
+    STOPPED_CONSUMER(Habits::stopConsumer),
+    FIREWALL(Habits::closePort),
+    SNAPSHOT(Habits::returnFromSnapshot);
+
+    private interface Steps {
+        void perform(Life life) throws Exception;
+    }
+
+    private enum Trait {
+        NEEDS_OLD_VERSION,
+        /** The primary loses power in the task itself, so no further power cut follows. */
+        CUTS_POWER
+    }
+
+    @SuppressWarnings("ImmutableEnumChecker") // a reference to a static method
+    private final Steps steps;
+
+    private final boolean needsOldVersion;
+    private final boolean cutsPower;
+
+    Task(Steps steps, Trait... traits) {
+        this.steps = steps;
+        needsOldVersion = List.of(traits).contains(Trait.NEEDS_OLD_VERSION);
+        cutsPower = List.of(traits).contains(Trait.CUTS_POWER);
+    }
+
+    boolean needsOldVersion() {
+        return needsOldVersion;
+    }
+
+    boolean cutsPower() {
+        return cutsPower;
+    }
+
+    boolean isPossibleIn(Life life) {
+        return !needsOldVersion || life.cluster().version() == Life.OLD_VERSION;
+    }
+
+    void perform(Life life) throws Exception {
+        steps.perform(life);
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,42 @@
+package io.regent.it.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.util.Set;
+
+/** docs/upgrade.md */
+final class Upgrades {
+
+    private Upgrades() {}
+
+    static void upgrade(Life life) throws SQLException {
+        run(life);
+        life.application.awaitCommits();
+        life.regentctl("upgrade finish %s --force", life.cluster().name());
+        resolveGap(life);
+    }
+
+    static void rollBack(Life life) throws SQLException {
+        Set<Long> before = life.application.stopAndRead();
+        run(life);
+        life.application.start();
+        life.application.stop();
+        life.regentctl("upgrade rollback %s --force", life.cluster().name());
+        life.application.restartFrom(before);
+        assertThat(life.cluster().version()).isEqualTo(Life.OLD_VERSION);
+        resolveGap(life);
+    }
+
+    private static void run(Life life) {
+        life.regentctl("upgrade run %s --to %d --force", life.cluster().name(), Life.NEW_VERSION);
+        assertThat(life.cluster().version()).isEqualTo(Life.NEW_VERSION);
+    }
+
+    /** An upgrade from before PostgreSQL 17 loses logical slots. */
+    private static void resolveGap(Life life) throws SQLException {
+        life.subscriber.resynchronize(life.cluster());
+        life.checks.doctorReports("slot-gap");
+        life.regentctl("resolve-slot %s %s --force", life.cluster().name(), Subscriber.SLOT);
+    }
+}

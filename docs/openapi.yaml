@@ -707,8 +707,8 @@ paths:
   /enroll:
     post:
       tags: [members]
-      summary: A host joins with a token, or a witness renews its certificate
-      description: For `regent join` and witnesses; see tls.md. It needs no password and no client certificate. The allowlist applies.
+      summary: A host joins with a token, a witness renews its certificate, or a standby cluster is linked
+      description: For `regent join`, witnesses, `regent init --standby-of` and the leader of a linked cluster; see tls.md. It needs no password and no client certificate. The allowlist applies.
       requestBody:
         required: true
         content:
@@ -717,7 +717,9 @@ paths:
               type: object
               required: [order]
               properties:
-                order: {type: string, enum: [preview, join, withdraw, renew]}
+                order: {type: string, enum: [preview, join, withdraw, renew, link-preview, link, link-withdraw, link-status]}
+                link: {type: object, description: The CAs and members of the new standby cluster}
+                id: {type: string, description: The ID of the calling cluster}
                 token: {type: string}
                 name: {type: string}
                 witness: {type: boolean}
@@ -737,6 +739,9 @@ paths:
                   certificate: {type: string}
                   state: {type: object}
                   contacts: {type: object}
+                  link: {type: object}
+                  enrolled: {type: array, items: {type: string}}
+                  standby: {type: boolean}
                   document: {type: object}
         '400': {$ref: '#/components/responses/ErrorPage'}
         '403': {$ref: '#/components/responses/Refusal'}

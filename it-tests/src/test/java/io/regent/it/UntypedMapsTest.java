@@ -107,6 +107,7 @@ class UntypedMapsTest {
             "pki.EnrollmentClient",
             "pki.EnrollmentMessages",
             "pki.JoinDocuments",
+            "pki.Linking",
             "pki.PkiJson");
 
     @Test

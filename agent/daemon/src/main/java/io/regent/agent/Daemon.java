@@ -35,6 +35,7 @@ import io.regent.agent.service.Signals;
 import io.regent.agent.service.StatusLine;
 import io.regent.agent.service.SystemdReport;
 import io.regent.agent.setup.JoinOffer;
+import io.regent.agent.setup.LinkedSettings;
 import io.regent.agent.startup.HeadStart;
 import io.regent.agent.startup.HostChecks;
 import io.regent.agent.startup.ServerDirectories;
@@ -207,8 +208,10 @@ final class Daemon {
                     return reloader.reloadServer();
                 },
                 clocks.wall());
+        var linked = new LinkedSettings(new AuditedStore(certificates.store(), audit), settings::file);
+        certificates.reconcileLink(file.name(), () -> status.snapshot().dcs().lastRead(), linked);
         api.serve(certificates.enrollments(
-                file.storePath(), new JoinOffer(settings::file, () -> ServerConfiguration.of(settings))));
+                file.storePath(), new JoinOffer(settings::file, () -> ServerConfiguration.of(settings)), linked));
         return certificates;
     }
 

@@ -95,6 +95,13 @@ public record Enrollment(
                     "The name %s is taken. Choose another name. If that host is gone, or its join has failed, first run regentctl member remove %1$s"
                             .formatted(host.name()));
         }
+        if (state.link().stream()
+                .flatMap(link -> link.members().stream())
+                .anyMatch(peer -> peer.name().equalsIgnoreCase(host.name()))) {
+            throw new PkiFailure(
+                    "The name %s is taken in the linked cluster, and synchronous replication tells standbys apart by name. Choose another name"
+                            .formatted(host.name()));
+        }
         if (state.owner(publicKey).isPresent()
                 || state.revoked().contains(RevokedKeys.fingerprint(Keys.bytes(publicKey)))) {
             throw new PkiFailure(

@@ -3,13 +3,17 @@ package io.regent.pki;
 import io.regent.dcs.HostPort;
 import io.regent.pki.EnrollmentMessages.Join;
 import io.regent.pki.EnrollmentMessages.Joined;
+import io.regent.pki.EnrollmentMessages.Linked;
+import io.regent.pki.EnrollmentMessages.MakeLink;
 import io.regent.pki.EnrollmentMessages.Order;
 import io.regent.pki.EnrollmentMessages.Preview;
 import io.regent.pki.EnrollmentMessages.Previewed;
 import io.regent.pki.EnrollmentMessages.Withdraw;
+import io.regent.pki.EnrollmentMessages.WithdrawLink;
 import io.regent.pki.EnrollmentMessages.Withdrawn;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The joining host's side of {@link Enrollment}. Its private key is created here and never sent. */
 public record EnrollmentClient(HostPort member, JoinToken token, Applicant host) {
@@ -36,6 +40,37 @@ public record EnrollmentClient(HostPort member, JoinToken token, Applicant host)
     public void withdraw(PkiDirectory directory) {
         var withdraw = new Withdraw(token.text(), directory.signingRequest(host.name()));
         route().send(Withdrawn.class, new Order("withdraw"), host, withdraw);
+    }
+
+    /** As {@link #preview}, for the first host of a standby cluster. */
+    public Map<String, Object> previewLink() {
+        return route().send(Previewed.class, new Order("link-preview"), host, new Preview(token.text(), Map.of()))
+                .document();
+    }
+
+    /**
+     * Spends the token, and makes the two clusters trust each other's CA.
+     *
+     * @param directory of the new cluster's {@link FirstHost}, whose agent has not started
+     * @return the other cluster's document, with the passwords
+     */
+    public Map<String, Object> link(PkiDirectory directory, String scope, Link.Peer self) {
+        PkiState state = directory.state();
+        Linked response = route().send(
+                        Linked.class,
+                        new Order("link"),
+                        host,
+                        new MakeLink(token.text(), Link.describe(state, scope, List.of(self))));
+        directory.save(state.withLink(Optional.of(response.link().checked())));
+        return response.document();
+    }
+
+    /** Undoes {@link #link}, if it took effect. The token stays spent. */
+    public void withdrawLink(PkiDirectory directory) {
+        route().send(
+                        Withdrawn.class,
+                        new Order("link-withdraw"),
+                        new WithdrawLink(token.text(), directory.state().id()));
     }
 
     private EnrollmentRoute route() {

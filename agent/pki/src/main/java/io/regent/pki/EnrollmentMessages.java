@@ -1,8 +1,9 @@
 package io.regent.pki;
 
+import java.util.List;
 import java.util.Map;
 
-/** The bodies of {@code POST /enroll}. A request also has the fields of {@link Order} and, except for a renewal, of {@link Applicant}. */
+/** The bodies of {@code POST /enroll}. A request also has the fields of {@link Order} and, except for a renewal and the status of a link, of {@link Applicant}. */
 interface EnrollmentMessages {
 
     record Order(String order) {}
@@ -22,4 +23,15 @@ interface EnrollmentMessages {
     record Renew(String key) {}
 
     record Renewed(String certificate) {}
+
+    record WithdrawLink(String token, String id) {}
+
+    record MakeLink(String token, Link link) {}
+
+    record Linked(Link link, Map<String, Object> document) {}
+
+    /** The caller's {@link PkiState#id}, which only the two clusters know. */
+    record AskStatus(String id) {}
+
+    record LinkStatus(Link link, List<String> enrolled, boolean standby) {}
 }

@@ -27,11 +27,16 @@ import javax.net.ssl.X509TrustManager;
  * Sends {@code POST /enroll} to a member. The CA is verified in the TLS handshake, so a server of another CA never receives the request.
  *
  * @param pins prefixes of the fingerprints of the accepted CAs
+ * @param ifUntrusted the advice when the server has another CA
  */
-record EnrollmentRoute(HostPort member, List<String> pins) {
+record EnrollmentRoute(HostPort member, List<String> pins, String ifUntrusted) {
     private static final HttpClient.Timeouts TIMEOUTS =
             new HttpClient.Timeouts(Duration.ofSeconds(20), Duration.ofSeconds(20), Duration.ofSeconds(60));
     private static final int OK = 200;
+
+    EnrollmentRoute(HostPort member, List<String> pins) {
+        this(member, pins, "No token was sent. Use the address and the token that regentctl token create prints");
+    }
 
     /** The request has the fields of all its parts. */
     <T> T send(Class<T> responseType, Record... parts) {
@@ -52,7 +57,7 @@ record EnrollmentRoute(HostPort member, List<String> pins) {
                             member,
                             e.getMessage(),
                             TlsContexts.isRefusal(e)
-                                    ? "No token was sent. Use the address and the token that regentctl token create prints"
+                                    ? ifUntrusted
                                     : "Check the address, the firewall, and that the agent runs there"));
         }
     }

@@ -3,6 +3,7 @@ package io.regent.pki;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Creates the files of a cluster's first member. Its agent publishes the state in the DCS. */
 public final class FirstHost {
@@ -31,6 +32,7 @@ public final class FirstHost {
                 new Trust(1, List.of(SealedAuthority.of(authority, hosts)), false),
                 hosts,
                 List.of(),
-                List.of()));
+                List.of(),
+                Optional.empty()));
     }
 }

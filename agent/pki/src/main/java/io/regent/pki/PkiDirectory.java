@@ -64,6 +64,11 @@ public record PkiDirectory(Path path) {
         return state().hosts().stream().map(EnrolledHost::name).toList();
     }
 
+    /** The linked cluster, as this host last saw it. */
+    public Optional<Link> link() {
+        return state().link();
+    }
+
     /** The certificate files that cannot be read, and that the agent replaces. Empty for a user who cannot enter the directory. */
     public List<Path> damagedCertificates() {
         return Stream.of(certificate(), issuers(), caBundle())
@@ -151,13 +156,16 @@ public record PkiDirectory(Path path) {
     void save(PkiState state) {
         write(
                 RevokedKeys.fileBeside(issuers()),
-                state.revoked().stream().map(line -> line + "\n").collect(Collectors.joining()));
+                Stream.concat(state.revoked().stream(), state.link().stream().flatMap(link -> link.revoked().stream()))
+                        .map(line -> line + "\n")
+                        .collect(Collectors.joining()));
         write(
                 issuers(),
-                Keys.pem(state.trust().authorities().stream()
-                        .map(SealedAuthority::certificate)
+                Keys.pem(Stream.concat(
+                                state.trust().authorities().stream().map(SealedAuthority::certificate),
+                                state.link().stream().flatMap(link -> link.issuers().stream()))
                         .toList()));
-        write(caBundle(), state.trust().bundle());
+        write(caBundle(), state.bundle());
         write(stateFile(), ChecksummedJson.write(JsonBinding.plain(state.withTokens(List.of()))));
     }
 

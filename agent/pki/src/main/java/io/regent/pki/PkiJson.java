@@ -5,7 +5,7 @@ import io.regent.transport.json.Json;
 import io.regent.transport.json.JsonBinding;
 import java.util.Map;
 
-/** Reads the records of this package. Every field is required: a missing one must never read as "nothing is revoked". */
+/** Reads the records of this package. Every field but the link is required: a missing one must never read as "nothing is revoked". */
 final class PkiJson {
 
     private PkiJson() {}

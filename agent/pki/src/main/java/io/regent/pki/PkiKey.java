@@ -58,6 +58,11 @@ public final class PkiKey {
         return update(state -> state);
     }
 
+    /** Ends the {@link Link}, if there is one: the hosts stop trusting the other cluster's CAs. */
+    public void unlink() {
+        update(state -> state.withLink(Optional.empty()));
+    }
+
     /** Applies the change, and again after a conflict. Writes nothing when nothing changes. */
     PkiState update(UnaryOperator<PkiState> change) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param generation grows with each write, and survives the loss of the DCS
  * @param lifetimeSeconds of host certificates
  * @param revoked fingerprints of the public keys of removed hosts
+ * @param link the other cluster, if {@code regent init --standby-of} has linked this one
  */
 public record PkiState(
         String id,
@@ -25,7 +26,8 @@ public record PkiState(
         Trust trust,
         List<EnrolledHost> hosts,
         List<StoredToken> tokens,
-        List<String> revoked) {
+        List<String> revoked,
+        Optional<Link> link) {
     /** Empty for a cluster without managed certificates. */
     public static Optional<PkiState> in(Cluster cluster) {
         return Optional.ofNullable(cluster.others().get(ClusterKey.PKI))
@@ -48,6 +50,31 @@ public record PkiState(
                 .toList();
     }
 
+    /** The CAs with their chains, as PEM. Clients need those of a linked cluster after a switch. */
+    public String bundle() {
+        return trust.bundle()
+                + link.map(other -> String.join("", other.authorities())).orElse("");
+    }
+
+    /** The linked cluster, while some of its hosts would refuse a certificate from the new CA of a rotation. */
+    public Optional<Link> pendingLink() {
+        return link.filter(other -> trust.isRotating()
+                && !trust.switched()
+                && !other.trusts().contains(trust.authorities().getLast().fingerprint()));
+    }
+
+    boolean isLinkedWith(String otherId) {
+        return link.filter(other -> other.id().equals(otherId)).isPresent();
+    }
+
+    /** A change of what hosts trust begins an epoch, so that each reloads its files and reports that. */
+    PkiState withLink(Optional<Link> other) {
+        boolean sameTrust = link.map(Link::authorities).equals(other.map(Link::authorities))
+                && link.map(Link::revoked).equals(other.map(Link::revoked));
+        Trust next = sameTrust ? trust : new Trust(trust.epoch() + 1, trust.authorities(), trust.switched());
+        return new PkiState(id, generation, lifetimeSeconds, next, hosts, tokens, revoked, other);
+    }
+
     Optional<EnrolledHost> owner(String publicKey) {
         return hosts.stream().filter(host -> host.publicKey().equals(publicKey)).findFirst();
     }
@@ -60,7 +87,7 @@ public record PkiState(
     }
 
     PkiState with(Trust other) {
-        return new PkiState(id, generation, lifetimeSeconds, other, hosts, tokens, revoked);
+        return new PkiState(id, generation, lifetimeSeconds, other, hosts, tokens, revoked, link);
     }
 
     PkiState with(EnrolledHost host) {
@@ -73,15 +100,16 @@ public record PkiState(
                         .sorted(Comparator.comparing(EnrolledHost::name))
                         .toList(),
                 tokens,
-                revoked);
+                revoked,
+                link);
     }
 
     PkiState withTokens(List<StoredToken> other) {
-        return new PkiState(id, generation, lifetimeSeconds, trust, hosts, other, revoked);
+        return new PkiState(id, generation, lifetimeSeconds, trust, hosts, other, revoked, link);
     }
 
     PkiState nextGeneration() {
-        return new PkiState(id, generation + 1, lifetimeSeconds, trust, hosts, tokens, revoked);
+        return new PkiState(id, generation + 1, lifetimeSeconds, trust, hosts, tokens, revoked, link);
     }
 
     PkiState revoking(List<String> fingerprints) {
@@ -103,7 +131,8 @@ public record PkiState(
                 tokens,
                 Stream.concat(revoked.stream(), fingerprints.stream())
                         .distinct()
-                        .toList());
+                        .toList(),
+                link);
     }
 
     /** The later of this state and a host's copy. A DCS that was restored from a backup must not bring back an old CA or a removed host. */

@@ -36,6 +36,11 @@ public record Rotation(PkiKey key) {
                         "The new CA is not yet trusted by %s. Start the agent there, or remove a lost host with regentctl member remove"
                                 .formatted(String.join(", ", state.pending())));
             }
+            state.pendingLink().ifPresent(link -> {
+                throw new PkiFailure(
+                        "The new CA is not yet trusted by all hosts of the linked cluster %s. See regentctl ca status there. If that cluster is gone, run regentctl unlink-cluster"
+                                .formatted(link.cluster()));
+            });
             return state.with(new Trust(trust.epoch() + 1, trust.authorities(), true))
                     .withTokens(
                             state.tokens().stream().map(StoredToken::asRevoked).toList());

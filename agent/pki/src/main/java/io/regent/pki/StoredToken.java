@@ -7,7 +7,7 @@ import java.time.Instant;
  * A token as the DCS has it.
  *
  * @param usedBy the name of the host that has joined with it; empty while unused
- * @param usedWith that host's public key, with which it may repeat its request
+ * @param usedWith that host's public key, with which it may repeat its request; for a {@link Link}, its ID
  */
 public record StoredToken(
         String id,
@@ -40,7 +40,11 @@ public record StoredToken(
     }
 
     StoredToken asUsed(EnrolledHost host) {
-        return new StoredToken(id, hash, expirySecond, witnessOnly, revoked, host.name(), host.publicKey());
+        return asUsed(host.name(), host.publicKey());
+    }
+
+    StoredToken asUsed(String by, String with) {
+        return new StoredToken(id, hash, expirySecond, witnessOnly, revoked, by, with);
     }
 
     StoredToken asRevoked() {

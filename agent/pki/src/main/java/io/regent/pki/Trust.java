@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /**
  * The CAs that hosts trust: one, or the old and the new one during a {@link Rotation}.
  *
- * @param epoch grows with each stage of a rotation
+ * @param epoch grows with each stage of a rotation, and when the CAs of a linked cluster change
  * @param switched whether the new CA issues the certificates
  */
 public record Trust(long epoch, @JsonProperty("cas") List<SealedAuthority> authorities, boolean switched) {

@@ -50,6 +50,18 @@ class StoredStateTest {
     }
 
     @Test
+    void a_link_is_an_optional_field_that_is_complete_if_present() {
+        String linked = STATE.replace("\"id\":\"c1\"", """
+                "id":"c1","link":{"id":"c2","cluster":"west","authorities":["PEM"],"revoked":["f2"],"trusts":["f3"],"failure":"",\
+                "contact":"https://w1:8008/patroni","members":[{"name":"w1","api_url":"https://w1:8008/patroni","server":{"host":"w1","port":5432}}]}""");
+
+        assertThat(JsonBinding.plain(PkiJson.read("it", linked, PkiState.class)))
+                .isEqualTo(fields(linked));
+        assertThatThrownBy(() -> PkiJson.read("it", linked.replace("\"revoked\":[\"f2\"],", ""), PkiState.class))
+                .hasMessageContaining("link.revoked");
+    }
+
+    @Test
     void the_contacts_are_read_and_written_as_in_released_versions() throws IOException {
         var whole = new ClusterPath("/service", "demo");
         for (var sample :

@@ -40,6 +40,18 @@ final class TestHosts implements AutoCloseable {
     final DcsStore store = dcs.connect(PATH);
     final PkiKey key = PkiKey.of(store);
     final List<String> requests = new CopyOnWriteArrayList<>();
+    final List<String> settingsCalls = new CopyOnWriteArrayList<>();
+    final LinkSettings settings = new LinkSettings() {
+        @Override
+        public void apply(boolean otherIsStandby) {
+            settingsCalls.add("apply " + otherIsStandby);
+        }
+
+        @Override
+        public void release() {
+            settingsCalls.add("release");
+        }
+    };
     volatile Instant now;
 
     private final Path folder;
@@ -110,7 +122,11 @@ final class TestHosts implements AutoCloseable {
                 servers.computeIfAbsent(name, this::start).getAddress().getPort());
         store.announce(
                 new MemberName(name),
-                Json.compact(Map.of("api_url", "https://" + address + "/patroni")),
+                Json.compact(Map.of(
+                        "api_url",
+                        "https://" + address + "/patroni",
+                        "conn_url",
+                        "postgres://127.0.0.1:5432/postgres")),
                 Duration.ofDays(1));
         return address;
     }
@@ -144,8 +160,13 @@ final class TestHosts implements AutoCloseable {
             requests.add(request);
             String response;
             try {
-                response = Json.compact(enrollment(name, (_, _, preview) -> Map.of("preview", preview))
-                        .answer(Json.parseObject(request).orElseThrow()));
+                JoinDocuments documents = (_, _, preview) -> Map.of("preview", preview);
+                var body = Json.parseObject(request).orElseThrow();
+                response = Json.compact(
+                        Linking.isMeant(String.valueOf(body.get("order")))
+                                ? new Linking(PkiKey.of(store, directory(name)), "demo", documents, settings, () -> now)
+                                        .answer(body)
+                                : enrollment(name, documents).answer(body));
                 exchange.sendResponseHeaders(200, 0);
             } catch (PkiFailure e) {
                 response = String.valueOf(e.getMessage());

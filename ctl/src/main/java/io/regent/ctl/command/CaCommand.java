@@ -69,7 +69,7 @@ final class CaCommand implements Command {
             PkiKey key = PkiKeys.of(recorded);
             switch (action) {
                 case "rotate" -> rotate(key, recorded.name(), arguments, terminal);
-                case "bundle" -> terminal.print(key.read().trust().bundle());
+                case "bundle" -> terminal.print(key.read().bundle());
                 default ->
                     terminal.print(
                             format == Format.PRETTY
@@ -115,7 +115,9 @@ final class CaCommand implements Command {
             String progress;
             try {
                 PkiState state = key.read();
-                if (state.pending().isEmpty() && !state.trust().switched()) {
+                if (state.pending().isEmpty()
+                        && state.pendingLink().isEmpty()
+                        && !state.trust().switched()) {
                     return state;
                 }
                 progress = CertificateSheets.nextStep(state);

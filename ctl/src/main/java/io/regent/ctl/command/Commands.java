@@ -42,6 +42,7 @@ public final class Commands {
             new SwitchoverCommand(),
             new TokenCommand(),
             new TopologyCommand(),
+            new UnlinkClusterCommand(),
             new UpgradeCommand(),
             new VersionCommand(),
             new WhatIfCommand());

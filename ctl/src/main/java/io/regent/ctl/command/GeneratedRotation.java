@@ -90,7 +90,7 @@ record GeneratedRotation(
         if (!absent.isEmpty()) {
             throw new Refusal(String.join("\n", absent));
         }
-        for (Member member : cluster.members()) {
+        for (Member member : PasswordRotation.members(cluster)) {
             if (member.apiUrl().filter(GeneratedRotation::isPrivate).isEmpty()) {
                 throw new Refusal(
                         "The REST API of %s has no TLS, so no password is sent to it. Write the new password to %s on every member, and run this command again"
@@ -105,7 +105,7 @@ record GeneratedRotation(
     }
 
     private List<Member> ownFirst(Cluster cluster) {
-        return cluster.members().stream()
+        return PasswordRotation.members(cluster).stream()
                 .sorted(Comparator.comparing(member -> !member.apiUrl().equals(ownUrl)))
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.operation.model.AbsentMembers;
+import io.regent.pki.PkiState;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
@@ -136,9 +137,21 @@ record PasswordRotation(
         }
         return new PasswordStanding(
                 role,
-                cluster.members().stream()
+                members(cluster).stream()
                         .map(member -> ask(member, cluster.isLedBy(member.name())))
                         .toList());
+    }
+
+    /** Those of a linked standby cluster too, whose servers get the new password by replication. */
+    static List<Member> members(Cluster cluster) {
+        Stream<Member> linked =
+                PkiState.in(cluster)
+                        .flatMap(PkiState::link)
+                        .filter(_ -> !new Roles(cluster).isStandbyCluster())
+                        .stream()
+                        .flatMap(link -> link.members().stream())
+                        .map(peer -> new Member(new MemberName(peer.name()), Map.of("api_url", peer.apiUrl())));
+        return Stream.concat(cluster.members().stream(), linked).toList();
     }
 
     private OfMember ask(Member member, boolean leads) {

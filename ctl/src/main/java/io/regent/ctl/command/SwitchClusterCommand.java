@@ -4,6 +4,8 @@ import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.operation.model.Order;
+import io.regent.pki.Link;
+import io.regent.pki.PkiState;
 
 /** {@code switch-cluster}: a cluster and its standby cluster exchange their roles. */
 final class SwitchClusterCommand implements Command {
@@ -24,7 +26,9 @@ final class SwitchClusterCommand implements Command {
     @Override
     public void describe(Syntax syntax) {
         CommonArguments.optionalCluster(syntax);
-        syntax.text("REST API of a member of the standby cluster, like https://10.1.0.11:8008", TO);
+        syntax.text(
+                "REST API of a member of the standby cluster, like https://10.1.0.11:8008 (default: the linked cluster)",
+                TO);
         syntax.flag("Accept that all logical slots are lost; permanent ones are created again", LOGICAL);
         CommonArguments.force(syntax);
         syntax.remarks("The agents run the switch. To follow, resume or abort it: regentctl operation.");
@@ -32,8 +36,13 @@ final class SwitchClusterCommand implements Command {
 
     @Override
     public void run(Given arguments, CommandContext commandContext) {
-        var order = new Order.StartSwitch(arguments.required(TO), arguments.has(LOGICAL));
         try (var recorded = commandContext.cluster(CommonArguments.cluster(arguments))) {
+            String url = arguments
+                    .text(TO)
+                    .or(() ->
+                            PkiState.in(recorded.read()).flatMap(PkiState::link).map(Link::contact))
+                    .orElseGet(() -> arguments.required(TO));
+            var order = new Order.StartSwitch(url, arguments.has(LOGICAL));
             new SwitchDialogue(recorded, arguments.has(CommonArguments.FORCE), commandContext).start(order);
         }
     }

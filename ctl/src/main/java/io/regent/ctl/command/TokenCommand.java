@@ -70,7 +70,15 @@ final class TokenCommand implements Command {
                 case "revoke" -> {
                     StoredToken token = tokens.revoke(id.orElseThrow());
                     terminal.say("Token %s is revoked".formatted(token.id()));
-                    if (token.isUsed()) {
+                    if (tokens.key()
+                            .read()
+                            .link()
+                            .filter(link -> link.id().equals(token.usedWith()))
+                            .isPresent()) {
+                        terminal.warn(
+                                "%s has already created a standby cluster with it. To end that link, run regentctl unlink-cluster"
+                                        .formatted(token.usedBy()));
+                    } else if (token.isUsed()) {
                         terminal.warn(
                                 "%s has already joined with it. To remove that host, run regentctl member remove %1$s"
                                         .formatted(token.usedBy()));

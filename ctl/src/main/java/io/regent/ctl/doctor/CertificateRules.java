@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Whether managed certificates are renewed in time. */
+/** Whether managed certificates are renewed in time, and a linked cluster learns of them. */
 final class CertificateRules {
     static final List<Function<Observations, Optional<DoctorFinding>>> RULES =
-            List.of(CertificateRules::renewal, CertificateRules::rotation);
+            List.of(CertificateRules::renewal, CertificateRules::rotation, CertificateRules::link);
 
     private static final Duration CA_NOTICE = Duration.ofDays(90);
 
@@ -75,6 +75,29 @@ final class CertificateRules {
                         Check.CA_ROTATION_DUE,
                         "the CA is valid until " + expires,
                         new RemedyStep("on a member", "regentctl ca rotate")));
+    }
+
+    private static Optional<DoctorFinding> link(Observations seen) {
+        try {
+            return DoctorFinding.ifAny(
+                    Check.LINK_BROKEN,
+                    state(seen)
+                            .flatMap(state -> state.link().stream())
+                            .filter(link -> !link.failure().isEmpty())
+                            .map(link -> "cluster %s: %s".formatted(link.cluster(), link.failure()))
+                            .toList(),
+                    List.of(
+                            new RemedyStep(
+                                    "start that cluster, and open the REST API ports in both directions; then check there",
+                                    "regentctl doctor"),
+                            new RemedyStep(
+                                    "if both accept writes, in the one whose latest commits may be discarded",
+                                    "regentctl demote-cluster --host OTHER_PRIMARY --port PORT"),
+                            new RemedyStep(
+                                    "if it is gone permanently, or has ended the link", "regentctl unlink-cluster")));
+        } catch (PkiFailure reportedByRenewal) {
+            return Optional.empty();
+        }
     }
 
     private static Stream<PkiState> state(Observations seen) {

@@ -14,6 +14,7 @@ import io.regent.cluster.finding.Findings;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.ctl.doctor.observation.StoreSettings;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Drain;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
@@ -159,9 +160,13 @@ record SharedFindings(Observations seen) {
 
     /** Only the agent tries every role; {@code regent --validate-config} logs in as the superuser alone. */
     private List<RemedyStep> repairLogin(Member member) {
+        String passwords = ClusterModes.of(cluster()).standbyCluster()
+                ? " (a standby cluster needs the primary cluster's passwords: after regent init, copy the role's file from /etc/regent/secrets there)"
+                : "";
         return List.of(
                 new RemedyStep(
-                        "on the host of %s, fix what its message names, then reload the agent".formatted(member.name()),
+                        "on the host of %s, fix what its message names%s, then reload the agent"
+                                .formatted(member.name(), passwords),
                         "systemctl reload regent"),
                 new RemedyStep("check that the message is gone, which can take 30 s", program() + " list"));
     }

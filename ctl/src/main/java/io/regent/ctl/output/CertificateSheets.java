@@ -61,6 +61,7 @@ public final class CertificateSheets {
                         .formatted(String.join(", ", authority.knownTo())));
             }
         }
+        state.link().ifPresent(link -> lines.add("Also trusted: the CA of the linked cluster " + link.cluster()));
         lines.add(hosts(state, now, Format.PRETTY).stripTrailing());
         state.hosts().stream()
                 .filter(host -> !host.failure().isEmpty())
@@ -75,6 +76,10 @@ public final class CertificateSheets {
         if (!state.pending().isEmpty()) {
             return "The CA rotation is waiting for %s. It continues when the agent there runs and reaches the DCS. Remove a lost host with regentctl member remove"
                     .formatted(String.join(", ", state.pending()));
+        }
+        if (state.pendingLink().isPresent()) {
+            return "The CA rotation is waiting for the linked cluster %s. It continues when all agents there run, and that cluster reaches this one. If it is gone, run regentctl unlink-cluster"
+                    .formatted(state.pendingLink().get().cluster());
         }
         return state.trust().switched()
                 ? "All hosts have certificates from the new CA. The agents now drop the old CA"

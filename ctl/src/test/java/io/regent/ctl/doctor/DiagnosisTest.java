@@ -544,6 +544,11 @@ class DiagnosisTest {
                         "its renewal is overdue",
                         "start the agent"),
                 new Ill(
+                        Check.LINK_BROKEN,
+                        ill -> ill.link("connection refused"),
+                        "cluster west: connection refused",
+                        "regentctl unlink-cluster"),
+                new Ill(
                         Check.CA_ROTATION_DUE,
                         ill -> ill.certificates(80, 60, ""),
                         "the CA is valid until 2027-03-09",

@@ -192,6 +192,15 @@ final class Patient {
         return this;
     }
 
+    /** Managed certificates, and a link with the cluster west. */
+    Patient link(String failure) {
+        String state = Objects.requireNonNull(certificates(3000, 60, "").others.get(ClusterKey.PKI))
+                .value();
+        return key(ClusterKey.PKI, state.replaceFirst("\\{", """
+                {"link": {"id": "2", "cluster": "west", "authorities": [], "revoked": [], "members": [], "trusts": [], "contact": "", "failure": "%s"},
+                """.formatted(failure)));
+    }
+
     /** Managed certificates, with the days that the CA and the certificate of pg-1 have left. */
     Patient certificates(int caDays, int hostDays, String failure) {
         Instant today = Instant.parse("2026-12-19T00:00:00Z");

@@ -4,6 +4,7 @@ import io.regent.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -39,6 +40,20 @@ public final class SetupHost implements AutoCloseable {
                 .results()
                 .map(line -> line.group(1))
                 .toList();
+    }
+
+    /** PostgreSQL's binaries, with a script in place of one. */
+    public static String binariesWith(Workspace workspace, String program, String script) throws IOException {
+        Path directory = Files.createDirectory(workspace.path("bin-" + script.hashCode()));
+        Files.setPosixFilePermissions(
+                Files.writeString(directory.resolve(program), "#!/bin/sh\n" + script + "\n"),
+                PosixFilePermissions.fromString("rwxr-xr-x"));
+        try (var programs = Files.list(PostgresBinaries.folder())) {
+            for (Path real : programs.filter(path -> !path.endsWith(program)).toList()) {
+                Files.createSymbolicLink(directory.resolve(real.getFileName()), real);
+            }
+        }
+        return directory.toString();
     }
 
     /** Connects as a client does: to whichever host accepts writes, with {@code verify-full}. */

@@ -20,7 +20,6 @@ import io.regent.postgres.PostgresVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -299,18 +298,8 @@ class InitAndJoinIT {
         return SetupHost.in(clusters.workspace(), name);
     }
 
-    /** PostgreSQL's binaries, with a script in place of one. */
     private String binariesWith(String program, String script) throws IOException {
-        Path directory = Files.createDirectory(clusters.workspace().path("bin-" + script.hashCode()));
-        Files.setPosixFilePermissions(
-                Files.writeString(directory.resolve(program), "#!/bin/sh\n" + script + "\n"),
-                PosixFilePermissions.fromString("rwxr-xr-x"));
-        try (var programs = Files.list(PostgresBinaries.folder())) {
-            for (Path real : programs.filter(path -> !path.endsWith(program)).toList()) {
-                Files.createSymbolicLink(directory.resolve(real.getFileName()), real);
-            }
-        }
-        return directory.toString();
+        return SetupHost.binariesWith(clusters.workspace(), program, script);
     }
 
     private static void assertUntouched(SetupHost host) {

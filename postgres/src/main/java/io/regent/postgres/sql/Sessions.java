@@ -301,6 +301,7 @@ public final class Sessions {
     private static SqlSession replicatingPrimary(Upstream server, Credentials credentials, Duration limit)
             throws SQLException {
         var refusals = new ArrayList<String>();
+        Optional<SQLException> verdict = Optional.empty();
         for (Upstream.Address address : server.addresses()) {
             try {
                 SqlSession sqlSession = replicating(address, credentials, limit);
@@ -310,9 +311,16 @@ public final class Sessions {
                 refusals.add(place(address) + " is in recovery");
             } catch (SQLException e) {
                 refusals.add(place(address) + ": " + e.getMessage());
+                if (verdict.isEmpty() && SessionFailure.isVerdictOnLogin(e)) {
+                    verdict = Optional.of(e);
+                }
             }
         }
-        throw new SQLException("none of the hosts accepts writes: " + String.join("; ", refusals));
+        // A refused login keeps its state and cause, by which the agent reports it.
+        throw new SQLException(
+                "none of the hosts accepts writes: " + String.join("; ", refusals),
+                verdict.map(SQLException::getSQLState).orElse(null),
+                verdict.orElse(null));
     }
 
     /** A session at a server that accepts none is closed. */

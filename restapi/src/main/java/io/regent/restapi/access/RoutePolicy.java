@@ -57,7 +57,7 @@ public final class RoutePolicy {
             case "password-check" -> false;
             // An empty order only tests access, before each operation.
             case "restore" -> !order(body).isEmpty();
-            case "enroll" -> !order(body).equals("renew");
+            case "enroll" -> !order(body).matches("renew|link-status");
             default -> !BETWEEN_MEMBERS.contains(segment);
         };
     }

@@ -2,14 +2,19 @@ package io.regent.agent.certificates;
 
 import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.setup.JoinOffer;
+import io.regent.agent.setup.LinkOffer;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.InvalidDcsSettings;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
 import io.regent.pki.Enrollment;
 import io.regent.pki.HostReconciler;
-import io.regent.pki.JoinDocuments;
+import io.regent.pki.LinkReconciler;
+import io.regent.pki.LinkSettings;
+import io.regent.pki.Linking;
 import io.regent.pki.PkiDirectory;
 import io.regent.pki.PkiFailure;
 import io.regent.pki.PkiKey;
@@ -33,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class ManagedCertificates implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedCertificates.class);
     private static final Duration EVERY = Duration.ofSeconds(2);
+    private static final Duration LINK_EVERY = Duration.ofSeconds(5);
     private static final Duration DCS_DEADLINE = Duration.ofSeconds(10);
 
     private final DcsStore store;
@@ -113,11 +119,32 @@ public final class ManagedCertificates implements AutoCloseable {
         }
     }
 
-    public Enrollments enrollments(ClusterPath path, JoinDocuments documents) {
-        var enrollment = new Enrollment(key, renewal.directory(), path, documents, renewal.time());
+    /** Keeps a link with another cluster current. On a thread of its own, because that cluster may be unreachable for long. */
+    public void reconcileLink(MemberName self, Supplier<Optional<Cluster>> seen, LinkSettings settings) {
+        var reconciler = new LinkReconciler(key, self, settings);
+        Thread.ofPlatform()
+                .daemon()
+                .name("link")
+                .start(() -> repeat(
+                        LINK_EVERY,
+                        "the link with the other cluster",
+                        () -> seen.get().ifPresent(reconciler::reconcile)));
+    }
+
+    /** This member's DCS client for certificates and links. */
+    public DcsStore store() {
+        return store;
+    }
+
+    public Enrollments enrollments(ClusterPath path, JoinOffer offer, LinkSettings settings) {
+        var enrollment = new Enrollment(key, renewal.directory(), path, offer, renewal.time());
+        var linking = new Linking(key, path.scope(), new LinkOffer(offer, store), settings, renewal.time());
         return request -> {
             try {
-                return new Enrollments.Granted(enrollment.answer(request));
+                return new Enrollments.Granted(
+                        Linking.isMeant(String.valueOf(request.get("order")))
+                                ? linking.answer(request)
+                                : enrollment.answer(request));
             } catch (PkiFailure e) {
                 return new Enrollments.Refused(String.valueOf(e.getMessage()));
             }
@@ -127,10 +154,13 @@ public final class ManagedCertificates implements AutoCloseable {
     private void start(Supplier<Optional<Cluster>> seen, HostReconciler.Services services) {
         var reconciler = new HostReconciler(key, renewal, services);
         // a platform thread: disk and CPU work must not occupy the carriers on which the leader lease is renewed
-        Thread.ofPlatform().daemon().name("certificates").start(() -> repeat(() -> reconciler.reconcile(seen.get())));
+        Thread.ofPlatform()
+                .daemon()
+                .name("certificates")
+                .start(() -> repeat(EVERY, "the managed certificates", () -> reconciler.reconcile(seen.get())));
     }
 
-    private void repeat(Runnable round) {
+    private void repeat(Duration pause, String subject, Runnable round) {
         String failure = "";
         try {
             do {
@@ -140,11 +170,11 @@ public final class ManagedCertificates implements AutoCloseable {
                 } catch (RuntimeException e) {
                     String cause = String.valueOf(e.getMessage());
                     if (!cause.equals(failure) && closed.getCount() > 0) {
-                        LOG.warn("Cannot update the managed certificates, retrying: {}", cause);
+                        LOG.warn("Cannot update {}, retrying: {}", subject, cause);
                     }
                     failure = cause;
                 }
-            } while (!closed.await(EVERY.toMillis(), TimeUnit.MILLISECONDS));
+            } while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,5 +1,6 @@
 package io.regent.agent.setup;
 
+import io.regent.dcs.DynamicConfig;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.sql.survey.AddressRange;
 import java.util.ArrayList;
@@ -46,6 +47,14 @@ final class HbaRules {
                 : Stream.of(owner, ClusterProfile.POSTGRES)
                         .map(user -> String.join(" ", OWNER_MAP, quoted(user), ClusterProfile.POSTGRES))
                         .toList();
+    }
+
+    /** The list in the dynamic configuration; empty without one. */
+    static List<String> in(DynamicConfig config) {
+        return config.document().get("postgresql") instanceof Map<?, ?> postgresql
+                        && postgresql.get("pg_hba") instanceof List<?> lines
+                ? lines.stream().map(String::valueOf).toList()
+                : List.of();
     }
 
     /** The lines to put first, so that the agents' roles can log in from each of these IP addresses. */

@@ -1,5 +1,6 @@
 package io.regent.agent.setup;
 
+import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.raft.RaftMember;
 import io.regent.pki.Applicant;
@@ -29,10 +30,12 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
             return;
         }
         ClusterProfile usual = InitialCluster.profile(options);
-        NewHost host = NewHost.of(
-                options,
-                layout,
-                options.address.isPresent() ? OwnAddress.given(options.address.get()) : OwnAddress.detected());
+        Optional<HostPort> primary = PrimaryCluster.api(options);
+        NewHost host = NewHost.of(options, layout, address(primary));
+        if (primary.isPresent()) {
+            runStandby(host, PrimaryCluster.at(primary.get(), host, options), usual);
+            return;
+        }
         Optional<AdoptedServer> running = AdoptedServer.on(host, options);
         ClusterProfile cluster = running.map(server -> server.profile(usual)).orElse(usual);
         host.describe(cluster, plan);
@@ -47,8 +50,35 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                 _ -> new StartupWait(host, plan, out).untilReady());
         running.ifPresent(server -> server.planVerification(cluster, plan));
         if (plan.run()) {
-            report(host, cluster);
+            report(host, cluster, "leader");
             running.ifPresent(server -> server.restartAdvice(cluster).forEach(out::println));
+        }
+    }
+
+    private OwnAddress address(Optional<HostPort> primary) throws IOException {
+        if (options.address.isPresent()) {
+            return OwnAddress.given(options.address.get());
+        }
+        return primary.isPresent() ? OwnAddress.towards(primary.get()) : OwnAddress.detected();
+    }
+
+    private void runStandby(NewHost host, PrimaryCluster primary, ClusterProfile usual) throws IOException {
+        ClusterProfile cluster = primary.profile(usual);
+        host.describe(cluster, plan);
+        LocalServer server = primary.planServer(cluster, environment, plan);
+        planCertificate(host, cluster);
+        primary.planLink(cluster, server, plan, out);
+        plan.add(host.filesDescription(), undo -> {
+            ClusterProfile withPasswords = primary.profile(usual);
+            writeFiles(host, withPasswords, primary.file(withPasswords, server), undo);
+        });
+        plan.add(host.service().description(), undo -> host.start(server, undo));
+        plan.add(
+                "Wait until %s streams from the primary cluster".formatted(host.name()),
+                _ -> new StartupWait(host, plan, out).untilReady());
+        if (plan.run()) {
+            report(host, cluster, "standby leader");
+            out.println("To make this the primary cluster, run in the other one: regentctl switch-cluster");
         }
     }
 
@@ -72,6 +102,11 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
     }
 
     private void planFiles(NewHost host, ClusterProfile cluster, Map<String, Object> file) {
+        planCertificate(host, cluster);
+        plan.add(host.filesDescription(), undo -> writeFiles(host, cluster, file, undo));
+    }
+
+    private void planCertificate(NewHost host, ClusterProfile cluster) {
         HostLayout layout = host.layout();
         Applicant applicant = host.applicant();
         Authority authority = authority(cluster.scope());
@@ -85,18 +120,21 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                     host.createDirectories(undo);
                     FirstHost.enroll(layout.pki(), authority, applicant, Instant.now());
                 });
-        plan.add(host.filesDescription(), undo -> {
-            if (cluster.isEmbedded()) {
-                new OwnedFiles(host.user(), undo).directory(layout.raft());
-                RaftMember.permitBootstrap(layout.raft());
-            } else {
-                ExternalScope.requireUnused(cluster);
-                undo.add(
-                        "delete the keys of cluster %s in the DCS".formatted(cluster.scope()),
-                        () -> ExternalScope.clear(cluster, new MemberName(host.name())));
-            }
-            host.writeFiles(file, cluster, undo);
-        });
+    }
+
+    private static void writeFiles(NewHost host, ClusterProfile cluster, Map<String, Object> file, Undo undo)
+            throws IOException {
+        HostLayout layout = host.layout();
+        if (cluster.isEmbedded()) {
+            new OwnedFiles(host.user(), undo).directory(layout.raft());
+            RaftMember.permitBootstrap(layout.raft());
+        } else {
+            ExternalScope.requireUnused(cluster);
+            undo.add(
+                    "delete the keys of cluster %s in the DCS".formatted(cluster.scope()),
+                    () -> ExternalScope.clear(cluster, new MemberName(host.name())));
+        }
+        host.writeFiles(file, cluster, undo);
     }
 
     private Authority authority(String scope) {
@@ -109,10 +147,11 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                 .orElseGet(() -> Authority.generate(scope, Instant.now()));
     }
 
-    private void report(NewHost host, ClusterProfile cluster) {
+    private void report(NewHost host, ClusterProfile cluster, String role) {
         HostLayout layout = host.layout();
         try (var dcs = DcsClient.of(layout.file())) {
-            out.printf("%n%s is the leader of cluster %s.%n%s%n%n", host.name(), cluster.scope(), dcs.faultTolerance());
+            out.printf(
+                    "%n%s is the %s of cluster %s.%n%s%n%n", host.name(), role, cluster.scope(), dcs.faultTolerance());
             out.printf("  Status      %s list%n", layout.regentctl());
             if (cluster.users().containsKey(ClusterProfile.POSTGRES)) {
                 out.printf(

@@ -23,6 +23,22 @@ final class InitOptions extends HostOptions {
     Optional<String> scope = Optional.empty();
 
     @Option(
+            names = "--standby-of",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "Create a standby cluster of the cluster that has a member's REST API there. Default name: that cluster's, with -2.")
+    Optional<String> standbyOf = Optional.empty();
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "For --standby-of, from regentctl token create in the primary cluster.")
+    Optional<String> token = Optional.empty();
+
+    @Option(names = "--token-file", paramLabel = "FILE", description = "Read that token from a file.")
+    Optional<Path> tokenFile = Optional.empty();
+
+    @Option(
             names = "--allow",
             paramLabel = "CIDR",
             description =

@@ -35,12 +35,20 @@ final class JoinOptions extends HostOptions {
     boolean witness;
 
     HostPort api() {
+        return api(member);
+    }
+
+    JoinToken joinToken() {
+        return joinToken(token, tokenFile);
+    }
+
+    static HostPort api(String member) {
         String authority = member.matches("[^\\[]*:.*:.*") ? "[" + member + "]" : member;
         return HostPort.ofUrl(member.startsWith("https://") ? member : "https://" + authority, API_PORT)
                 .orElseThrow(() -> SetupFailure.invalid("the member's address", member, "HOST or HOST:PORT"));
     }
 
-    JoinToken joinToken() {
+    static JoinToken joinToken(Optional<String> token, Optional<Path> tokenFile) {
         if (token.isPresent() == tokenFile.isPresent()) {
             throw new SetupFailure(
                     "specify either --token or --token-file. To get a token, run on a member: regentctl token create");

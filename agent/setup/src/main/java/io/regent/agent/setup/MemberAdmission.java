@@ -69,13 +69,6 @@ final class MemberAdmission {
     }
 
     private static List<String> lines(Cluster cluster) {
-        Map<String, Object> config = cluster.config()
-                .map(Versioned::value)
-                .orElse(DynamicConfig.EMPTY)
-                .document();
-        return config.get("postgresql") instanceof Map<?, ?> postgresql
-                        && postgresql.get("pg_hba") instanceof List<?> lines
-                ? lines.stream().map(String::valueOf).toList()
-                : List.of();
+        return HbaRules.in(cluster.config().map(Versioned::value).orElse(DynamicConfig.EMPTY));
     }
 }

@@ -118,7 +118,8 @@ final class StartupWait {
         return member.isRunning()
                 && cluster.initialization() instanceof Initialization.Done
                 && cluster.config().isPresent()
-                && (cluster.isLedBy(member.name()) || member.isStreaming());
+                && ((cluster.isLedBy(member.name()) && !ClusterModes.of(cluster).standbyCluster())
+                        || member.isStreaming());
     }
 
     private static Optional<String> activity(Member member) {

@@ -39,6 +39,9 @@ class SetupCommandTest {
             init --bin-dir /nowhere             | 1 | --bin-dir: '/nowhere' is not allowed
             init --ca-cert ca.crt               | 1 | both --ca-cert and --ca-key
             init --dcs-user me                  | 1 | --dcs-secret-file
+            init --token x                      | 1 | need --standby-of
+            init --standby-of localhost         | 1 | --token or --token-file
+            init --standby-of a --locale C      | 1 | --locale is not allowed
             join localhost                      | 1 | --token or --token-file
             join localhost --token-file /absent | 1 | --token-file: /absent
             """)

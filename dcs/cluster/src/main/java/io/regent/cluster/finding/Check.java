@@ -78,6 +78,7 @@ public enum Check {
     PARAMETERS_DIFFER(WARNING, "PostgreSQL parameters differ between members"),
     CERTIFICATE_RENEWAL_FAILS(WARNING, "A managed certificate is not being renewed"),
     CA_ROTATION_DUE(WARNING, "The CA expires soon, or its rotation is not finished"),
+    LINK_BROKEN(WARNING, "The link between the primary cluster and its standby cluster does not work"),
     CLOCKS_DIFFER(WARNING, "The clocks of the members differ"),
     POSTGRESQL_UNSUPPORTED(WARNING, "This PostgreSQL version has reached its end of life"),
     ACCESS_RULES_BROKEN(WARNING, "pg_hba.conf has invalid lines"),
@@ -170,6 +171,7 @@ public enum Check {
             case RESTART_PENDING -> "rolling-restart.md";
             case UNSAFE_WRITES, PARAMETERS_DIFFER, TRUST, TRUST_ON_HOST, OPEN_TO_THE_WORLD -> "configuration.md";
             case CERTIFICATE_RENEWAL_FAILS -> "tls.md#renewal";
+            case LINK_BROKEN -> "standby-cluster.md#the-link";
             case CA_ROTATION_DUE -> "tls.md#replace-the-ca";
             case AGENT_STOPS_SERVER, MEMORY_STOPS_SERVER, CLOCKS_DIFFER, NOT_EXAMINED -> "doctor.md#findings";
         };

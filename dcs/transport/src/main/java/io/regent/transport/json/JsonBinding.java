@@ -18,6 +18,8 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -96,7 +98,7 @@ public final class JsonBinding {
         return converted(json, type);
     }
 
-    /** Reads strictly where an absent value must not count as empty, false or zero: every field is required, and null is invalid. */
+    /** Reads strictly where an absent value must not count as empty, false or zero: every field but an {@link Optional} is required, and null is invalid. */
     public static <T> T complete(Map<String, ?> json, Class<T> type) throws InvalidField {
         return converted(Complete.MAPPER, json, type);
     }
@@ -227,12 +229,21 @@ public final class JsonBinding {
 
     /** Few programs need this mapper, so it is built on first use. */
     private static final class Complete {
-        static final JsonMapper MAPPER = common().enable(
-                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+        static final JsonMapper MAPPER = common().enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .annotationIntrospector(new RequiredUnlessOptional())
                 .withConfigOverride(
                         List.class, list -> list.setSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL)))
                 .build();
+    }
+
+    private static final class RequiredUnlessOptional extends JacksonAnnotationIntrospector {
+
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public Boolean hasRequiredMarker(AnnotatedMember member) {
+            return member.getRawType() != Optional.class;
+        }
     }
 
     /** The module {@code postgres} does not depend on Jackson. */

@@ -1,0 +1,129 @@
+package io.regent.pki;
+
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.HostPort;
+import java.security.cert.X509Certificate;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a cluster knows of the one that it is linked with by {@code regent init --standby-of}. Both have such a record, whichever is the primary cluster.
+ *
+ * @param id the other cluster's {@link PkiState#id}
+ * @param authorities its CAs, each with its chain, as PEM
+ * @param revoked its {@link PkiState#revoked}
+ * @param members by name, including those that are down
+ * @param trusts fingerprints of this cluster's CAs that all hosts there have loaded
+ * @param contact the REST API that has answered last
+ * @param failure why the link does not work; empty when it does
+ */
+public record Link(
+        String id,
+        String cluster,
+        List<String> authorities,
+        List<String> revoked,
+        List<Peer> members,
+        List<String> trusts,
+        String contact,
+        String failure) {
+
+    /** The permanent slot in the primary cluster through which the standby cluster replicates. */
+    public static final String SLOT = "regent_link";
+
+    /** Ends each line of {@code pg_hba} that exists for the link. */
+    public static final String HBA_MARK = " # linked cluster";
+
+    private static final int HTTPS = 443;
+
+    /** One of its members. */
+    public record Peer(String name, String apiUrl, HostPort server) {}
+
+    /** This cluster, as the other one is to record it. */
+    static Link describe(PkiState state, String name, List<Peer> members) {
+        return new Link(
+                state.id(),
+                name,
+                state.trust().authorities().stream().map(SealedAuthority::chain).toList(),
+                state.revoked(),
+                members,
+                state.link()
+                        .filter(_ -> state.pending().isEmpty())
+                        .map(Link::fingerprints)
+                        .orElse(List.of()),
+                members.stream().map(Peer::apiUrl).findFirst().orElse(""),
+                "");
+    }
+
+    /** Refuses what would make this cluster's certificate files or its configuration unusable. */
+    Link checked() {
+        boolean addressable = members.stream()
+                .allMatch(peer -> HostPort.isCertifiable(peer.server().host())
+                        && HostPort.ofUrl(peer.apiUrl(), HTTPS).isPresent());
+        if (issuers().isEmpty() || !addressable) {
+            throw new PkiFailure("Cluster %.64s has sent no CA, or an invalid address of a member".formatted(cluster));
+        }
+        return this;
+    }
+
+    /**
+     * The newer description, with the members of this one that are down.
+     *
+     * @param enrolled the names of the hosts that have not been removed there
+     */
+    Link updated(Link newer, List<String> enrolled, String answered) {
+        var known = new TreeMap<String, Peer>();
+        members.stream().filter(peer -> enrolled.contains(peer.name())).forEach(peer -> known.put(peer.name(), peer));
+        newer.members.forEach(peer -> known.put(peer.name(), peer));
+        return new Link(
+                id,
+                newer.cluster,
+                newer.authorities,
+                newer.revoked,
+                List.copyOf(known.values()),
+                newer.trusts,
+                answered,
+                failure);
+    }
+
+    Link withFailure(String cause) {
+        return new Link(id, cluster, authorities, revoked, members, trusts, contact, "%.600s".formatted(cause));
+    }
+
+    List<X509Certificate> issuers() {
+        return authorities.stream()
+                .map(chain -> Keys.certificates(chain).getFirst())
+                .toList();
+    }
+
+    List<String> fingerprints() {
+        return issuers().stream().map(Keys::fingerprint).toList();
+    }
+
+    /** The REST APIs, the likeliest first. */
+    List<String> apiUrls() {
+        return members.stream()
+                .map(Peer::apiUrl)
+                .sorted(Comparator.comparing(url -> !url.equals(contact)))
+                .toList();
+    }
+
+    /** The dynamic configuration without the slot and the lines of {@code pg_hba} that a link has added. */
+    public static DynamicConfig removedFrom(DynamicConfig config) {
+        var document = config.document().get("slots") instanceof Map<?, ?>
+                ? DocumentPatch.set(config.document(), List.of("slots", SLOT), null)
+                : config.document();
+        if (document.get("postgresql") instanceof Map<?, ?> postgresql
+                && postgresql.get("pg_hba") instanceof List<?> lines) {
+            document = DocumentPatch.set(
+                    document,
+                    List.of("postgresql", "pg_hba"),
+                    lines.stream()
+                            .filter(line -> !String.valueOf(line).endsWith(HBA_MARK))
+                            .toList());
+        }
+        return new DynamicConfig(document);
+    }
+}

@@ -1,0 +1,95 @@
+package io.regent.pki;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.HostPort;
+import io.regent.dcs.MemberName;
+import io.regent.pki.EnrollmentMessages.AskStatus;
+import io.regent.pki.EnrollmentMessages.LinkStatus;
+import io.regent.pki.EnrollmentMessages.Order;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** On the leader, asks the linked cluster for its CAs, members and role, and applies them here. Neither cluster ever writes to the other. For one thread. */
+public final class LinkReconciler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LinkReconciler.class);
+    private static final int HTTPS = 443;
+
+    /** A restart or a failover there is no failure of the link. */
+    private static final int FAILURES_TO_REPORT = 3;
+
+    private final PkiKey key;
+    private final MemberName self;
+    private final LinkSettings settings;
+    private int failures;
+
+    public LinkReconciler(PkiKey key, MemberName self, LinkSettings settings) {
+        this.key = key;
+        this.self = self;
+        this.settings = settings;
+    }
+
+    /**
+     * One round, which blocks while the other cluster is unreachable.
+     *
+     * @param seen the latest reading of the DCS
+     * @throws PkiFailure when the DCS cannot be used
+     */
+    public void reconcile(Cluster seen) {
+        Optional<PkiState> state =
+                Optional.of(seen).filter(cluster -> cluster.isLedBy(self)).flatMap(PkiState::in);
+        if (state.flatMap(PkiState::link).isEmpty()) {
+            failures = 0;
+            return;
+        }
+        Link link = state.get().link().orElseThrow();
+        String failure = update(state.get().id(), link);
+        failures = failure.isEmpty() ? 0 : failures + 1;
+        if ((failures == 0 || failures >= FAILURES_TO_REPORT)
+                && !link.withFailure(failure).equals(link)) {
+            if (failure.isEmpty()) {
+                LOG.info("The link with cluster {} works again", link.cluster());
+            } else {
+                LOG.warn("The link with cluster {} fails: {}. See regentctl doctor", link.cluster(), failure);
+            }
+            change(link, stored -> stored.withFailure(failure));
+        }
+    }
+
+    /** Returns what is wrong; empty when nothing is. */
+    private String update(String ownId, Link link) {
+        var causes = new TreeSet<String>();
+        for (String url : link.apiUrls()) {
+            try {
+                LinkStatus status = new EnrollmentRoute(
+                                HostPort.ofUrl(url, HTTPS).orElseThrow(),
+                                link.fingerprints(),
+                                "Check that this host still belongs to the linked cluster")
+                        .send(LinkStatus.class, new Order("link-status"), new AskStatus(ownId));
+                return apply(link, status, url);
+            } catch (PkiFailure e) {
+                causes.add(String.valueOf(e.getMessage()));
+            }
+        }
+        return causes.isEmpty() ? "it has no known member" : String.join(". ", causes);
+    }
+
+    private String apply(Link link, LinkStatus status, String url) {
+        Link newer = status.link().checked();
+        change(link, stored -> stored.updated(newer, status.enrolled(), url));
+        settings.apply(status.standby());
+        return status.standby() || ClusterModes.of(key.cluster()).standbyCluster()
+                ? ""
+                : "neither cluster is a standby cluster, so both can accept writes";
+    }
+
+    /** The link may have been ended while the other cluster was asked. */
+    private void change(Link link, UnaryOperator<Link> change) {
+        key.update(state ->
+                state.isLinkedWith(link.id()) ? state.withLink(state.link().map(change)) : state);
+    }
+}

@@ -1,0 +1,80 @@
+package io.regent.agent.setup;
+
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.HostPort;
+import io.regent.pki.Link;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The dynamic configuration that a link needs. Which cluster has the slot and which one follows depends on their present roles. */
+final class LinkedConfig {
+
+    private static final String SECTION = "standby_cluster";
+    private static final String SLOT_NAME = "primary_slot_name";
+    private static final List<String> SLOT = List.of("slots", Link.SLOT);
+
+    private LinkedConfig() {}
+
+    /** The section {@code standby_cluster} that follows whichever member of the other cluster is the primary. */
+    static Map<String, Object> following(Link link) {
+        return MemberFile.ordered(
+                "host",
+                joined(link, HostPort::host),
+                "port",
+                joined(link, server -> Integer.toString(server.port())),
+                SLOT_NAME,
+                Link.SLOT);
+    }
+
+    /** A standby cluster that replicates from somewhere else, or only from an archive, is left as its operator has set it. */
+    static DynamicConfig withReplication(DynamicConfig config, Link link, boolean otherIsStandby) {
+        Map<String, Object> document = config.document();
+        if (!config.isStandbyCluster()) {
+            return otherIsStandby && !hasSlot(document)
+                    ? new DynamicConfig(DocumentPatch.set(document, SLOT, Map.of("type", "physical")))
+                    : config;
+        }
+        boolean followsLink = (document.get(SECTION) instanceof Map<?, ?> section
+                        && Link.SLOT.equals(section.get(SLOT_NAME)))
+                || link.members().stream().map(Link.Peer::server).anyMatch(config.standbyClusterHosts()::contains);
+        if (!followsLink || link.members().isEmpty()) {
+            return config;
+        }
+        Map<String, Object> following = DocumentPatch.apply(document, Map.of(SECTION, following(link)));
+        return new DynamicConfig(hasSlot(document) ? DocumentPatch.set(following, SLOT, null) : following);
+    }
+
+    /**
+     * Admits the agents' roles from the other cluster's members, and no longer from removed ones. Without the list, the operator maintains
+     * {@code pg_hba.conf}, and a list would replace that file.
+     */
+    static DynamicConfig withAccess(DynamicConfig config, Map<String, String> users, List<String> addresses) {
+        List<String> own = ownHba(config);
+        if (own.isEmpty()) {
+            return config;
+        }
+        Stream<String> added = HbaRules.missing(own, users, addresses).stream().map(line -> line + Link.HBA_MARK);
+        List<String> wanted = Stream.concat(added, own.stream()).toList();
+        // regent join puts its lines first, which is no reason to write again
+        return Set.copyOf(wanted).equals(Set.copyOf(HbaRules.in(config)))
+                ? config
+                : new DynamicConfig(DocumentPatch.set(config.document(), List.of("postgresql", "pg_hba"), wanted));
+    }
+
+    static List<String> ownHba(DynamicConfig config) {
+        return HbaRules.in(Link.removedFrom(config));
+    }
+
+    private static boolean hasSlot(Map<String, Object> document) {
+        return document.get("slots") instanceof Map<?, ?> slots && slots.containsKey(Link.SLOT);
+    }
+
+    private static String joined(Link link, Function<HostPort, String> part) {
+        return link.members().stream().map(Link.Peer::server).map(part).collect(Collectors.joining(","));
+    }
+}

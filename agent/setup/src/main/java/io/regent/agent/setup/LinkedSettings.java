@@ -1,0 +1,109 @@
+package io.regent.agent.setup;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.ClusterStore;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.Precondition;
+import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.Versioned;
+import io.regent.dcs.WriteAnswer;
+import io.regent.dcs.operation.SwitchRecord;
+import io.regent.pki.Link;
+import io.regent.pki.LinkSettings;
+import io.regent.pki.PkiFailure;
+import io.regent.pki.PkiState;
+import io.regent.postgres.Credentials;
+import io.regent.postgres.LoginRole;
+import io.regent.settings.AgentSettings;
+import io.regent.transport.json.Json;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** Writes the {@link LinkedConfig}. Each write depends on the reading that it was derived from, so it cannot undo a promotion. */
+public record LinkedSettings(ClusterStore store, Supplier<AgentSettings> settings) implements LinkSettings {
+
+    private static final int ATTEMPTS = 10;
+
+    /** An open cluster switch moves the slot and {@code standby_cluster} itself. */
+    @Override
+    public void apply(boolean otherIsStandby) {
+        edit((cluster, config) -> PkiState.in(cluster)
+                .flatMap(PkiState::link)
+                .map(link -> LinkedConfig.withAccess(
+                        SwitchRecord.in(cluster).isOpen()
+                                ? config
+                                : LinkedConfig.withReplication(config, link, otherIsStandby),
+                        users(),
+                        addresses(link)))
+                .orElse(config));
+    }
+
+    @Override
+    public void release() {
+        edit((_, config) -> Link.removedFrom(config));
+    }
+
+    private void edit(BiFunction<Cluster, DynamicConfig, DynamicConfig> change) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            Cluster cluster = read(store);
+            Versioned<DynamicConfig> config = config(cluster);
+            DynamicConfig changed = change.apply(cluster, config.value());
+            if (changed.equals(config.value())
+                    || store.write(
+                                    ClusterKey.CONFIG,
+                                    Json.compact(changed.document()),
+                                    new Precondition.Unchanged(config.revision()))
+                            instanceof WriteAnswer.Done) {
+                return;
+            }
+        }
+        throw new PkiFailure("The DCS did not accept a change of the dynamic configuration");
+    }
+
+    static Cluster read(ClusterStore store) {
+        return switch (store.read()) {
+            case ReadAnswer.Seen(Cluster cluster) -> cluster;
+            case ReadAnswer.Unreachable(String cause) -> throw new PkiFailure("The DCS is unreachable: " + cause);
+        };
+    }
+
+    static Versioned<DynamicConfig> config(Cluster cluster) {
+        return cluster.config()
+                .filter(config -> config.value().excess().isEmpty())
+                .orElseThrow(() -> new PkiFailure("The DCS has no readable dynamic configuration"));
+    }
+
+    private Map<String, String> users() {
+        var users = new TreeMap<String, String>();
+        for (LoginRole role : LoginRole.values()) {
+            settings.get()
+                    .postgresql()
+                    .authentication()
+                    .of(role)
+                    .flatMap(Credentials::username)
+                    .ifPresent(user -> users.put(role.word(), user));
+        }
+        return users;
+    }
+
+    private static List<String> addresses(Link link) {
+        var addresses = new ArrayList<String>();
+        for (Link.Peer peer : link.members()) {
+            try {
+                addresses.add(
+                        OwnAddress.text(InetAddress.getByName(peer.server().host())));
+            } catch (UnknownHostException e) {
+                throw new PkiFailure("Cannot resolve %s, the address of %s in cluster %s"
+                        .formatted(peer.server().host(), peer.name(), link.cluster()));
+            }
+        }
+        return addresses;
+    }
+}

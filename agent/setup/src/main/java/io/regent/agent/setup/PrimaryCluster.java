@@ -1,0 +1,201 @@
+package io.regent.agent.setup;
+
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.HostPort;
+import io.regent.pki.EnrollmentClient;
+import io.regent.pki.Link;
+import io.regent.pki.PkiFailure;
+import io.regent.postgres.sql.StandbyRequirements;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The part of {@code regent init --standby-of}: the cluster that the new one replicates. The host is checked before the token is spent. */
+final class PrimaryCluster {
+
+    /** They name the primary cluster's archive. An empty value also overrides the files that come with the base backup. */
+    private static final Set<String> EMPTIED =
+            Set.of("archive_library", "archive_cleanup_command", "restore_command", "recovery_end_command");
+
+    /** They name its members, or the new cluster has its own value. */
+    private static final Set<String> NOT_COPIED =
+            Set.of("archive_mode", "archive_command", "synchronous_standby_names", "synchronized_standby_slots");
+
+    private final InitOptions options;
+    private final NewHost host;
+    private final EnrollmentClient client;
+    private final LinkDocument preview;
+
+    /** With the passwords; present once the token is spent. */
+    private Optional<LinkDocument> linked = Optional.empty();
+
+    private PrimaryCluster(InitOptions options, NewHost host, EnrollmentClient client) {
+        this.options = options;
+        this.host = host;
+        this.client = client;
+        this.preview = preview(client);
+    }
+
+    /** An older agent answers with the list of the orders that it knows. */
+    private static LinkDocument preview(EnrollmentClient client) {
+        try {
+            return LinkDocument.read(client.previewLink());
+        } catch (PkiFailure e) {
+            if (String.valueOf(e.getMessage()).contains("order must be")) {
+                throw new SetupFailure(
+                        "the member at %s runs an older Regent. Update all hosts of the primary cluster first"
+                                .formatted(client.member()));
+            }
+            throw e;
+        }
+    }
+
+    /** The REST API that {@code --standby-of} names; empty without that option. */
+    static Optional<HostPort> api(InitOptions options) {
+        if (options.standbyOf.isEmpty() && (options.token.isPresent() || options.tokenFile.isPresent())) {
+            throw new SetupFailure(
+                    "--token and --token-file need --standby-of. To add this host to a cluster, use regent join");
+        }
+        if (options.standbyOf.isPresent() && options.locale.isPresent()) {
+            throw new SetupFailure(
+                    "--locale is not allowed together with --standby-of: the data come from the primary cluster");
+        }
+        return options.standbyOf.map(JoinOptions::api);
+    }
+
+    /** Asks the primary cluster, which checks the token. */
+    static PrimaryCluster at(HostPort api, NewHost host, InitOptions options) {
+        return new PrimaryCluster(
+                options,
+                host,
+                new EnrollmentClient(api, JoinOptions.joinToken(options.token, options.tokenFile), host.applicant()));
+    }
+
+    /** The new cluster's own name and DCS, with the logins of the primary cluster. The name differs, because backups are stored under it. */
+    ClusterProfile profile(ClusterProfile usual) {
+        String scope = options.scope.isPresent()
+                ? usual.scope()
+                : HostOptions.checkedName("--cluster", preview.scope() + "-2");
+        if (scope.equals(preview.scope())) {
+            throw SetupFailure.invalid("--cluster", scope, "different from the name of the primary cluster");
+        }
+        LinkDocument document = linked.orElse(preview);
+        var secrets = new TreeMap<>(document.secrets());
+        usual.dcsSecrets().forEach((setting, secret) -> secrets.put(ClusterProfile.DCS + setting, secret));
+        return new ClusterProfile(
+                scope, usual.namespace(), usual.dcs(), document.users(), document.api(), document.sslmode(), secrets);
+    }
+
+    /** Checks that this host can run a standby, and plans its directories. */
+    LocalServer planServer(ClusterProfile cluster, Map<String, String> environment, Plan plan) throws IOException {
+        StandbyRequirements needs = preview.requirements()
+                .orElseThrow(() -> new SetupFailure(
+                        "the member at %s cannot query its PostgreSQL. See its agent log, or name another member"
+                                .formatted(client.member())));
+        var server = LocalServer.of(
+                host,
+                ServerBinaries.ofVersion(needs.majorVersion(), options.binDir, environment),
+                cluster.scope(),
+                needs.port());
+        Locales.installed().require(needs.locales());
+        // Made now, so that an invalid --allow or --ttl is refused before the token is spent.
+        dynamic(server, preview);
+        plan.fact(
+                "PostgreSQL",
+                "%s; a standby of cluster %s, from a base backup".formatted(server.text(), preview.scope()));
+        plan.fact(
+                "Copied", "passwords, parameters and pg_hba; not backups, WAL archiving, the virtual IP or PgBouncer");
+        plan.fact("Clients", "also from %s, with TLS and SCRAM".formatted(String.join(", ", clients())));
+        plan.fact(
+                "Failover",
+                "ttl %d s, within this cluster; never between the two".formatted(InitialCluster.ttl(options)));
+        server.planCreation(host, needs.tablespaces().stream().map(Path::of).toList(), plan);
+        return server;
+    }
+
+    /** After this host has its certificate. */
+    void planLink(ClusterProfile cluster, LocalServer server, Plan plan, PrintStream out) {
+        plan.add(
+                "Use the token to link the clusters: %s keeps the slot %s, admits this host in pg_hba, and trusts the new CA"
+                        .formatted(preview.scope(), Link.SLOT),
+                undo -> {
+                    undo.add(
+                            "on a member of %s: regentctl unlink-cluster".formatted(preview.scope()),
+                            () -> withdraw(out));
+                    var self = new Link.Peer(
+                            host.name(),
+                            "https://%s/patroni".formatted(host.api()),
+                            host.address().at(server.port()));
+                    linked = Optional.of(
+                            LinkDocument.read(client.link(host.layout().pki(), cluster.scope(), self)));
+                });
+    }
+
+    /** The content of regent.yml, once the clusters are linked. */
+    Map<String, Object> file(ClusterProfile cluster, LocalServer server) throws IOException {
+        Map<String, Object> dynamic = dynamic(server, linked.orElseThrow());
+        dynamic.put(
+                "standby_cluster",
+                LinkedConfig.following(host.layout().pki().link().orElseThrow()));
+        Map<String, Object> file = MemberFile.member(host, server, cluster);
+        file.put("bootstrap", Map.of("dcs", dynamic));
+        return file;
+    }
+
+    /** The primary cluster's lines come first, so that whom it rejects is rejected here too. */
+    private Map<String, Object> dynamic(LocalServer server, LinkDocument primary) throws IOException {
+        String owner = host.user().name();
+        List<String> hba = Stream.concat(
+                        primary.hba().stream(), HbaRules.initial(host.address().subnet(), clients(), owner).stream())
+                .distinct()
+                .toList();
+        List<String> forItself = HbaRules.missing(
+                hba, primary.users(), List.of(OwnAddress.text(host.address().ip())));
+        List<String> ident = Stream.concat(primary.ident().stream(), HbaRules.ident(owner).stream())
+                .distinct()
+                .toList();
+        Map<String, Object> postgresql = MemberFile.ordered("parameters", parameters(primary.parameters()));
+        if (!ident.isEmpty()) {
+            postgresql.put("pg_ident", ident);
+        }
+        return new LinkedHashMap<>(DocumentPatch.apply(
+                InitialCluster.dynamic(
+                        InitialCluster.ttl(options),
+                        Stream.concat(forItself.stream(), hba.stream()).toList(),
+                        server.binaries().major()),
+                Map.of("postgresql", postgresql)));
+    }
+
+    /** What the new cluster takes of the primary cluster's parameters. */
+    static Map<String, String> parameters(Map<String, String> ofPrimary) {
+        var parameters = new TreeMap<>(ofPrimary);
+        parameters.keySet().removeAll(NOT_COPIED);
+        parameters.replaceAll((name, value) -> EMPTIED.contains(name) ? "" : value);
+        return parameters;
+    }
+
+    private List<String> clients() throws IOException {
+        return options.allow.isEmpty() ? List.of(host.address().subnet()) : options.allow;
+    }
+
+    /** An unreachable member must not keep this host from being restored. */
+    private void withdraw(PrintStream out) {
+        try {
+            client.withdrawLink(host.layout().pki());
+            out.printf(
+                    "For another attempt, get a new token on a member of %s: regentctl token create%n",
+                    preview.scope());
+        } catch (PkiFailure e) {
+            out.printf(
+                    "Warning: cluster %1$s may still retain WAL for this host: %2$s%nRun on a member of %1$s: regentctl unlink-cluster%n",
+                    preview.scope(), e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.regent.ctl.command;
+
+import io.regent.ctl.pki.PkiKeys;
+import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.RecordedCluster;
+import io.regent.ctl.session.Refusal;
+import io.regent.ctl.usage.Given;
+import io.regent.ctl.usage.Syntax;
+import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.ClusterModes;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.Precondition;
+import io.regent.dcs.Versioned;
+import io.regent.dcs.WriteAnswer;
+import io.regent.dcs.operation.SwitchRecord;
+import io.regent.dcs.wire.Wire;
+import io.regent.pki.Link;
+import io.regent.pki.PkiState;
+import java.util.Optional;
+
+/** {@code unlink-cluster}: ends this cluster's side of the link that {@code regent init --standby-of} has made. */
+final class UnlinkClusterCommand implements Command {
+
+    private static final int ATTEMPTS = 5;
+
+    @Override
+    public String name() {
+        return "unlink-cluster";
+    }
+
+    @Override
+    public String purpose() {
+        return "End the link with a standby cluster, and drop its replication slot";
+    }
+
+    @Override
+    public void describe(Syntax syntax) {
+        CommonArguments.optionalCluster(syntax);
+        CommonArguments.force(syntax);
+        syntax.remarks(
+                "This cluster stops retaining WAL for the other one, admitting it in pg_hba, and trusting its CA. The other one need not be reachable.");
+    }
+
+    @Override
+    public void run(Given arguments, CommandContext context) {
+        try (var recorded = context.cluster(CommonArguments.cluster(arguments))) {
+            Cluster cluster = recorded.read();
+            Optional<Link> link = PkiState.in(cluster).flatMap(PkiState::link);
+            // An interrupted command may have left the slot.
+            if (link.isEmpty() && cleaned(cluster).isEmpty()) {
+                throw new Refusal(
+                        "%s has no link with another cluster. To drop the slot of a standby cluster that was set up by hand, use regentctl edit-config"
+                                .formatted(recorded.name()));
+            }
+            requirePrimary(recorded.name(), cluster);
+            String other = link.map(Link::cluster).orElse("the other cluster");
+            if (!arguments.has(CommonArguments.FORCE)
+                    && !context.terminal()
+                            .confirm(
+                                    "Are you sure you want to end the link with %s? It can never replicate from %s again"
+                                            .formatted(other, recorded.name()))) {
+                throw new Refusal("Aborted, nothing was changed");
+            }
+            // First, because the leader adds the slot again while the link exists.
+            link.ifPresent(_ -> PkiKeys.of(recorded).unlink());
+            removeSettings(recorded);
+            context.terminal().say("""
+                    The link with %s is ended. The slot %s is dropped as soon as nothing streams from it.
+                    If that cluster still runs, stop it, or run regentctl promote-cluster and unlink-cluster there.
+                    Its hosts still have the passwords of PostgreSQL and the REST API: see docs/passwords.md""".formatted(other, Link.SLOT));
+        }
+    }
+
+    private static void requirePrimary(String name, Cluster cluster) {
+        if (SwitchRecord.in(cluster).isOpen()) {
+            throw new Refusal(
+                    "A cluster switch of %1$s is open. End it first: regentctl operation abort %1$s".formatted(name));
+        }
+        if (ClusterModes.of(cluster).standbyCluster()) {
+            throw new Refusal(
+                    "%1$s is a standby cluster, and needs the link. Run this command in the primary cluster. To keep %1$s as a cluster of its own, first run regentctl promote-cluster here"
+                            .formatted(name));
+        }
+    }
+
+    private static void removeSettings(RecordedCluster recorded) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            Optional<Versioned<DynamicConfig>> cleaned = cleaned(recorded.read());
+            if (cleaned.isEmpty()
+                    || recorded.write(
+                                    ClusterKey.CONFIG,
+                                    Wire.config(cleaned.get().value()),
+                                    new Precondition.Unchanged(cleaned.get().revision()))
+                            instanceof WriteAnswer.Done) {
+                return;
+            }
+        }
+        throw new Refusal("The dynamic configuration keeps changing, so it still has the slot %s. Run the command again"
+                .formatted(Link.SLOT));
+    }
+
+    /** The dynamic configuration without what the link has added; empty if it has none of that. */
+    private static Optional<Versioned<DynamicConfig>> cleaned(Cluster cluster) {
+        return cluster.config()
+                .filter(config -> !Link.removedFrom(config.value())
+                        .document()
+                        .equals(config.value().document()))
+                .map(config -> new Versioned<>(Link.removedFrom(config.value()), config.revision()));
+    }
+}

@@ -1,0 +1,142 @@
+package io.regent.it.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.FullRun;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.SetupHost;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Writer;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Two clusters as {@code regent init} and {@code regent init --standby-of} make them, with no edited file. */
+class StandbyOfIT {
+
+    private static final String LONG_TTL = "--ttl=30";
+    private static final String SLOT = "SELECT active::text FROM pg_replication_slots WHERE slot_name = 'regent_link'";
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @Test
+    @FullRun.Only
+    void the_clusters_switch_there_and_back_and_the_link_can_be_ended() throws Exception {
+        SetupHost east = host("e1");
+        SetupHost west = host("w1");
+        String token = SetupHost.tokens(east.init(LONG_TTL).orFail()).getFirst();
+        assertThat(standbyOf(west, east, token, "--name", "e1").output()).contains("The name e1 is taken");
+        assertThat(standbyOf(west, east, token, "--cluster", "main").output()).contains("--cluster");
+        assertThat(west.path("")).doesNotExist();
+
+        assertThat(standbyOf(west, east, token).orFail()).contains("w1 is the standby leader of cluster main-2");
+
+        assertThat(east.query(SLOT)).containsExactly("true");
+        try (var writer = Writer.start(() -> SetupHost.connectToPrimary(List.of(east, west)))) {
+            switchSides(east, west, writer);
+            switchSides(west, east, writer);
+        }
+
+        assertThat(west.ctl("unlink-cluster", "--force").output()).contains("is a standby cluster");
+        west.kill();
+        east.ctl("unlink-cluster", "--force").orFail();
+        WaitFor.until(
+                "the slot to be dropped",
+                WaitFor.PATIENCE,
+                () -> east.query(SLOT).isEmpty());
+        assertThat(east.ctl("show-config").orFail()).doesNotContain("regent_link", "linked cluster");
+    }
+
+    @Test
+    @FullRun.Only
+    void the_link_follows_new_members_a_new_primary_and_rotations() throws Exception {
+        SetupHost e1 = host("e1");
+        SetupHost e2 = host("e2");
+        SetupHost w1 = host("w1");
+        SetupHost w2 = host("w2");
+        List<String> tokens = SetupHost.tokens(e1.init(LONG_TTL).orFail());
+        String westToken =
+                SetupHost.tokens(standbyOf(w1, e1, tokens.getFirst()).orFail()).getFirst();
+        e2.join(e1, tokens.getLast()).orFail();
+        w2.join(w1, westToken).orFail();
+
+        for (SetupHost cluster : List.of(e1, w1)) {
+            cluster.ctl("ca", "rotate", "--timeout=120").orFail();
+            cluster.ctl("ca", "rotate", "--finish", "--force", "--timeout=120").orFail();
+        }
+        String before = Files.readString(w2.path("secrets/replication"));
+        e1.ctl("rotate-password", "replication", "--force").orFail();
+        assertThat(w2.path("secrets/replication"))
+                .hasSameTextualContentAs(e1.path("secrets/replication"))
+                .content()
+                .isNotEqualTo(before);
+
+        try (var writer = Writer.start(() -> SetupHost.connectToPrimary(List.of(e1, e2, w1, w2)))) {
+            e1.ctl("switchover", "--force", "--candidate", "e2").orFail();
+            WaitFor.until(
+                    "w1 to stream from e2",
+                    WaitFor.PATIENCE,
+                    () -> e2.query(SLOT).equals(List.of("true")));
+            WaitFor.until(
+                    "e1 to stream",
+                    WaitFor.PATIENCE,
+                    () -> e1.ctl("list").output().contains("Quorum Standby"));
+            switchSides(e2, w1, writer);
+        }
+
+        for (SetupHost cluster : List.of(e1, w1)) {
+            assertThat(cluster.ctl("doctor").output()).doesNotContain("link-broken", "CRITICAL", "critical");
+        }
+
+        try (var connection = w1.connect()) {
+            Sql.execute(connection, "ALTER ROLE replicator PASSWORD 'by hand'");
+        }
+        WaitFor.until(
+                "a finding",
+                WaitFor.PATIENCE.multipliedBy(2),
+                () -> e1.ctl("doctor").output().contains("needs the primary cluster's passwords"));
+    }
+
+    @Test
+    @FullRun.Only
+    void a_failed_init_leaves_no_slot_and_no_link() throws Exception {
+        SetupHost east = host("e1");
+        SetupHost west = host("w1");
+        String token = SetupHost.tokens(east.init(LONG_TTL).orFail()).getFirst();
+        String config = east.ctl("show-config").orFail();
+
+        String failing = SetupHost.binariesWith(clusters.workspace(), "pg_basebackup", "exit 1");
+
+        assertThat(standbyOf(west, east, token, "--timeout=10", "--bin-dir", failing)
+                        .output())
+                .contains("All changes to this host were undone");
+
+        assertThat(west.path("")).doesNotExist();
+        assertThat(east.ctl("show-config").orFail()).isEqualTo(config);
+        assertThat(east.ctl("unlink-cluster", "--force").output()).contains("has no link");
+    }
+
+    private static void switchSides(SetupHost from, SetupHost to, Writer writer) throws Exception {
+        writer.awaitProgress();
+        assertThat(from.ctl("switch-cluster", "--force").orFail()).contains("Success");
+        WaitFor.until(
+                "the stream from " + to, WaitFor.PATIENCE, () -> to.query(SLOT).equals(List.of("true")));
+        writer.awaitProgress();
+        assertThat(writer.missingOn(to::connect)).isEmpty();
+    }
+
+    private static Shell.Result standbyOf(SetupHost host, SetupHost member, String token, String... options) {
+        return host.init(
+                Stream.concat(Stream.of(LONG_TTL, "--standby-of", member.api(), "--token", token), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private SetupHost host(String name) {
+        return SetupHost.in(clusters.workspace(), name);
+    }
+}

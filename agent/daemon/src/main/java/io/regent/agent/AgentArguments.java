@@ -1,6 +1,7 @@
 package io.regent.agent;
 
-import io.regent.agent.recovery.RecoveryRequest;
+import io.regent.agent.setup.BackupSource;
+import io.regent.agent.setup.RecoveryRequest;
 import io.regent.settings.NearestName;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -92,6 +93,14 @@ record AgentArguments(
                             .arity("1")
                             .paramLabel("a number")
                             .build())
+                    .addOption(OptionSpec.builder("--repository")
+                            .arity("1")
+                            .paramLabel("a directory or an S3 URL")
+                            .build())
+                    .addOption(OptionSpec.builder("--stanza")
+                            .arity("1")
+                            .paramLabel("a name")
+                            .build())
                     .addOption(OptionSpec.builder("--dsn")
                             .arity("1")
                             .paramLabel("a connection string")
@@ -130,7 +139,10 @@ record AgentArguments(
                     parsed.hasMatchedOption("--clone"),
                     Optional.ofNullable(parsed.matchedOptionValue("--to", null)),
                     Optional.ofNullable(parsed.matchedOptionValue("--timeline", null)),
-                    parsed.hasMatchedOption("--check")));
+                    parsed.hasMatchedOption("--check"),
+                    BackupSource.parse(
+                            Optional.ofNullable(parsed.matchedOptionValue("--repository", null)),
+                            Optional.ofNullable(parsed.matchedOptionValue("--stanza", null)))));
         }
 
         private static OptionSpec flag(String... names) {
@@ -164,7 +176,7 @@ record AgentArguments(
         needs("--ignore-listen-port", "--validate-config");
         needs("--print", "--validate-config");
         needs("--dsn", "--generate-config");
-        for (String option : List.of("--to", "--timeline", "--check")) {
+        for (String option : List.of("--to", "--timeline", "--check", "--repository", "--stanza")) {
             if (has(option) && recovery.isEmpty()) {
                 throw new Wrong(option + " is for --restore and --clone only");
             }

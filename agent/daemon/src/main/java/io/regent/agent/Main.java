@@ -47,7 +47,7 @@ public final class Main {
                regent --generate-config [--dsn DSN] [FILE]
                regent --generate-sample-config [FILE]
                regent --validate-config [--ignore-listen-port] [--print] [CONFIGURATION]
-               regent --restore | --clone [--to TARGET] [--timeline N] [--check] [CONFIGURATION]
+               regent --restore | --clone [OPTIONS] [CONFIGURATION]
                regent raft-witness [CONFIGURATION]
                regent --replace [SERVICE]
                regent --make-cache
@@ -73,6 +73,8 @@ public final class Main {
                                     never writes to the backup repository
           --to TARGET               the recovery target, as for regentctl restore; default: latest
           --timeline N              the recovery target timeline; default: the newest
+          --repository PATH|URL     the repository of regentctl backup setup; default: the section backup
+          --stanza NAME             the pgBackRest stanza; default with --repository: the scope
           --check                   fetch the base backup and check the WAL, but restore nothing
         raft-witness                run only a voter of the embedded DCS (Raft), on a host without
                                     PostgreSQL; uses the configuration sections raft and log

@@ -36,7 +36,7 @@ public record BackupSchedule(List<Entry> entries) {
     private static final int WEEK = 7;
 
     /** With {@code backup.repository}. */
-    static final BackupSchedule USUAL = of("sun 01:00 full", "mon-sat 01:00 incr");
+    static final BackupSchedule USUAL = of(BackupSettings.USUAL_SCHEDULE.toArray(String[]::new));
 
     /** One line of the schedule. */
     public sealed interface Entry {

@@ -31,7 +31,13 @@ public record BackupSettings(
     private static final String NAME = "backup";
     private static final String REPOSITORY = "repository";
     private static final String RETENTION = "retention_days";
-    private static final int LONGEST_RETENTION = 36_500;
+
+    /** In days. */
+    public static final int LONGEST_RETENTION = 36_500;
+
+    /** The default with {@code repository}. */
+    public static final List<String> USUAL_SCHEDULE = List.of("sun 01:00 full", "mon-sat 01:00 incr");
+
     private static final List<String> TOOLS = List.of("pgbackrest", "barman", "wal-g", "directory", "command");
 
     /** The settings that only some tools have. */

@@ -34,6 +34,7 @@ public final class PgBackRest implements RelocatingTool {
 
     private static final Pattern REPOSITORY_WARNING = Pattern.compile("WARN: repo\\d+: ");
     private static final Pattern TABLESPACE = Pattern.compile("(?m)^ +(.+) \\((\\d+)\\) => (.+)$");
+    private static final Pattern CURRENT_PATH = Pattern.compile("(?m)^current:\\s+(?:pg1: )?(/.*)$");
     private static final Pattern PERCENT = Pattern.compile("DETAIL: .* file .*, ([0-9]+(?:\\.[0-9]+)?)%\\)");
 
     private final List<String> program;
@@ -125,12 +126,34 @@ public final class PgBackRest implements RelocatingTool {
     }
 
     private ToolAnswer info() throws BackupFailure, InterruptedException {
-        String text = ToolHost.LOCAL.ask(INFO, command("info", "--output=json", "--log-level-console=off"));
-        List<ToolAnswer> stanzas = ToolAnswer.of(INFO, text, json).items();
+        List<ToolAnswer> stanzas = listing();
         if (stanzas.isEmpty()) {
             throw new BackupFailure(INFO + " does not list the stanza. Check backup.stanza");
         }
         return stanzas.getFirst();
+    }
+
+    private List<ToolAnswer> listing() throws BackupFailure, InterruptedException {
+        String text = ToolHost.LOCAL.ask(INFO, command("info", "--output=json", "--log-level-console=off"));
+        return ToolAnswer.of(INFO, text, json).items();
+    }
+
+    /** The names in the repository, for a program without {@code --stanza}. An unreadable repository is listed under a name of its own. */
+    public List<String> stanzas() throws BackupFailure, InterruptedException {
+        var names = new ArrayList<String>();
+        for (ToolAnswer stanza : listing()) {
+            names.add((stanza.text("name").equals("[invalid]") ? usable(stanza) : stanza).text("name"));
+        }
+        return names;
+    }
+
+    /** The stanza's {@code pg1-path}, which only the help tells. */
+    public Optional<Path> configuredDataDir() throws BackupFailure, InterruptedException {
+        return CURRENT_PATH
+                .matcher(ToolHost.LOCAL.ask("pgbackrest help", command("help", "backup", "pg1-path")))
+                .results()
+                .findFirst()
+                .map(line -> Path.of(line.group(1)));
     }
 
     private static ToolAnswer usable(ToolAnswer stanza) throws BackupFailure {

@@ -9,6 +9,7 @@ import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.ConfigurationFiles;
 import io.regent.postgres.directory.FileMoves;
+import io.regent.postgres.files.PostgresqlConf;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.restore.plan.RestorePlan;
 import io.regent.postgres.restore.plan.RestoreTarget;
@@ -16,6 +17,7 @@ import io.regent.postgres.sql.RestoredDatabases;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -23,6 +25,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A restore into an empty data directory, from nothing but the backup repository. The data directory stays empty until {@link #install}, and an
@@ -136,6 +139,17 @@ public record StandaloneRestore(String id, PostgresSettings settings, BackupTool
                             + e.getMessage());
         } finally {
             server.stop();
+        }
+    }
+
+    /** Removes what {@code ALTER SYSTEM} says about archiving, which would override the agent's configuration. */
+    public void resetAlteredArchiving() throws IOException {
+        Path auto = copy().resolve("postgresql.auto.conf");
+        if (Files.exists(auto)) {
+            String rest = PostgresqlConf.withoutRecovery(
+                    Files.readString(auto, StandardCharsets.ISO_8859_1),
+                    Set.of("archive_mode", "archive_command", "archive_library"));
+            AtomicFile.replace(auto, rest.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 

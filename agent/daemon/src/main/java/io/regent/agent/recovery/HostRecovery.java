@@ -6,6 +6,8 @@ import io.regent.agent.configuration.DynamicConfigFile;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.agent.setup.LostDcs;
+import io.regent.agent.setup.RecoveryRequest;
+import io.regent.agent.setup.RestoredAccess;
 import io.regent.agent.startup.CannotStart;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.wire.Wire;
@@ -62,9 +64,11 @@ public final class HostRecovery {
                 var progress = new ProgressMeter(Clocks.system().monotonic()::nanos)
                         .begin(WorkProgress.Work.RESTORE, Optional.empty())) {
             LiveSettings settings = settings(file.firstDocument());
+            checks.source(settings);
             BackupTool tool = ConfiguredTool.of(settings)
-                    .orElseThrow(() -> new CannotStart(
-                            "No backup tool is configured. Add the section backup to the configuration file"));
+                    .orElseThrow(
+                            () -> new CannotStart(
+                                    "No backup tool is configured. Add --repository as it was given to regentctl backup setup, or the section backup to the configuration file"));
             var restore = new StandaloneRestore(request.kind(), ServerConfiguration.of(settings), tool, progress);
             Optional<String> interrupted = restore.halfInstalled();
             if (interrupted.isEmpty()) {
@@ -155,7 +159,12 @@ public final class HostRecovery {
                         ? "The dynamic configuration is that of the base backup. Repeat later changes with regentctl edit-config"
                         : "The base backup has no usable patroni.dynamic.json, so the dynamic configuration is bootstrap.dcs");
         DynamicConfig before = saved.orElseGet(file::firstDocument);
-        DynamicConfig config = RestoredConfig.of(before, request.isClone());
+        DynamicConfig config = new RestoredAccess(file, restore.copy())
+                .extendIfForeign(
+                        RestoredConfig.of(request.source().applyTo(before), request.isClone()), request.isClone());
+        if (!request.isClone() && request.source().isGiven()) {
+            restore.resetAlteredArchiving();
+        }
         new WrittenSettings(before.document())
                 .changedBy(new WrittenSettings(config.document()))
                 .forEach(change -> out.println("  Changed: " + change));
@@ -206,7 +215,8 @@ public final class HostRecovery {
     }
 
     private LiveSettings settings(DynamicConfig config) {
-        var settings = new LiveSettings(Optional.empty(), Map.of(), file, config);
+        var settings = new LiveSettings(
+                Optional.empty(), Map.of(), file, request.source().applyTo(config));
         otherBinaries.ifPresentOrElse(settings::select, settings::readSelectedVersion);
         return settings;
     }

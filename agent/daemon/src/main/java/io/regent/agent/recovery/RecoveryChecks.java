@@ -3,7 +3,9 @@ package io.regent.agent.recovery;
 import io.regent.agent.backup.RestoreObstacle;
 import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.setup.BackupSource;
 import io.regent.agent.setup.LostDcs;
+import io.regent.agent.setup.RecoveryRequest;
 import io.regent.agent.startup.CannotStart;
 import io.regent.agent.startup.HostChecks;
 import io.regent.dcs.Cluster;
@@ -55,6 +57,23 @@ record RecoveryChecks(AgentSettings file, RecoveryRequest request) {
                 .toList();
         if (!faults.isEmpty()) {
             throw new InvalidSettings(faults);
+        }
+    }
+
+    /** The file's own section overrides the options, and must not lead elsewhere unnoticed. */
+    void source(LiveSettings settings) {
+        BackupSource source = request.source();
+        if (source.isGiven() && file.backup().isPresent()) {
+            throw new CannotStart(
+                    "--repository and --stanza are not allowed, because the configuration file has a section backup. Leave out the options or the section");
+        }
+        if (request.isClone()
+                && source.repository().isPresent()
+                && source.stanza().isEmpty()) {
+            throw new CannotStart("--clone with --repository needs --stanza, with the name of the source cluster");
+        }
+        if (settings.sections().hasUnusableBackup()) {
+            throw new InvalidSettings(settings.sections().faults());
         }
     }
 
@@ -114,7 +133,7 @@ record RecoveryChecks(AgentSettings file, RecoveryRequest request) {
         if (source.filter(name -> name.equals(scope) == request.isClone()).isPresent()) {
             throw new CannotStart((request.isClone()
                             ? "scope: %s is not allowed for a clone, it must differ from its source %s. To bring that cluster back, use --restore"
-                            : "scope: %s is not allowed, the base backup is of the cluster %s. Use that scope, or --clone")
+                            : "scope: %s is not allowed, the base backup is of the cluster %s. Use that scope (regent init --cluster), or --clone")
                     .formatted(scope, source.get()));
         }
     }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,18 +58,27 @@ public final class Adoption {
 
     /** The name of the new role for this purpose. */
     public String user(LoginRole role) {
-        return server.unusedRole(
-                switch (role) {
-                    case SUPERUSER -> "regent";
-                    case REPLICATION -> "regent_replication";
-                    case REWIND -> "regent_rewind";
-                });
+        return server.unusedRole(usualUser(role));
+    }
+
+    /** Names that existing data are unlikely to use for something else. */
+    public static String usualUser(LoginRole role) {
+        return switch (role) {
+            case SUPERUSER -> "regent";
+            case REPLICATION -> "regent_replication";
+            case REWIND -> "regent_rewind";
+        };
     }
 
     /** The lines that go first in {@code pg_hba.conf}. They match only the new roles, so no client's login changes. */
     public List<String> agentLines(String subnet) {
-        String roles = user(LoginRole.SUPERUSER) + "," + user(LoginRole.REWIND);
-        return Stream.of("all " + roles, "replication " + user(LoginRole.REPLICATION))
+        return agentLines(this::user, subnet);
+    }
+
+    /** The same for roles of these names. */
+    public static List<String> agentLines(Function<LoginRole, String> names, String subnet) {
+        String roles = names.apply(LoginRole.SUPERUSER) + "," + names.apply(LoginRole.REWIND);
+        return Stream.of("all " + roles, "replication " + names.apply(LoginRole.REPLICATION))
                 .flatMap(who ->
                         Stream.of("local " + who, "hostssl " + who + " samehost", "hostssl " + who + " " + subnet))
                 .map(line -> line + " scram-sha-256")

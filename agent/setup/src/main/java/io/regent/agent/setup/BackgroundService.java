@@ -78,8 +78,13 @@ record BackgroundService(HostLayout layout, AgentUser user) implements AgentServ
         return "%s (as %s)".formatted(String.join(" ", command()), user.name());
     }
 
+    /** The program {@code regent} that has started this process. */
+    static String launcher() {
+        return Objects.requireNonNullElse(System.getenv("REGENT_LAUNCHER"), "regent");
+    }
+
     private List<String> command() {
-        String launcher = Objects.requireNonNullElse(System.getenv("REGENT_LAUNCHER"), "regent");
+        String launcher = launcher();
         String file = layout.file().toString();
         return layout.isWitness() ? List.of(launcher, "raft-witness", file) : List.of(launcher, file);
     }

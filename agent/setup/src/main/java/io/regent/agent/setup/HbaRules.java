@@ -91,7 +91,7 @@ final class HbaRules {
         return String.join(" ", "hostssl", database, user, range, METHOD);
     }
 
-    private static String quoted(String user) {
+    static String quoted(String user) {
         return user.matches("\\w+") && !user.equals(ALL) ? user : '"' + user.replace("\"", "\"\"") + '"';
     }
 

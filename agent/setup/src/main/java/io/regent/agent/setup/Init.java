@@ -30,10 +30,18 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
             return;
         }
         ClusterProfile usual = InitialCluster.profile(options);
+        if (options.standbyOf.isPresent() && options.recovery.request().isPresent()) {
+            throw new SetupFailure("--standby-of is not allowed together with --restore or --clone");
+        }
         Optional<HostPort> primary = PrimaryCluster.api(options);
         NewHost host = NewHost.of(options, layout, address(primary));
         if (primary.isPresent()) {
             runStandby(host, PrimaryCluster.at(primary.get(), host, options), usual);
+            return;
+        }
+        Optional<RecoveredServer> recovered = RecoveredServer.on(host, options, environment);
+        if (recovered.isPresent()) {
+            runRecovery(host, recovered.get(), recovered.get().profile(usual));
             return;
         }
         Optional<AdoptedServer> running = AdoptedServer.on(host, options);
@@ -79,6 +87,20 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
         if (plan.run()) {
             report(host, cluster, "standby leader");
             out.println("To make this the primary cluster, run in the other one: regentctl switch-cluster");
+        }
+    }
+
+    private void runRecovery(NewHost host, RecoveredServer server, ClusterProfile cluster) throws IOException {
+        host.describe(cluster, plan);
+        server.planDirectory(plan);
+        planFiles(host, cluster, server.file(cluster));
+        server.planRestore(plan, out);
+        plan.add(
+                "Wait until %s is the leader".formatted(host.name()),
+                _ -> new StartupWait(host, plan, out).untilReady());
+        server.planPassword(cluster, plan);
+        if (plan.run()) {
+            report(host, cluster, "leader");
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command line of {@code regent init}. */
@@ -21,6 +22,9 @@ final class InitOptions extends HostOptions {
             paramLabel = "NAME",
             description = "The cluster name. Default: main.")
     Optional<String> scope = Optional.empty();
+
+    @Mixin
+    RecoveryOptions recovery = new RecoveryOptions();
 
     @Option(
             names = "--standby-of",

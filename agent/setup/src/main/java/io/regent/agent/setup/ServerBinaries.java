@@ -34,19 +34,33 @@ record ServerBinaries(Path directory, int major) {
 
     static ServerBinaries ofVersion(int major, Optional<Path> option, Map<String, String> environment)
             throws IOException {
+        return ofVersion(
+                major,
+                option,
+                environment,
+                "the cluster runs PostgreSQL %1$d, but this host has %2$s. Install it (apt install postgresql-%1$d), name its --bin-dir, or join with --witness");
+    }
+
+    static ServerBinaries ofBackup(int major, Optional<Path> option, Map<String, String> environment)
+            throws IOException {
+        return ofVersion(
+                major,
+                option,
+                environment,
+                "the base backups are of PostgreSQL %1$d, but this host has %2$s. Install it (apt install postgresql-%1$d), or name its --bin-dir");
+    }
+
+    /** @param refusal a format with the version, and the versions that are installed */
+    private static ServerBinaries ofVersion(
+            int major, Optional<Path> option, Map<String, String> environment, String refusal) throws IOException {
         List<ServerBinaries> installed = installed(option, environment);
+        String others = installed.isEmpty()
+                ? "none"
+                : installed.stream().map(ServerBinaries::text).collect(Collectors.joining(", "));
         return installed.stream()
                 .filter(binaries -> binaries.major == major)
                 .findFirst()
-                .orElseThrow(() -> new SetupFailure(
-                        "the cluster runs PostgreSQL %1$d, but this host has %2$s. Install it (apt install postgresql-%1$d), name its --bin-dir, or join with --witness"
-                                .formatted(
-                                        major,
-                                        installed.isEmpty()
-                                                ? "none"
-                                                : installed.stream()
-                                                        .map(ServerBinaries::text)
-                                                        .collect(Collectors.joining(", ")))));
+                .orElseThrow(() -> new SetupFailure(refusal.formatted(major, others)));
     }
 
     String text() {

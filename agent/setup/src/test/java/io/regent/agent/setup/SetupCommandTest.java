@@ -42,6 +42,13 @@ class SetupCommandTest {
             init --token x                      | 1 | need --standby-of
             init --standby-of localhost         | 1 | --token or --token-file
             init --standby-of a --locale C      | 1 | --locale is not allowed
+            init --standby-of a --clone         | 1 | not allowed together with --restore or --clone
+            init --restore --clone              | 1 | only one of --restore and --clone
+            init --to latest                    | 1 | for --restore and --clone only
+            init --restore --to soon            | 1 | --to: 'soon' is not allowed
+            init --clone --repository backups   | 1 | --repository: 'backups' is not allowed
+            init --clone --stanza a;b           | 1 | --stanza: 'a;b' is not allowed
+            init --restore --locale C           | 1 | --locale is not allowed
             join localhost                      | 1 | --token or --token-file
             join localhost --token-file /absent | 1 | --token-file: /absent
             """)

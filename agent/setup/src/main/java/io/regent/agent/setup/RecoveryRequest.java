@@ -1,6 +1,5 @@
-package io.regent.agent.recovery;
+package io.regent.agent.setup;
 
-import io.regent.agent.clock.Clocks;
 import io.regent.dcs.wire.RecoveryTime;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
@@ -9,12 +8,13 @@ import java.time.ZoneId;
 import java.util.Optional;
 
 /**
- * What {@code regent --restore} or {@code regent --clone} is asked for.
+ * What {@code --restore} or {@code --clone} is asked for.
  *
  * @param timeline whose history to follow; empty for the newest
  * @param checkOnly whether to stop before the WAL is replayed
  */
-public record RecoveryRequest(boolean isClone, RestoreTarget target, Optional<Timeline> timeline, boolean checkOnly) {
+public record RecoveryRequest(
+        boolean isClone, RestoreTarget target, Optional<Timeline> timeline, boolean checkOnly, BackupSource source) {
 
     /**
      * Reads the values of the options.
@@ -22,9 +22,13 @@ public record RecoveryRequest(boolean isClone, RestoreTarget target, Optional<Ti
      * @throws IllegalArgumentException names the option, its value and what is allowed
      */
     public static RecoveryRequest parse(
-            boolean isClone, Optional<String> target, Optional<String> timeline, boolean checkOnly) {
+            boolean isClone,
+            Optional<String> target,
+            Optional<String> timeline,
+            boolean checkOnly,
+            BackupSource source) {
         return new RecoveryRequest(
-                isClone, target(target.orElse("latest")), timeline.map(RecoveryRequest::timeline), checkOnly);
+                isClone, target(target.orElse("latest")), timeline.map(RecoveryRequest::timeline), checkOnly, source);
     }
 
     private static RestoreTarget target(String text) {
@@ -36,8 +40,7 @@ public record RecoveryRequest(boolean isClone, RestoreTarget target, Optional<Ti
 
     private static Optional<Instant> time(String text) {
         try {
-            return RecoveryTime.parse(
-                    text, ZoneId.systemDefault(), Clocks.system().wall().instant());
+            return RecoveryTime.parse(text, ZoneId.systemDefault(), Instant.now());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("--to: '%s' %s".formatted(text, e.getMessage()), e);
         }
@@ -51,12 +54,12 @@ public record RecoveryRequest(boolean isClone, RestoreTarget target, Optional<Ti
         return new Timeline(Integer.parseInt(text));
     }
 
-    String kind() {
+    public String kind() {
         return isClone ? "clone" : "restore";
     }
 
-    /** As it is typed. */
-    String options() {
+    /** As it is typed, without the source. */
+    public String options() {
         return "--%s --to '%s'%s%s"
                 .formatted(
                         kind(),

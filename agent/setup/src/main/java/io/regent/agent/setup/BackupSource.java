@@ -1,0 +1,90 @@
+package io.regent.agent.setup;
+
+import static io.regent.agent.setup.MemberFile.ordered;
+
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.DynamicConfig;
+import io.regent.postgres.ArchiveCommand;
+import io.regent.postgres.BackupRepository;
+import io.regent.settings.BackupSettings;
+import io.regent.settings.SharedSections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The options {@code --repository} and {@code --stanza}. They stand in for {@code regent.backup}, which is lost with the DCS.
+ *
+ * @param repository empty for the host's own configuration of pgBackRest
+ */
+public record BackupSource(Optional<BackupRepository> repository, Optional<String> stanza) {
+
+    /**
+     * Reads the values of the options.
+     *
+     * @throws IllegalArgumentException names the option, its value and what is allowed
+     */
+    public static BackupSource parse(Optional<String> repository, Optional<String> stanza) {
+        stanza.filter(name -> !name.matches("\\w[\\w.-]*")).ifPresent(name -> {
+            throw new IllegalArgumentException(
+                    "--stanza: '%s' is not allowed, it must be made of letters, digits, _, . and -".formatted(name));
+        });
+        return new BackupSource(
+                repository.map(text -> BackupRepository.parse(text)
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("--repository: '%s' is not allowed, it must be %s"
+                                        .formatted(BackupRepository.shown(text), BackupRepository.ALLOWED)))),
+                stanza);
+    }
+
+    public boolean isGiven() {
+        return repository.isPresent() || stanza.isPresent();
+    }
+
+    List<String> options() {
+        var words = new ArrayList<String>();
+        repository.ifPresent(given -> words.add("--repository=" + given.text()));
+        stanza.ifPresent(given -> words.add("--stanza=" + given));
+        return words;
+    }
+
+    /** The configuration with which a cluster reads these backups, archives WAL beside them, and takes more. Unchanged without the options. */
+    public DynamicConfig applyTo(DynamicConfig config) {
+        Map<?, ?> saved =
+                SharedSections.of(config).values().get("backup") instanceof Map<?, ?> section ? section : Map.of();
+        return repository
+                .map(given -> managed(config, saved, given))
+                .or(() -> stanza.map(given -> hostsOwn(config, saved, given)))
+                .orElse(config);
+    }
+
+    /** A retention that stood in a lost pgbackrest.conf is unknown, and the default could expire backups that were meant to stay. */
+    private DynamicConfig managed(DynamicConfig config, Map<?, ?> saved, BackupRepository given) {
+        Map<?, ?> kept =
+                saved.containsKey("repository") ? saved : Map.of("retention_days", BackupSettings.LONGEST_RETENTION);
+        Map<String, Object> section = DocumentPatch.set(kept, List.of("repository"), given.text());
+        return with(config, DocumentPatch.set(section, List.of("stanza"), stanza.orElse(null)), ArchiveCommand.DISCARD);
+    }
+
+    private static DynamicConfig hostsOwn(DynamicConfig config, Map<?, ?> saved, String stanza) {
+        Map<?, ?> kept = "pgbackrest".equals(saved.get("tool")) && !saved.containsKey("repository")
+                ? saved
+                : ordered("tool", "pgbackrest", "run_on", "primary", "schedule", BackupSettings.USUAL_SCHEDULE);
+        return with(
+                config,
+                DocumentPatch.set(kept, List.of("stanza"), stanza),
+                "pgbackrest --stanza=%s archive-push %%p".formatted(stanza));
+    }
+
+    private static DynamicConfig with(DynamicConfig config, Map<String, Object> section, String archiveCommand) {
+        Map<String, Object> document = DocumentPatch.set(config.document(), List.of("regent", "backup"), section);
+        document = DocumentPatch.set(document, parameter("archive_library"), null);
+        document = DocumentPatch.set(document, parameter("archive_mode"), "on");
+        return new DynamicConfig(DocumentPatch.set(document, parameter("archive_command"), archiveCommand));
+    }
+
+    private static List<String> parameter(String name) {
+        return List.of("postgresql", "parameters", name);
+    }
+}

@@ -1,0 +1,111 @@
+package io.regent.agent.setup;
+
+import io.regent.postgres.BackupRepository;
+import io.regent.postgres.S3Credentials;
+import io.regent.postgres.backup.Backup;
+import io.regent.postgres.backup.BackupFailure;
+import io.regent.postgres.backup.PgBackRest;
+import io.regent.postgres.backup.ToolHost;
+import io.regent.transport.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a pgBackRest repository holds, as read before this host has a configuration.
+ *
+ * @param dataDir where the host's own configuration of pgBackRest expects the data
+ * @param credentials of an S3 repository
+ */
+record FoundBackups(
+        String stanza, int majorVersion, Backup newest, Optional<Path> dataDir, Optional<S3Credentials> credentials) {
+
+    static FoundBackups in(BackupSource source, AgentUser user, Map<String, String> environment) throws IOException {
+        // Like the agent, it gets neither the caller's terminal nor PGBACKREST_ variables.
+        var program = new ArrayList<>(List.of(
+                "setsid",
+                "env",
+                "-i",
+                "HOME=" + user.home(),
+                "PATH=" + environment.getOrDefault("PATH", "/usr/bin"),
+                "pgbackrest"));
+        if (HostCommand.ask(user.command(with(program, "version").toArray(String[]::new)))
+                .isEmpty()) {
+            throw new SetupFailure(
+                    "pgBackRest was not found. Install it: apt install pgbackrest, or dnf install pgbackrest");
+        }
+        source.repository().ifPresent(repository -> program.addAll(repository.options()));
+        if (!(source.repository().orElse(null) instanceof BackupRepository.S3)) {
+            return read(
+                    source, source.repository().isPresent() ? with(program, "--no-config") : program, Optional.empty());
+        }
+        S3Credentials key = S3Credentials.in(environment).orElseThrow(() -> new SetupFailure(S3Credentials.NEEDED));
+        Path file = Files.createTempFile(S3Credentials.FILE, null);
+        try {
+            Files.writeString(file, key.fileText() + "\n");
+            return read(source, with(program, "--config=" + file), Optional.of(key));
+        } finally {
+            Files.delete(file);
+        }
+    }
+
+    private static FoundBackups read(BackupSource source, List<String> program, Optional<S3Credentials> key) {
+        String place =
+                source.repository().map(BackupRepository::text).orElse("the repository of this host's pgbackrest.conf");
+        try {
+            String stanza = stanza(source, place, tool(program).stanzas());
+            PgBackRest tool = tool(with(program, "--stanza=" + stanza));
+            List<Backup> backups = tool.backups().orElse(List.of());
+            if (backups.isEmpty()) {
+                throw new SetupFailure("the stanza %s in %s has no base backup".formatted(stanza, place));
+            }
+            return new FoundBackups(
+                    stanza,
+                    tool.majorVersion().orElseThrow(),
+                    backups.getLast(),
+                    source.repository().isPresent() ? Optional.empty() : tool.configuredDataDir(),
+                    key);
+        } catch (BackupFailure e) {
+            throw new SetupFailure("cannot read %s: %s".formatted(place, e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SetupFailure("interrupted");
+        }
+    }
+
+    private static String stanza(BackupSource source, String place, List<String> stanzas) {
+        if (stanzas.isEmpty()) {
+            throw new SetupFailure(
+                    "%s has no backups. Name the repository with --repository, and check that it is mounted"
+                            .formatted(place));
+        }
+        if (source.stanza().isEmpty() && stanzas.size() > 1) {
+            throw new SetupFailure(
+                    "%s has the stanzas %s. Choose one with --stanza".formatted(place, String.join(", ", stanzas)));
+        }
+        String stanza = source.stanza().orElse(stanzas.getFirst());
+        if (!stanzas.contains(stanza)) {
+            throw SetupFailure.invalid("--stanza", stanza, "one of " + String.join(", ", stanzas));
+        }
+        return stanza;
+    }
+
+    /** No command that is used here needs a data directory. */
+    private static PgBackRest tool(List<String> program) {
+        return new PgBackRest(
+                program,
+                ToolHost.LOCAL,
+                Path.of("/"),
+                Optional.empty(),
+                text -> Json.parseArray(text).map(Object.class::cast));
+    }
+
+    private static List<String> with(List<String> words, String more) {
+        return Stream.concat(words.stream(), Stream.of(more)).toList();
+    }
+}

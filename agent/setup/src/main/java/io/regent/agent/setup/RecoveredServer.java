@@ -1,0 +1,198 @@
+package io.regent.agent.setup;
+
+import io.regent.agent.adoption.Adoption;
+import io.regent.dcs.DocumentPatch;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.adapter.Budget;
+import io.regent.dcs.wire.ConfigText;
+import io.regent.dcs.wire.Wire;
+import io.regent.postgres.BackupRepository;
+import io.regent.postgres.Credentials;
+import io.regent.postgres.LoginRole;
+import io.regent.postgres.S3Credentials;
+import io.regent.postgres.Upstream;
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.restore.RestoreTraces;
+import io.regent.postgres.sql.OperatorRole;
+import io.regent.settings.AgentSettings;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** The part of {@code regent init} for a cluster that begins with a backup: {@code --restore} and {@code --clone}. */
+record RecoveredServer(
+        InitOptions options,
+        NewHost host,
+        RecoveryRequest request,
+        FoundBackups backups,
+        String scope,
+        LocalServer server) {
+
+    private static final Duration POLL = Duration.ofMillis(300);
+
+    /** Reads the repository. Empty without these options. */
+    static Optional<RecoveredServer> on(NewHost host, InitOptions options, Map<String, String> environment)
+            throws IOException {
+        Optional<RecoveryRequest> request = options.recovery.request();
+        if (request.isEmpty()) {
+            return Optional.empty();
+        }
+        if (options.locale.isPresent()) {
+            throw new SetupFailure("--locale is not allowed with --restore or --clone: the backup has its own");
+        }
+        boolean isClone = request.get().isClone();
+        FoundBackups backups = FoundBackups.in(request.get().source(), host.user(), environment);
+        String scope = HostOptions.checkedName(
+                "--cluster", options.scope.orElse(backups.stanza() + (isClone ? "-clone" : "")));
+        if (isClone && scope.equals(backups.stanza())) {
+            throw SetupFailure.invalid("--cluster", scope, "different from the name of the clone's source");
+        }
+        var server = LocalServer.of(
+                host,
+                ServerBinaries.ofBackup(backups.majorVersion(), options.binDir, environment),
+                scope,
+                HostOptions.POSTGRES_PORT);
+        Optional<Path> archived = backups.dataDir().filter(path -> !isClone && !path.equals(server.dataDir()));
+        if (archived.isPresent()) {
+            throw new SetupFailure(
+                    "pgbackrest.conf has pg1-path=%1$s, so WAL archiving would fail in %2$s. Set pg1-path=%2$s on every host, or add --data-dir %1$s"
+                            .formatted(archived.get(), server.dataDir()));
+        }
+        return Optional.of(new RecoveredServer(options, host, request.get(), backups, scope, server));
+    }
+
+    /** With the roles of an adoption: a role {@code replicator} in the backup may be an application's. */
+    ClusterProfile profile(ClusterProfile usual) {
+        var users = new TreeMap<>(usual.users());
+        Stream.of(LoginRole.values()).forEach(role -> users.put(role.word(), Adoption.usualUser(role)));
+        var secrets = new TreeMap<>(usual.secrets());
+        backups.credentials().ifPresent(key -> secrets.put(S3Credentials.FILE, key.fileText()));
+        return new ClusterProfile(scope, usual.namespace(), usual.dcs(), users, usual.api(), usual.sslmode(), secrets);
+    }
+
+    /** The content of regent.yml. Its {@code bootstrap.dcs} names the repository, so that an agent without data never runs {@code initdb}. */
+    Map<String, Object> file(ClusterProfile cluster) throws IOException {
+        List<String> hba = HbaRules.initial(
+                        host.address().subnet(), clients(), host.user().name())
+                .stream()
+                .filter(line -> !line.contains(" %s ".formatted(InitialCluster.REPLICATION_USER)))
+                .toList();
+        var defaults =
+                new DynamicConfig(InitialCluster.dynamic(InitialCluster.ttl(options), hba, backups.majorVersion()));
+        Map<String, Object> file = MemberFile.member(host, server, cluster);
+        file.put("bootstrap", Map.of("dcs", source().applyTo(defaults).document()));
+        return file;
+    }
+
+    /** The facts, and the steps before the files are written. */
+    void planDirectory(Plan plan) throws IOException {
+        plan.fact(
+                "PostgreSQL",
+                "%s; restored to %s".formatted(server.text(), request.target().text()));
+        plan.fact(
+                "Backups",
+                "stanza %s in %s; the newest ended at %s"
+                        .formatted(
+                                backups.stanza(),
+                                source().repository()
+                                        .map(BackupRepository::text)
+                                        .orElse("pgbackrest.conf"),
+                                backups.newest().finished()));
+        plan.fact(
+                "Clients", "as in the backup, and from %s with TLS and SCRAM".formatted(String.join(", ", clients())));
+        plan.note(
+                request.isClone()
+                        ? "\nThe clone only reads the repository. Its pg_cron jobs and foreign tables stay active."
+                        : "\nThe restored cluster archives WAL into this repository. Make sure that the old cluster is off, and cannot return.");
+        server.planCreation(host, List.of(), plan);
+    }
+
+    /** The steps from the written files to the running agent. */
+    void planRestore(Plan plan, PrintStream out) {
+        plan.add("Restore a base backup, and replay the WAL", undo -> {
+            var traces = new RestoreTraces(server.dataDir());
+            undo.add(
+                    "delete %s, and the restored tablespaces"
+                            .formatted(traces.copy().getParent()),
+                    traces::remove);
+            undo.add(
+                    "stop PostgreSQL in " + traces.copy(),
+                    () -> new LocalServer(server.binaries(), traces.copy(), server.port()).stop(host.user()));
+            var words = new ArrayList<>(
+                    List.of("--" + request.kind(), "--to=" + request.target().text()));
+            request.timeline().ifPresent(timeline -> words.add("--timeline=" + timeline));
+            words.addAll(source().options());
+            new RestoreProcess(host, plan, out).run(words);
+            applyOptions();
+        });
+        plan.add(host.service().description(), undo -> host.start(server, undo));
+    }
+
+    /** The last step. The old password was in a file of the lost hosts. It succeeds only on a primary, so clients can write afterwards. */
+    void planPassword(ClusterProfile cluster, Plan plan) {
+        plan.add("Give the role %s a new password".formatted(ClusterProfile.POSTGRES), _ -> {
+            var address = new Upstream(host.name(), host.address().host(), server.port(), Optional.empty());
+            Budget budget = Budget.of(Duration.ofSeconds(options.timeout));
+            while (true) {
+                try {
+                    new OperatorRole(login(cluster, ClusterProfile.POSTGRES))
+                            .makeOn(address, login(cluster, ClusterProfile.SUPERUSER));
+                    return;
+                } catch (IOException e) {
+                    if (budget.isSpent()) {
+                        throw e;
+                    }
+                }
+                plan.failIfCanceled();
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+        });
+    }
+
+    /** {@code --allow} and {@code --ttl} take precedence over the dynamic configuration of the backup. */
+    private void applyOptions() throws IOException {
+        AgentSettings file =
+                AgentSettings.load(Optional.of(host.layout().file()), Map.of()).value();
+        Path saved = server.dataDir().resolve("patroni.dynamic.json");
+        Map<String, Object> config = new RestoredAccess(file, server.dataDir())
+                .extend(ConfigText.read(Files.readString(saved)).orElseThrow(), HbaRules.in(file.firstDocument()))
+                .document();
+        if (options.ttl.isPresent() || options.consul.isPresent()) {
+            for (String key : List.of("ttl", "loop_wait", "retry_timeout")) {
+                config = DocumentPatch.set(
+                        config, List.of(key), file.firstDocument().document().get(key));
+            }
+        }
+        AtomicFile.write(
+                saved, Wire.config(new DynamicConfig(config)), new DataDirectory(server.dataDir()).allowsGroup());
+    }
+
+    private BackupSource source() {
+        return new BackupSource(request.source().repository(), Optional.of(backups.stanza()));
+    }
+
+    private List<String> clients() throws IOException {
+        return options.allow.isEmpty() ? List.of(host.address().subnet()) : options.allow;
+    }
+
+    private Credentials login(ClusterProfile cluster, String name) {
+        return new Credentials(
+                Optional.ofNullable(cluster.users().get(name)),
+                Optional.ofNullable(cluster.secrets().get(name)),
+                Map.of(
+                        "sslmode",
+                        cluster.sslmode(),
+                        "sslrootcert",
+                        host.layout().pki().caBundle().toString()));
+    }
+}

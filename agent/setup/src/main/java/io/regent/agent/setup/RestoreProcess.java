@@ -1,0 +1,70 @@
+package io.regent.agent.setup;
+
+import io.regent.postgres.os.Privileges;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** {@code regent --restore} or {@code --clone} as a step of {@code regent init}. It runs apart, with the user and the environment of the agent. */
+record RestoreProcess(NewHost host, Plan plan, PrintStream out) {
+
+    private static final Duration POLL = Duration.ofMillis(300);
+    private static final String FAILURE = "regent: ";
+
+    /** Relays its output until it ends, or until Ctrl-C. */
+    void run(List<String> options) throws IOException {
+        String[] command = Stream.of(
+                        List.of(BackgroundService.launcher()),
+                        options,
+                        List.of(host.layout().file().toString()))
+                .flatMap(List::stream)
+                .toArray(String[]::new);
+        var builder = new ProcessBuilder(
+                        Stream.concat(Stream.of("setsid"), Stream.of(host.user().command(command)))
+                                .toList())
+                .directory(Path.of("/").toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.matches("PATRONI_.*|PG.*|AWS_.*|NOTIFY_SOCKET"));
+        builder.environment().put("HOME", host.user().home().toString());
+        Process process = Privileges.asRoot(builder::start);
+        var failure = CompletableFuture.supplyAsync(
+                () -> relay(process.inputReader(StandardCharsets.UTF_8)), Thread::startVirtualThread);
+        try {
+            while (process.isAlive()) {
+                plan.failIfCanceled();
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+        } finally {
+            List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                    .toList();
+            all.forEach(ProcessHandle::destroyForcibly);
+            process.onExit().join();
+        }
+        String cause = failure.join();
+        if (process.exitValue() != 0) {
+            throw new SetupFailure(cause.isEmpty() ? "the restore exited with code " + process.exitValue() : cause);
+        }
+    }
+
+    /** Returns the failure. The closing advice to start the agent is left out, because that is the next step. */
+    private String relay(BufferedReader output) {
+        var failure = new ArrayList<String>();
+        output.lines().filter(line -> !line.startsWith("Success: ")).forEach(line -> {
+            if (line.startsWith(FAILURE) || !failure.isEmpty()) {
+                failure.add(line.replaceFirst("^" + FAILURE, ""));
+            } else {
+                out.println("      " + line);
+            }
+        });
+        return String.join("\n", failure);
+    }
+}

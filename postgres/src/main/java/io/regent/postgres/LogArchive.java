@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  */
 public interface LogArchive {
 
-    /** Whether the server of these settings hands anything over ({@code archive_mode}); not when that cannot be found out. */
+    /** Whether the server of these settings archives WAL: {@code archive_mode} is on, and its command does not discard. Not when that cannot be found out. */
     boolean isOn();
 
     /**

@@ -5,6 +5,7 @@ import io.regent.cluster.doctor.RemedyStep;
 import io.regent.cluster.finding.Check;
 import io.regent.ctl.doctor.observation.Observations;
 import io.regent.dcs.MemberName;
+import io.regent.postgres.ArchiveCommand;
 import io.regent.postgres.HostParameters;
 import io.regent.postgres.OwnParameters;
 import io.regent.postgres.sql.survey.ParameterFiles;
@@ -96,7 +97,8 @@ final class ParameterRules {
     /** A command has the member's own paths, and may have a secret. The others are read from files, in any spelling. */
     private static String comparable(String name, String value) {
         if (name.endsWith("_command")) {
-            return value.isEmpty() || value.equals("(disabled)") ? "" : "set";
+            boolean discards = name.equals("archive_command") && ArchiveCommand.discards(value);
+            return value.isEmpty() || value.equals("(disabled)") || discards ? "" : "set";
         }
         return switch (name) {
             case "datestyle" -> value.toUpperCase(Locale.ROOT).replaceAll(" *, *", ", ");

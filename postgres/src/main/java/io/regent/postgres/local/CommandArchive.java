@@ -1,5 +1,6 @@
 package io.regent.postgres.local;
 
+import io.regent.postgres.ArchiveCommand;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.LogArchive;
 import io.regent.postgres.Outcome;
@@ -50,11 +51,19 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
                     && Set.of("on", "always")
                             .contains(new Tools(settings)
                                     .configured("archive_mode")
-                                    .orElse("off"));
+                                    .orElse("off"))
+                    && !discards();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
+    }
+
+    /** Before PostgreSQL 16 a library wins over a command, and later the two exclude each other. */
+    private boolean discards() throws InterruptedException {
+        var tools = new Tools(settings);
+        return ArchiveCommand.discards(tools.configured("archive_command").orElse(""))
+                && tools.configured("archive_library").orElse("").isEmpty();
     }
 
     @Override
@@ -76,7 +85,8 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
         var tools = new Tools(settings);
         if (backlog > 0
                 && tools.control().filter(ControlData::isFromPrimary).isPresent()
-                && tools.configured("archive_mode").equals(Optional.of("on"))) {
+                && tools.configured("archive_mode").equals(Optional.of("on"))
+                && !discards()) {
             LOG.warn(
                     "{} WAL files of this former primary are not archived (see the .ready files in {}), and a standby does not archive them. The archive may keep a gap that point-in-time recovery cannot pass. Fix WAL archiving, then take a new base backup",
                     backlog,

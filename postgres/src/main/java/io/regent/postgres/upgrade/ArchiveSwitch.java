@@ -1,5 +1,6 @@
 package io.regent.postgres.upgrade;
 
+import io.regent.postgres.ArchiveCommand;
 import io.regent.postgres.backup.BackupDirectory;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupPaths;
@@ -43,7 +44,7 @@ record ArchiveSwitch(Map<String, String> commands, Optional<BackupTool> tool) {
         return new ArchiveSwitch(new TreeMap<>(live.pairs("""
                 SELECT name, setting FROM pg_settings
                 WHERE (name = 'restore_command' OR name IN ('archive_command', 'archive_library') AND current_setting('archive_mode') <> 'off')
-                    AND setting !~ '^(|:|exit [01]|cd [.]|(/usr)?(/bin/)?(true|false))$'""")), tool);
+                    AND setting !~ '%s'""".formatted(ArchiveCommand.PLACEHOLDERS))), tool);
     }
 
     boolean archives() {

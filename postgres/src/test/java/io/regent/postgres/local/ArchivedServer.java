@@ -49,6 +49,7 @@ final class ArchivedServer {
             story.afterTheLastSegmentOnlyAPromotionMakesAPrimary();
             story.aHangingCommandIsEndedAndAnAsynchronousOneFindsItsWork();
             story.afterTheLastSegmentOnlyAPromotionMakesAPrimary();
+            story.aCommandThatDiscardsIsNoArchive();
             story.aLibraryHasTakenAllButTheLastRecord();
             System.out.println("ALL IS WELL");
         } finally {
@@ -98,6 +99,12 @@ final class ArchivedServer {
 
         archivesWith("test -f pg_wal/archive_status/%f.ready");
         done(server.archive().takeShutdownCheckpoint(Optional::empty));
+    }
+
+    private void aCommandThatDiscardsIsNoArchive() {
+        assertThat(server.archive().isOn()).isTrue();
+        archivesWith("/bin/true");
+        assertThat(server.archive().isOn()).isFalse();
     }
 
     private void archivesWith(String command) {

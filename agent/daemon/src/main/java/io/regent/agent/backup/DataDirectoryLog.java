@@ -29,18 +29,28 @@ final class DataDirectoryLog implements LocalLog {
     /** A command that hangs never fails. */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(5);
 
+    /** A reload can start or end archiving. Finding that out runs programs, so it is not done in each HA cycle. */
+    private static final Duration RECHECK_WHILE_OFF = Duration.ofSeconds(10);
+
+    private static final Duration RECHECK_WHILE_ON = Duration.ofMinutes(1);
+
     private final Supplier<PostgresSettings> settings;
     private final BooleanSupplier archives;
     private volatile Optional<Start> start = Optional.empty();
     private volatile Optional<String> complaint = Optional.empty();
 
-    /** What stays as it is while a server runs. */
-    private record Start(OffsetDateTime at, int segmentBytes, boolean archives) {}
+    /** What seldom changes while a server runs. */
+    private record Start(OffsetDateTime at, int segmentBytes, boolean archives, Instant checked) {
+
+        boolean isFresh(Instant now) {
+            return Duration.between(checked, now).abs().compareTo(archives ? RECHECK_WHILE_ON : RECHECK_WHILE_OFF) < 0;
+        }
+    }
 
     /**
      * Looks at nothing yet.
      *
-     * @param archives whether {@code archive_mode} is on
+     * @param archives whether the server archives WAL
      */
     DataDirectoryLog(Supplier<PostgresSettings> settings, BooleanSupplier archives) {
         this.settings = settings;
@@ -77,8 +87,9 @@ final class DataDirectoryLog implements LocalLog {
 
     @Override
     public Archiving archiving(ServerFacts primary, Instant now) throws BackupFailure, InterruptedException {
-        if (start.filter(known -> known.at().equals(primary.postmasterStart())).isEmpty()) {
-            start = Optional.of(new Start(primary.postmasterStart(), segmentBytes(), archives.getAsBoolean()));
+        if (start.filter(known -> known.at().equals(primary.postmasterStart()) && known.isFresh(now))
+                .isEmpty()) {
+            start = Optional.of(new Start(primary.postmasterStart(), segmentBytes(), archives.getAsBoolean(), now));
         }
         Start server = start.orElseThrow();
         long size = server.segmentBytes();
@@ -98,7 +109,7 @@ final class DataDirectoryLog implements LocalLog {
                 stuck.map(WaitingSegment::since),
                 server.archives()
                         ? stuck.map(_ -> ToolWords.of(complaint.orElse(otherwise)))
-                        : Optional.of("archive_mode is off"));
+                        : Optional.of("archive_mode is off, or archive_command stores nothing"));
     }
 
     private Optional<WaitingSegment> waiting(Start server) throws BackupFailure {

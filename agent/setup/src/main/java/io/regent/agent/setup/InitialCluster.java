@@ -8,6 +8,7 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.raft.RaftSettings;
 import io.regent.postgres.GeneratedPassword;
 import io.regent.postgres.version.MajorVersion;
+import io.regent.postgres.ArchiveCommand;
 import io.regent.settings.DcsSection;
 import io.regent.settings.LeaseTiming;
 import io.regent.settings.ShortLease;
@@ -84,6 +85,11 @@ public final class InitialCluster {
                 SENDERS_AND_SLOTS,
                 "max_replication_slots",
                 SENDERS_AND_SLOTS,
+                // Only a restart turns archive_mode on, and a reload replaces the command.
+                "archive_mode",
+                "on",
+                "archive_command",
+                ArchiveCommand.DISCARD,
                 "password_encryption",
                 "scram-sha-256",
                 "logging_collector",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.settings.LeaseTiming;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,5 +35,13 @@ class InitialClusterTest {
                 .extractingByKey("postgresql")
                 .extracting("parameters.wal_level")
                 .isEqualTo(walLevel);
+    }
+
+    @Test
+    void backups_need_no_restart_and_no_wal_accumulates_until_then() {
+        assertThat(InitialCluster.dynamic(InitialCluster.TTL, List.of()))
+                .extractingByKey("postgresql")
+                .extracting("parameters.archive_mode", "parameters.archive_command")
+                .containsExactly("on", "/bin/true");
     }
 }

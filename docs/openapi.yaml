@@ -566,6 +566,40 @@ paths:
         '409': {$ref: '#/components/responses/Refusal'}
         '411': {$ref: '#/components/responses/ErrorPage'}
         '413': {$ref: '#/components/responses/ErrorPage'}
+  /backup:
+    post:
+      tags: [server]
+      summary: List the base backups, take one, or run a step of regentctl backup setup
+      security: [{basic: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [order, ticket]
+              properties:
+                order: {type: string, enum: [list, run, mark, check, unmark, create, attach, await]}
+                ticket: {type: string, description: 'A request id of at most 64 characters; repeat it until the task has finished'}
+                type: {type: string, enum: [full, diff, incr], description: 'For run, on the member with the backup role'}
+                repository: {type: string, description: For the steps of a setup}
+                marker: {type: string, description: 'A UUID, the same in all steps of one setup'}
+                s3_key: {type: string}
+                s3_secret: {type: string}
+            example: {order: list, ticket: a1}
+      responses:
+        '200':
+          description: The task has finished, with a result or an error.
+          content: {application/json: {schema: {type: object, properties: {result: {type: object, additionalProperties: {}}, failure: {type: string}}}}}
+        '202':
+          description: In progress; repeat the request.
+          content: {application/json: {schema: {type: object, properties: {progress: {type: object, additionalProperties: {}}}}}}
+        '400': {$ref: '#/components/responses/Refusal'}
+        '401': {$ref: '#/components/responses/NotAuthenticated'}
+        '403': {$ref: '#/components/responses/Refusal'}
+        '409': {$ref: '#/components/responses/Refusal'}
+        '411': {$ref: '#/components/responses/ErrorPage'}
+        '413': {$ref: '#/components/responses/ErrorPage'}
   /failsafe:
     get:
       tags: [members]

@@ -145,6 +145,16 @@ groups:
           description: "There is no usable base backup, or the WAL archive has a gap after the newest. Check `regentctl list -e`, and take a full backup."
           manual: troubleshooting.md#no-recent-base-backup
 
+      - alert: RegentRestoreTestFails
+        # 15 days: two weekly tests were missed
+        expr: max by (scope) (regent_findings{id="restore-fails"}) or time() - max by (scope) (regent_restore_test_success_time_seconds > 0) > 15 * 86400
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: "The restore test of {{ $labels.scope }} has failed, or is overdue"
+          description: "`regentctl list -e` shows the error and the last success. Fix the cause, and run `regentctl doctor --restore-test`."
+          manual: monitoring.md#regentrestoretestfails
+
       - alert: RegentBackupsBehind
         expr: max by (scope) (regent_findings{id=~"backup-old|backup-failed|backups-unknown"})
         for: 30m

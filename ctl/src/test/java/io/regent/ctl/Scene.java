@@ -34,6 +34,10 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
             of("standby that receives no WAL", standby("'replication_state':null"), "standby-not-streaming"),
             of("lagging standby", standby("'xlog_location':1,'failover_obstacles':['lag']"), "standby-lagging"),
             of("paused replay", standby("'replay_paused':true"), "replay-paused"),
+            of(
+                    "failed restore test",
+                    backup("'restore_tests':{'failed':{'at':" + TIME + ",'member':'pg-3','words':'torn page'}}"),
+                    "restore-fails"),
             of("no base backup", catalogue("'lack':'there is no base backup'"), "restore-impossible"),
             of("old base backup", catalogue("'newest':" + TIME + ",'too_old':true"), "backup-old"),
             of("failing backup tool", catalogue("'error':'no such stanza'"), "backups-unknown"),

@@ -164,6 +164,9 @@ public interface Operations {
     /** The same for restoring the newest backup into a scratch folder, and counting what is in it. */
     RestoreAnswer testRestore(String ticket);
 
+    /** The same for a call of {@code regentctl backup}. Returns at once. */
+    RestoreAnswer backup(BackupCall call, String ticket);
+
     /** Work for a major upgrade. Blocks for about a second. */
     RestoreAnswer upgrade(UpgradeRequest request);
 

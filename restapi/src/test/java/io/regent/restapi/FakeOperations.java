@@ -299,6 +299,12 @@ public final class FakeOperations implements Operations {
     }
 
     @Override
+    public RestoreAnswer backup(BackupCall call, String ticket) {
+        calls.add("backup " + call);
+        return restore;
+    }
+
+    @Override
     public RestoreAnswer testRestore(String ticket) {
         calls.add("test a restore for " + ticket);
         return restore;

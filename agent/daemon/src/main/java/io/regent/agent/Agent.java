@@ -2,6 +2,7 @@ package io.regent.agent;
 
 import io.regent.agent.address.HeldAddresses;
 import io.regent.agent.address.SharedAddress;
+import io.regent.agent.backup.BackupJobs;
 import io.regent.agent.backup.Backups;
 import io.regent.agent.callback.Callbacks;
 import io.regent.agent.citus.Citus;
@@ -235,11 +236,22 @@ public class Agent implements AutoCloseable {
         Citus citus = surroundings.citus().get();
         var reloader = new Reloader(components, server, citus);
         var restore = new RestoreOrders(components, surroundings.restoreFiles());
-        var backups = new Backups(settings, board, surroundings.backups(), surroundings.clocks());
+        var backups = new Backups(settings, board, surroundings.backups(), restore, surroundings.clocks());
+        var backupJobs = new BackupJobs(settings, surroundings.backups(), backups, clock);
         var upgrade = new MemberUpgrade(components, surroundings.hostUpgrade(), backups);
         var hosted = new HostedOperations(components, peers, board);
         var operations = new NodeOperations(
-                components, leadership, board, changes, peers, citus, restore, upgrade::answer, hosted, reload);
+                components,
+                leadership,
+                board,
+                changes,
+                peers,
+                citus,
+                restore,
+                upgrade::answer,
+                backupJobs::answer,
+                hosted,
+                reload);
         var followTrial = new FollowTrial(postgres, peers, clock);
         var fitness = new FitnessWatch(settings, board, followTrial);
         var scheduledPrewarming = new ScheduledPrewarming(components, board, operations.prewarming());

@@ -38,6 +38,8 @@ public record BackupSchedule(List<Entry> entries) {
     /** With {@code backup.repository}. */
     static final BackupSchedule USUAL = of(BackupSettings.USUAL_SCHEDULE.toArray(String[]::new));
 
+    static final BackupSchedule USUAL_RESTORE_TEST = of("sun 04:00");
+
     /** One line of the schedule. */
     public sealed interface Entry {
 

@@ -1,5 +1,6 @@
 package io.regent.settings;
 
+import io.regent.dcs.BooleanText;
 import io.regent.postgres.BackupRepository;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
  * @param maximumLag how many bytes a standby may be behind to be in time
  * @param maximumAge how old the newest backup may be; empty for any age
  * @param checkInterval how often the repository is looked at
+ * @param restoreTest when the newest backup is test-restored; empty for never
  */
 public record BackupSettings(
         BackupToolSettings tool,
@@ -26,10 +28,11 @@ public record BackupSettings(
         boolean onStandby,
         long maximumLag,
         Optional<Duration> maximumAge,
-        Duration checkInterval) {
+        Duration checkInterval,
+        Optional<BackupSchedule> restoreTest) {
 
     private static final String NAME = "backup";
-    private static final String REPOSITORY = "repository";
+    static final String REPOSITORY = "repository";
     private static final String RETENTION = "retention_days";
 
     /** In days. */
@@ -38,6 +41,7 @@ public record BackupSettings(
     /** The default with {@code repository}. */
     public static final List<String> USUAL_SCHEDULE = List.of("sun 01:00 full", "mon-sat 01:00 incr");
 
+    private static final String RESTORE_TEST = "restore_test";
     private static final List<String> TOOLS = List.of("pgbackrest", "barman", "wal-g", "directory", "command");
 
     /** The settings that only some tools have. */
@@ -79,9 +83,18 @@ public record BackupSettings(
                 section.has("maximum_age")
                         ? Optional.of(maximumAge)
                         : schedule.map(times -> times.longestPause().multipliedBy(2)),
-                section.seconds("check_interval", USUAL_INTERVAL, 1));
+                section.seconds("check_interval", USUAL_INTERVAL, 1),
+                restoreTest(section));
         section.reportUnknown();
         return Optional.of(settings);
+    }
+
+    private static Optional<BackupSchedule> restoreTest(Section section) {
+        if (section.value(RESTORE_TEST).flatMap(BooleanText::parse).equals(Optional.of(false))) {
+            return Optional.empty();
+        }
+        return BackupSchedule.from(section, RESTORE_TEST)
+                .or(() -> Optional.of(BackupSchedule.USUAL_RESTORE_TEST).filter(_ -> section.has(REPOSITORY)));
     }
 
     /** To back up a standby, pgBackRest needs SSH or a TLS server of its own between the hosts, which Regent does not set up. */
@@ -161,7 +174,11 @@ public record BackupSettings(
                 repository.orElse(new BackupRepository.Directory(Path.of("/"))),
                 program,
                 section.has("stanza") ? Optional.of(name(section, "stanza")) : Optional.empty(),
-                section.number(RETENTION, BackupToolSettings.Managed.USUAL_RETENTION_DAYS, 1, LONGEST_RETENTION));
+                section.number(
+                        RETENTION,
+                        BackupToolSettings.Managed.USUAL_RETENTION_DAYS,
+                        1,
+                        BackupToolSettings.Managed.LONGEST_RETENTION_DAYS));
     }
 
     private static String name(Section section, String key) {

@@ -4,9 +4,12 @@ import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.SecretMask;
 import io.regent.dcs.Secrets;
+import io.regent.postgres.ArchiveCommand;
+import io.regent.postgres.BackupRepository;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The sections of a member's file that can be set once for the cluster, under {@code regent} in the dynamic configuration.
@@ -26,11 +29,22 @@ public record SharedSections(Map<String, Object> values) {
     private static final String PUBLIC =
             "is not allowed in the dynamic configuration, which every REST API client can read";
 
-    /** Succeeds and stores nothing. An empty command would make PostgreSQL keep all WAL. */
-    private static final String NO_ARCHIVE = "/bin/true";
-
     public static SharedSections of(DynamicConfig config) {
         return config.document().get(REGENT) instanceof Map<?, ?> regent ? in(regent) : new SharedSections(Map.of());
+    }
+
+    /** The value of {@code regent.backup.repository}. */
+    public Optional<BackupRepository> repository() {
+        return values.get(BACKUP) instanceof Map<?, ?> backup
+                        && backup.get(BackupSettings.REPOSITORY) instanceof String text
+                ? BackupRepository.parse(text)
+                : Optional.empty();
+    }
+
+    /** The configuration with that {@link #repository}. */
+    public static DynamicConfig withRepository(DynamicConfig config, BackupRepository repository) {
+        return new DynamicConfig(DocumentPatch.set(
+                config.document(), List.of(REGENT, BACKUP, BackupSettings.REPOSITORY), repository.text()));
     }
 
     private static SharedSections in(Map<?, ?> regent) {
@@ -48,7 +62,7 @@ public record SharedSections(Map<String, Object> values) {
         if (copy.get("postgresql") instanceof Map<?, ?> server && server.get("parameters") instanceof Map<?, ?> given) {
             Map<String, Object> parameters = Maps.withTextKeys(given);
             if (parameters.keySet().removeIf(name -> name.matches("(?i)archive_(command|library)"))) {
-                parameters.put("archive_command", NO_ARCHIVE);
+                parameters.put("archive_command", ArchiveCommand.DISCARD);
                 copy = Maps.with(copy, List.of("postgresql", "parameters"), parameters);
             }
         }

@@ -45,6 +45,18 @@ class BackupSettingsTest {
     }
 
     @Test
+    void the_restore_test_is_weekly_with_a_repository_and_otherwise_on_request() {
+        BackupSchedule weekly = backup("repository: /b").restoreTest().orElseThrow();
+
+        assertThat(weekly.longestPause()).hasDays(7);
+        assertThat(backup("repository: /b, restore_test: off").restoreTest()).isEmpty();
+        assertThat(backup("tool: wal-g, watch_only: true").restoreTest()).isEmpty();
+        assertThat(backup("tool: wal-g, watch_only: true, restore_test: Sun 04:00")
+                        .restoreTest())
+                .contains(weekly);
+    }
+
+    @Test
     void every_key_counts() {
         assertThat(backup("""
                         tool: barman, program: barman -c /b.conf, server: demo, ssh: ssh -p 2 b@h, ssh_back: ssh p@n,
@@ -61,7 +73,8 @@ class BackupSettingsTest {
                         false,
                         1024 * 1024,
                         Optional.of(Duration.ofHours(36)),
-                        Duration.ofSeconds(5)));
+                        Duration.ofSeconds(5),
+                        Optional.empty()));
     }
 
     @ParameterizedTest
@@ -72,6 +85,7 @@ class BackupSettingsTest {
             repository: /b, tool: barman                                   | backup.tool: 'barman' is not allowed
             repository: /b, run_on: standby                                | backup.run_on: 'standby' is not allowed
             repository: /b, retention_days: 0                              | backup.retention_days: '0' is not allowed
+            repository: /b, restore_test: weekly                           | backup.restore_test: 'weekly' is not allowed
             tool: tar, watch_only: true                                    | backup.tool: 'tar' is not allowed
             tool: wal-g                                                    | backup.schedule: is missing
             tool: wal-g, schedule: []                                      | backup.schedule: is missing

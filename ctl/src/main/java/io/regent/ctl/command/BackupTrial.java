@@ -5,6 +5,7 @@ import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.operation.MemberCalls;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Submission;
@@ -30,13 +31,20 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
 
     /** Has the member of this host do it, which needs no password; on another host the one that would do a restore. */
     static BackupTrial run(RecordedCluster recorded, CommandContext commandContext) {
+        return run(recorded, commandContext, Optional.empty());
+    }
+
+    /** The same on that member, if it is given and its agent runs. */
+    static BackupTrial run(RecordedCluster recorded, CommandContext commandContext, Optional<MemberName> wanted) {
         var host = new CtlHost(recorded, commandContext);
         try {
             Cluster cluster = recorded.read();
-            Member member = cluster.members().stream()
-                    .filter(one -> one.apiUrl().isPresent()
-                            && one.apiUrl().equals(commandContext.config().memberUrl()))
-                    .findFirst()
+            Member member = wanted.flatMap(cluster::member)
+                    .or(() -> cluster.members().stream()
+                            .filter(one -> one.apiUrl().isPresent()
+                                    && one.apiUrl()
+                                            .equals(commandContext.config().memberUrl()))
+                            .findFirst())
                     .or(() -> MemberSurvey.best(new MemberCalls(host).survey(cluster), cluster)
                             .map(MemberSurvey::member))
                     .or(() -> cluster.members().stream().findFirst())

@@ -10,6 +10,7 @@ import java.util.List;
 public final class Commands {
 
     public static final List<Command> ALL = List.of(
+            new BackupCommand(),
             new CaCommand(),
             new ClustersCommand(),
             new ConfigCommand(),

@@ -72,6 +72,8 @@ final class DoctorCommand implements Command {
         Optional<BackupTrial> trial =
                 arguments.has(RESTORE_TEST) ? Optional.of(trial(arguments, commandContext)) : Optional.empty();
         var findings = new ArrayList<>(Diagnosis.of(seen));
+        // This test replaces the result of the scheduled one.
+        findings.removeIf(finding -> trial.isPresent() && finding.check() == Check.RESTORE_FAILS);
         trial.flatMap(BackupTrial::failure)
                 .ifPresent(reason -> findings.add(new DoctorFinding(
                         Check.RESTORE_FAILS,

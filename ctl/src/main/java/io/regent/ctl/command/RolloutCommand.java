@@ -29,7 +29,7 @@ final class RolloutCommand implements Command {
     private static final String AGENTS = "--agents";
     private static final String BACK = "--switch-back";
     private static final String TIMEOUT = "--timeout";
-    private static final int USUAL_TIMEOUT = 300;
+    static final int USUAL_TIMEOUT = 300;
 
     @Override
     public String name() {

@@ -35,9 +35,7 @@ final class BackupRules {
                 ? Optional.of(new DoctorFinding(
                         Check.NO_BACKUP,
                         "no member has a backup section; replication does not protect against DROP TABLE",
-                        new RemedyStep(
-                                "add the section backup on each member, then run",
-                                new Remedies(seen).run("reload", "--force").change())))
+                        new Remedies(seen).run("backup setup", "--repository PATH")))
                 : Optional.empty();
     }
 

@@ -5,14 +5,18 @@ import io.regent.dcs.BackupNote.Archiving;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.RestoreTests;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.dcs.operation.UpgradeRecord;
+import io.regent.operation.restore.BackupResult;
+import io.regent.postgres.wal.ByteCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the members say of the backups and the archive, each line ended; nothing where none has a section {@code backup}. */
 public final class BackupText {
@@ -45,6 +49,7 @@ public final class BackupText {
         lines.add("Backups: %smanaged by %s"
                 .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "no member" : who));
         catalogue.ifPresent(known -> lines.addAll(catalogue(known, isStuck, now)));
+        backups.restoreTests().ifPresent(tests -> lines.add("Restore test: " + tests(tests, now)));
         ClusterBackups.restoreObstacles(cluster)
                 .forEach(obstacle ->
                         lines.add("Restore with the backup tool itself; regentctl restore refuses " + obstacle));
@@ -54,6 +59,43 @@ public final class BackupText {
         backups.archive()
                 .ifPresent(archive -> lines.add("Archive: " + archive(archive, UpgradeRecord.in(cluster), now)));
         return lines.stream().map(line -> " " + line + "\n").collect(Collectors.joining());
+    }
+
+    /** One row for each base backup. Programs get sizes in bytes, and times in ISO 8601. */
+    public static String table(List<BackupResult.Entry> backups, Format format) {
+        boolean forPeople = format == Format.PRETTY;
+        List<List<Object>> rows = backups.stream()
+                .map(backup -> List.<Object>of(
+                        backup.name(),
+                        forPeople
+                                ? BackupFindings.time(backup.finished())
+                                : backup.finished().toString(),
+                        backup.timeline().number(),
+                        backup.bytes()
+                                .<Object>map(bytes -> forPeople ? ByteCount.words(bytes) : bytes)
+                                .orElse("")))
+                .toList();
+        return HistoryText.text(
+                new Sheet(
+                        Stream.of("Backup", "Finished", "TL", "Database size")
+                                .map(Column::left)
+                                .toList(),
+                        rows),
+                format);
+    }
+
+    private static String tests(RestoreTests tests, Instant now) {
+        Optional<String> passed = tests.passed()
+                .map(test -> "passed %s on %s, in %d s".formatted(ago(test.at(), now), test.member(), test.seconds()));
+        return tests.failed()
+                .map(test -> "failed %s on %s%s: %s"
+                        .formatted(
+                                ago(test.at(), now),
+                                test.member(),
+                                passed.map("; last "::concat).orElse(""),
+                                test.words()))
+                .or(() -> passed)
+                .orElse("none yet");
     }
 
     private static List<String> catalogue(Catalogue catalogue, boolean isStuck, Instant now) {

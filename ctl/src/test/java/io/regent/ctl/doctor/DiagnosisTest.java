@@ -204,7 +204,7 @@ class DiagnosisTest {
                         Check.RESTORE_IMPOSSIBLE,
                         catalogue(Map.of("asked_at", time, "lack", "there is no base backup")),
                         "there is no base backup",
-                        "list demo -e"),
+                        "backup run demo"),
                 new Ill(
                         Check.RESTORE_UNSUPPORTED,
                         ill -> ill.member(PG_1, "backup", Map.of("restore_obstacle", "/data has tablespaces")),
@@ -219,7 +219,7 @@ class DiagnosisTest {
                         Check.BACKUP_OLD,
                         catalogue(Map.of("asked_at", time, "newest", time, "too_old", true)),
                         "finished at 2027-01-03 02:30:00 UTC",
-                        "list demo -e"),
+                        "backup run demo"),
                 new Ill(
                         Check.ARCHIVE_GAP,
                         catalogue(Map.of("asked_at", time, "older_gap", "segment 7")),
@@ -651,7 +651,7 @@ class DiagnosisTest {
                         Check.NO_BACKUP,
                         ill -> ill.file("tls.directory", "/var/lib/regent/tls"),
                         "no member has a backup section",
-                        "reload"),
+                        "backup setup"),
                 new Ill(
                         Check.WATCHDOG_ABSENT,
                         ill -> ill.file("watchdog.mode", "requierd"),
@@ -750,8 +750,8 @@ class DiagnosisTest {
                 corpus().map(ill -> ill.check().id()), Scene.ALL.stream().flatMap(scene -> scene.findings().stream()));
 
         assertThat(tested.collect(Collectors.toSet()))
-                .as("but for those of RestoreTest and FindingsTest")
-                .hasSameElementsAs(EnumSet.complementOf(EnumSet.of(Check.RESTORE_FAILS, Check.SPLIT_BRAIN)).stream()
+                .as("but for that of FindingsTest")
+                .hasSameElementsAs(EnumSet.complementOf(EnumSet.of(Check.SPLIT_BRAIN)).stream()
                         .map(Check::id)
                         .toList());
         assertThat(Arrays.stream(Check.values()).map(Check::id)).doesNotHaveDuplicates();

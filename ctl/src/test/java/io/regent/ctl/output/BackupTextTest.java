@@ -77,6 +77,19 @@ class BackupTextTest {
     }
 
     @Test
+    void the_restore_test_shows_its_last_success_and_a_later_failure() {
+        String passed = """
+                {"restore_tests": {"passed": {"at": "2026-12-27T04:01:00Z", "member": "pg-2", "seconds": 61}}}""";
+        String failed = """
+                {"restore_tests": {"failed": {"at": "2027-01-03T04:00:00Z", "member": "pg-2", "words": "torn page"}}}""";
+        String success = "passed 2026-12-27 04:01:00 UTC (7 days ago) on pg-2, in 61 s";
+
+        assertThat(BackupText.of(cluster(passed, "{}"), NOW)).contains(" Restore test: " + success + "\n");
+        assertThat(BackupText.of(cluster(passed, failed), NOW))
+                .contains("failed 2027-01-03 04:00:00 UTC (8 hours ago) on pg-2; last " + success + ": torn page");
+    }
+
+    @Test
     void a_backup_that_runs_stands_below_every_list_like_a_clone() {
         Cluster cluster = cluster("{}", """
                 {"progress": {"work": "backup", "phase": "copying", "bytes": 536870912, "total_bytes": 2147483648}}

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param archive the primary's WAL archiving
  * @param catalogue what the tool listed when this member asked it, until another member has asked
  * @param restoreObstacle why {@code regentctl restore} refuses a cluster with this member
+ * @param restoreTests present where {@code backup.restore_test} is scheduled
  */
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
 public record BackupNote(
@@ -29,7 +30,8 @@ public record BackupNote(
         Optional<Taken> taken,
         Optional<Archiving> archive,
         Optional<Catalogue> catalogue,
-        Optional<String> restoreObstacle) {
+        Optional<String> restoreObstacle,
+        Optional<RestoreTests> restoreTests) {
 
     /**
      * A failed base backup.

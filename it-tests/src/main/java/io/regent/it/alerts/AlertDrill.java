@@ -11,6 +11,7 @@ import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Prometheus;
+import io.regent.it.harness.Rest;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
@@ -167,9 +168,10 @@ public final class AlertDrill {
         awaitSilence();
         Path backups = Files.createDirectory(workspace.path("backups"));
         String watching =
-                "backup: {tool: directory, watch_only: true, restore_command: 'false %%f %%p', directory: %s}\nwatchdog:"
+                "backup: {tool: directory, watch_only: true, restore_test: every 7d, restore_command: 'false %%f %%p', directory: %s}\nwatchdog:"
                         .formatted(backups);
         fires("RegentRestoreImpossible", () -> reconfigure(leader, "watchdog:", watching));
+        fires("RegentRestoreTestFails", () -> Rest.post(leader.url("/restore-test"), "{\"ticket\": \"drill\"}"));
         fires("RegentBackupsBehind", () -> {
             Files.delete(backups);
             Files.createFile(backups);

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -80,10 +81,17 @@ public final class SetupHost implements AutoCloseable {
     }
 
     public Shell.Result ctl(String... arguments) {
+        return ctl(Map.of(), arguments);
+    }
+
+    /** With further variables in its environment. */
+    public Shell.Result ctl(Map<String, String> variables, String... arguments) {
+        var environment = new HashMap<>(Product.REGENT.environment());
+        environment.putAll(variables);
         var command = new ArrayList<>(List.of(
                 Product.REGENT.commandLine().toString(), "-c", configuration().toString()));
         command.addAll(List.of(arguments));
-        return Shell.run(command, Product.REGENT.environment());
+        return Shell.run(command, environment);
     }
 
     public String newToken() {

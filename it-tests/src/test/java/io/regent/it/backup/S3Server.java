@@ -20,15 +20,16 @@ public final class S3Server {
     private static final String SECRET = "key-of-the-test";
 
     private final int port = FreePorts.next();
+    private final Path home;
 
     /** Returns when the bucket exists. */
     public S3Server(Workspace workspace, String program) {
-        Path home = Archiving.folder(workspace.path("s3"));
+        this.home = Archiving.folder(workspace.path("s3"));
         Shell.runUnprivileged(
                         List.of(
                                 "sh",
                                 "-c",
-                                "cd \"$0\" && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key.pem -out cert.pem",
+                                "cd \"$0\" && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout key.pem -out cert.pem",
                                 home.toString()),
                         Map.of())
                 .orFail();
@@ -97,5 +98,15 @@ public final class S3Server {
                 repo1-s3-key=%s
                 repo1-s3-key-secret=%s
                 """.formatted(port, BUCKET, KEY, SECRET);
+    }
+
+    /** The bucket as a value of {@code backup.repository}. */
+    String repository() {
+        return "s3://%s/main?endpoint=localhost:%d&ca_file=%s".formatted(BUCKET, port, home.resolve("cert.pem"));
+    }
+
+    /** The access key, as {@code regentctl backup setup} reads it. */
+    static Map<String, String> credentials() {
+        return Map.of("AWS_ACCESS_KEY_ID", KEY, "AWS_SECRET_ACCESS_KEY", SECRET);
     }
 }

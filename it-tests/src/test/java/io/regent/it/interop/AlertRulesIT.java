@@ -105,6 +105,7 @@ class AlertRulesIT {
                     Map.of("regent_archive_failing" + PG_1, "1" + LATER)),
             new Fault("a logical slot has a gap", "RegentSlotGap", 3, finding("slot-gap", "")),
             new Fault("the archive has a gap", "RegentRestoreImpossible", 32, finding("restore-impossible", "")),
+            new Fault("the restore test failed", "RegentRestoreTestFails", 32, finding("restore-fails", "")),
             new Fault("the newest backup is too old", "RegentBackupsBehind", 32, finding("backup-old", "")),
             new Fault("a backup failed", "RegentBackupsBehind", 32, finding("backup-failed", "")),
             new Fault("the backup tool fails", "RegentBackupsBehind", 32, finding("backups-unknown", "")),

@@ -43,6 +43,10 @@ public record ManagedPgBackRest(
         return all;
     }
 
+    ManagedPgBackRest withCredentials(Path file) {
+        return new ManagedPgBackRest(program, repository, stanza, retentionDays, file, server);
+    }
+
     public String archiveCommand() {
         return ShellWords.forServer(command("archive-push")) + " %p";
     }

@@ -13,7 +13,8 @@ public final class RoutePolicy {
             Set.of("failsafe", "citus", "mpp", "vip", "pgbouncer", "prewarm", "upgrade-files");
 
     /** The caller repeats these for as long as the response is 202, or is not authenticated until the response. Only the result is recorded. */
-    private static final Set<String> POLLED = Set.of("enroll", "restore", "restore-check", "restore-test", "upgrade");
+    private static final Set<String> POLLED =
+            Set.of("backup", "enroll", "restore", "restore-check", "restore-test", "upgrade");
 
     /** Orders of {@code POST /console} and {@code POST /operation} that change nothing. */
     private static final Set<String> QUESTIONS =
@@ -43,6 +44,7 @@ public final class RoutePolicy {
         boolean operate = switch (segment) {
             case "switchover", "restart", "reload" -> true;
             case "config" -> method.equals("PATCH") && onlyPauses(body);
+            case "backup" -> Set.of("list", "run").contains(order(body));
             case "console" -> CONSOLE_OF_OPERATORS.contains(order(body));
             case "operation" -> order(body).equals("probe") || onlyRestarts(body);
             default -> false;
@@ -54,6 +56,7 @@ public final class RoutePolicy {
         return switch (segment) {
             case "console", "operation" -> !QUESTIONS.contains(order(body));
             case "upgrade" -> order(body).equals("rehearse") || body.containsKey("bin_dir");
+            case "backup" -> !Set.of("list", "await").contains(order(body));
             case "password-check" -> false;
             // An empty order only tests access, before each operation.
             case "restore" -> !order(body).isEmpty();

@@ -3,6 +3,7 @@ package io.regent.restapi.metrics;
 import io.regent.dcs.BackupNote;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Progress;
+import io.regent.dcs.RestoreTests;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.restapi.StatusSnapshot;
 import java.time.Instant;
@@ -20,6 +21,7 @@ final class BackupMetrics {
                 .filter(backups -> !backups.notes().isEmpty())
                 .ifPresent(backups -> {
                     ofCluster(backups, text);
+                    backups.restoreTests().ifPresent(tests -> ofRestoreTests(tests, text));
                     ofMember(
                             Optional.ofNullable(
                                     backups.notes().get(status.node().name())),
@@ -54,6 +56,17 @@ final class BackupMetrics {
                 "regent_archive_stuck_since",
                 "Epoch timestamp since when WAL archiving on the primary has been failing, 0 while it works.",
                 epoch(backups.archive().flatMap(BackupNote.Archiving::stuckSince)));
+    }
+
+    private static void ofRestoreTests(RestoreTests tests, Exposition text) {
+        text.gauge(
+                "regent_restore_test_success_time_seconds",
+                "Epoch timestamp when the last successful restore test finished, 0 if none is known.",
+                epoch(tests.passed().map(RestoreTests.Passed::at)));
+        text.gauge(
+                "regent_restore_test_duration_seconds",
+                "Duration of the last successful restore test, 0 if none is known.",
+                tests.passed().map(RestoreTests.Passed::seconds).orElse(0L));
     }
 
     private static void ofMember(Optional<BackupNote> own, Exposition text) {

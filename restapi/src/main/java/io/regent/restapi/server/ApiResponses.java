@@ -23,6 +23,7 @@ import io.regent.restapi.operations.ApiReply;
 import io.regent.restapi.operations.ApiReply.Document;
 import io.regent.restapi.operations.ApiReply.ErrorPage;
 import io.regent.restapi.operations.ApiReply.Sentence;
+import io.regent.restapi.operations.BackupCalls;
 import io.regent.restapi.operations.CitusEvents;
 import io.regent.restapi.operations.ClusterEvents;
 import io.regent.restapi.operations.ConfigOperation;
@@ -371,6 +372,10 @@ final class ApiResponses {
 
     UpgradeRequests upgrade() {
         return new UpgradeRequests(operations);
+    }
+
+    BackupCalls backup() {
+        return new BackupCalls(operations);
     }
 
     Restore restore() {

@@ -22,6 +22,7 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
 
     private static final String CONSOLE = "console";
     private static final String RESTORE_TEST = "restore-test";
+    private static final String BACKUP = "backup";
     private static final String UPGRADE = "upgrade";
     private static final String OPERATION = "operation";
 
@@ -36,6 +37,7 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
             PASSWORD_FINISH,
             CONSOLE,
             RESTORE_TEST,
+            BACKUP,
             OPERATION,
             UPGRADE);
 
@@ -65,6 +67,7 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
         actions.put("POST restore", new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::order));
         actions.put("POST restore-check", new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::check));
         actions.put("POST " + RESTORE_TEST, new UnsafeAction(RequestBody.MANDATORY, apiResponses.restore()::test));
+        actions.put("POST " + BACKUP, new UnsafeAction(RequestBody.MANDATORY, apiResponses.backup()::answer));
         actions.put("POST " + UPGRADE, new UnsafeAction(RequestBody.MANDATORY, apiResponses.upgrade()::answer));
         actions.put("POST failsafe", new UnsafeAction(RequestBody.MANDATORY, apiResponses.consent()::vote));
         actions.put(

@@ -5,7 +5,8 @@ import io.regent.dcs.BackupNote;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
-import io.regent.postgres.BackupKind;
+import io.regent.dcs.RestoreTests;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.settings.BackupSettings;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class BackupDuty {
     private final ArchiveWatch archive;
     private final CatalogueWatch catalogue;
     private final BackupRuns runs;
+    private final RestoreTestDuty tests;
     private final Supplier<Optional<String>> restoreObstacle;
     private Optional<Deadline> inTimeUntil = Optional.empty();
 
@@ -34,6 +36,7 @@ final class BackupDuty {
             MemberName me,
             LocalLog log,
             Supplier<Optional<String>> restoreObstacle,
+            RestoreTester tester,
             MachineClock clock,
             Errands errands) {
         this.restoreObstacle = restoreObstacle;
@@ -41,6 +44,7 @@ final class BackupDuty {
         this.archive = new ArchiveWatch(log, errands);
         this.catalogue = new CatalogueWatch(log, errands);
         this.runs = new BackupRuns(clock, errands);
+        this.tests = new RestoreTestDuty(tester, errands);
     }
 
     /** Does what is to be done now, and returns what the member's record is to say. */
@@ -55,16 +59,41 @@ final class BackupDuty {
         }
         boolean offers = offers(situation, settings, ttl);
         Optional<BackupNote.Archiving> archiving = archive.turn(situation);
-        settleRole(situation, note(situation, settings, offers, archiving), ttl);
+        Optional<RestoreTests> tested = tests.turn(situation, settings);
+        settleRole(situation, note(situation, settings, offers, archiving, tested), ttl);
+        request.filter(asked -> !asked.isForUpgrade() && !runs.isFor(asked))
+                .ifPresent(asked ->
+                        refusal(situation).ifPresent(reason -> asked.failure().complete(Optional.of(reason))));
+        Optional<BackupRequest> open = request.filter(asked -> !asked.failure().isDone());
         if (claim.stands(situation.now()) && !situation.isUpgrading()) {
             catalogue.turn(situation, settings, tool, runs.taken());
+            open.filter(asked -> !asked.isForUpgrade() && situation.allowsBackup())
+                    .ifPresent(asked -> beginRequested(situation, tool, asked));
             beginWhatIsDue(situation, settings, tool);
-        } else if (claim.stands(situation.now()) && request.isPresent()) {
+        } else if (claim.stands(situation.now())
+                && request.filter(BackupRequest::isForUpgrade).isPresent()) {
             beginRequested(situation, tool, request.get());
         } else {
             standDown(situation);
         }
-        return note(situation, settings, offers, archiving);
+        return note(situation, settings, offers, archiving, tested);
+    }
+
+    /** Why an operator's request would wait for an unknown time. */
+    private Optional<String> refusal(Situation situation) {
+        if (situation.paused()) {
+            return Optional.of("No base backup starts while the cluster is paused. Run: regentctl resume");
+        }
+        if (situation.isUpgrading()
+                || RestoreRecord.in(situation.cluster()).underWay().isPresent()) {
+            return Optional.of("No base backup starts during a restore or a major upgrade. See: regentctl list");
+        }
+        if (!situation.hasPrimary()) {
+            return Optional.of("No base backup starts while the cluster has no primary. See: regentctl list");
+        }
+        return claim.isWanted()
+                ? Optional.empty()
+                : Optional.of("This member is no longer responsible for base backups. Repeat the command");
     }
 
     /** A lag of a moment does not move the role. */
@@ -115,8 +144,8 @@ final class BackupDuty {
         if (!runs.isRunning()
                 && !request.failure().isDone()
                 && claim.isSettled(situation.now())
-                && situation.primary().isPresent()) {
-            runs.begin(tool, BackupKind.FULL, situation, Optional.of(request));
+                && (situation.primary().isPresent() || !request.isForUpgrade())) {
+            runs.begin(tool, request.kind(), situation, Optional.of(request));
         }
     }
 
@@ -133,7 +162,11 @@ final class BackupDuty {
     }
 
     private BackupNote note(
-            Situation situation, BackupSettings settings, boolean offers, Optional<BackupNote.Archiving> archiving) {
+            Situation situation,
+            BackupSettings settings,
+            boolean offers,
+            Optional<BackupNote.Archiving> archiving,
+            Optional<RestoreTests> tested) {
         return new BackupNote(
                 offers,
                 claim.isWanted(),
@@ -142,7 +175,8 @@ final class BackupDuty {
                 runs.taken(),
                 archiving,
                 catalogue.told(situation, settings),
-                restoreObstacle.get());
+                restoreObstacle.get(),
+                tested);
     }
 
     /** When a backup has to end unless the store is heard of. */

@@ -1,11 +1,12 @@
 package io.regent.agent.backup;
 
+import io.regent.postgres.BackupKind;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.progress.ProgressMeter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A full base backup that a major upgrade waits for. The scheduler takes it, so that it obeys the {@link RoleClaim} like every other. */
+/** A base backup that a major upgrade or an operator waits for. The scheduler takes it, so that it obeys the {@link RoleClaim} like every other. */
 final class BackupRequest {
 
     private static final WorkProgress WAITING = new WorkProgress(
@@ -14,8 +15,31 @@ final class BackupRequest {
             "waiting about ttl, until no other member can be taking a backup",
             Optional.empty());
 
+    private final BackupKind kind;
+    private final boolean isForUpgrade;
     private final CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
     private volatile Optional<ProgressMeter> meter = Optional.empty();
+
+    private BackupRequest(BackupKind kind, boolean isForUpgrade) {
+        this.kind = kind;
+        this.isForUpgrade = isForUpgrade;
+    }
+
+    static BackupRequest ofUpgrade() {
+        return new BackupRequest(BackupKind.FULL, true);
+    }
+
+    static BackupRequest ofOperator(BackupKind kind) {
+        return new BackupRequest(kind, false);
+    }
+
+    BackupKind kind() {
+        return kind;
+    }
+
+    boolean isForUpgrade() {
+        return isForUpgrade;
+    }
 
     void begun(ProgressMeter measuring) {
         meter = Optional.of(measuring);

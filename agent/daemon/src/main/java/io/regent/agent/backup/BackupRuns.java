@@ -103,6 +103,11 @@ final class BackupRuns {
         return running.isPresent();
     }
 
+    /** Whether the running backup is the one for that request. */
+    boolean isFor(BackupRequest request) {
+        return running.flatMap(Running::request).equals(Optional.of(request));
+    }
+
     /** As it is published; empty when no backup runs. */
     Optional<Progress> progress() {
         return meter.now().map(PublishedValues::progress);

@@ -14,6 +14,8 @@ import io.regent.settings.AgentSettings;
 import io.regent.settings.BackupSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,18 +27,25 @@ import org.slf4j.LoggerFactory;
 public final class Backups implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+    static final String NOT_CONFIGURED = "No backups are configured. Run: regentctl backup setup --repository PATH";
+
+    private static final Duration TO_END_TEST = Duration.ofSeconds(20);
     private static final Duration TO_END = Duration.ofSeconds(5);
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(1);
 
     private final LiveSettings settings;
     private final StatusSource status;
     private final BackupAccess access;
+    private final RestoreTester tester;
     private final Clocks clocks;
+    private final Queue<BackupRequest> ofOperators = new ConcurrentLinkedQueue<>();
     private volatile Optional<Shift> shift = Optional.empty();
     private volatile Optional<BackupRequest> request = Optional.empty();
 
     /** Nothing runs yet. */
-    public Backups(LiveSettings settings, StatusSource status, BackupAccess access, Clocks clocks) {
+    public Backups(
+            LiveSettings settings, StatusSource status, BackupAccess access, RestoreTester tester, Clocks clocks) {
+        this.tester = tester;
         this.settings = settings;
         this.status = status;
         this.access = access;
@@ -63,7 +72,7 @@ public final class Backups implements AutoCloseable {
      * @return false if Regent takes no backups on this member
      */
     public boolean takeForUpgrade(Consumer<WorkProgress> progress) throws BackupFailure, InterruptedException {
-        var asked = new BackupRequest();
+        var asked = BackupRequest.ofUpgrade();
         try {
             while (takesBackups()) {
                 setRequest(Optional.of(asked));
@@ -82,6 +91,36 @@ public final class Backups implements AutoCloseable {
         }
     }
 
+    /** Has the scheduler take the backup after those that were requested earlier, and blocks until it has ended. */
+    void takeForOperator(BackupRequest asked) throws BackupFailure, InterruptedException {
+        ofOperators.add(asked);
+        try {
+            shift.ifPresent(present -> present.alarm.ring());
+            do {
+                if (!takesBackups()) {
+                    throw new BackupFailure(
+                            settings.file().backup().isEmpty()
+                                    ? NOT_CONFIGURED
+                                    : "Regent takes no backups with backup.watch_only, or in a clone. Run your backup tool");
+                }
+            } while (clocks.monotonic().await(asked.failure(), BETWEEN_REPORTS).isEmpty());
+            Optional<String> failure = asked.failure().join();
+            if (failure.isPresent()) {
+                throw new BackupFailure(failure.get());
+            }
+        } finally {
+            ofOperators.remove(asked);
+        }
+    }
+
+    /** Nothing while the settings forbid backups: the requests are about to be withdrawn. */
+    private Optional<BackupRequest> nextRequest() {
+        return request.or(() -> ofOperators.stream()
+                .filter(asked -> !asked.failure().isDone())
+                .findFirst()
+                .filter(_ -> takesBackups()));
+    }
+
     private boolean takesBackups() {
         return settings.file().backup().flatMap(BackupSettings::schedule).isPresent() && !settings.isClone();
     }
@@ -91,10 +130,15 @@ public final class Backups implements AutoCloseable {
         shift.ifPresent(present -> present.alarm.ring());
     }
 
-    /** Ends a backup that runs. */
+    /** Ends a backup and a restore test that run. */
     @Override
     public void close() {
         shift.ifPresent(Shift::end);
+        try {
+            tester.cancelTest(TO_END_TEST);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** The thread, and what it alone touches. */
@@ -115,6 +159,7 @@ public final class Backups implements AutoCloseable {
                     settings.file().name(),
                     access.log(),
                     new ObstacleWatch(access, errands)::poll,
+                    tester,
                     clocks.monotonic(),
                     errands);
         }
@@ -145,7 +190,7 @@ public final class Backups implements AutoCloseable {
                             clocks.monotonic().nanos(),
                             clocks.wall().instant());
                     Duration ttl = settings.cluster().timing().ttl();
-                    note = Optional.of(duty.turn(situation, section.get(), tool.get(), ttl, request));
+                    note = Optional.of(duty.turn(situation, section.get(), tool.get(), ttl, nextRequest()));
                 } else if (note.isPresent()) {
                     standDown();
                 }

@@ -37,6 +37,7 @@ import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.upgrade.BundleTransfer;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.restapi.BackupCall;
 import io.regent.restapi.CandidateAnswer;
 import io.regent.restapi.CitusEvent;
 import io.regent.restapi.ConfigAnswer;
@@ -69,6 +70,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -94,6 +96,7 @@ public final class NodeOperations implements Operations {
     private final Prewarming prewarming;
     private final RestoreOrders restore;
     private final Function<UpgradeRequest, RestoreAnswer> upgrade;
+    private final BiFunction<BackupCall, String, RestoreAnswer> backup;
     private final HostedOperations hosted;
     private final Runnable reload;
     private final ReaderConsent readerConsent;
@@ -113,6 +116,7 @@ public final class NodeOperations implements Operations {
             Citus citus,
             RestoreOrders restore,
             Function<UpgradeRequest, RestoreAnswer> upgrade,
+            BiFunction<BackupCall, String, RestoreAnswer> backup,
             HostedOperations hosted,
             Runnable reload) {
         this.store = agentComponents.store();
@@ -132,6 +136,7 @@ public final class NodeOperations implements Operations {
         this.poolers = agentComponents.poolers();
         this.restore = restore;
         this.upgrade = upgrade;
+        this.backup = backup;
         this.hosted = hosted;
         this.reload = reload;
         this.readerConsent = agentComponents.addresses().readerConsent();
@@ -364,6 +369,11 @@ public final class NodeOperations implements Operations {
     @Override
     public RestoreAnswer upgrade(UpgradeRequest request) {
         return upgrade.apply(request);
+    }
+
+    @Override
+    public RestoreAnswer backup(BackupCall call, String ticket) {
+        return backup.apply(call, ticket);
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalRestoreFiles implements RestoreFiles {
 
     private static final String NO_TOOL =
-            "No backup tool is configured, and none was found in bootstrap or create_replica_methods. Add the section backup to the configuration file";
+            "No backup tool is configured, and none was found in bootstrap or create_replica_methods. Run regentctl backup setup, or add the section backup to the configuration file";
 
     private interface Work<T> {
         T run() throws IOException, InterruptedException, RestoreFailure, BackupFailure;

@@ -5,6 +5,7 @@ import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.restore.RestoreFailure;
 import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ final class RestoreJob {
             LOG.info("Restore: {} completed", what);
             return done;
         } catch (InterruptedException e) {
-            return failed("Cancelled by a newer restore request");
+            return failed("Cancelled by a newer restore request, or by the shutdown of the agent");
         } catch (RestoreFailure | BackupFailure e) {
             return failed(String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -68,5 +69,9 @@ final class RestoreJob {
 
     void cancel() {
         thread.interrupt();
+    }
+
+    void await(Duration atMost) throws InterruptedException {
+        var _ = thread.join(atMost);
     }
 }

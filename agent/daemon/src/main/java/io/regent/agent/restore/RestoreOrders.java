@@ -1,5 +1,8 @@
 package io.regent.agent.restore;
 
+import io.regent.agent.backup.RestoreTester;
+import io.regent.agent.backup.ToolWords;
+import io.regent.agent.clock.Clocks;
 import io.regent.agent.execution.AgentComponents;
 import io.regent.agent.view.FailsafeNotice;
 import io.regent.agent.view.View;
@@ -7,26 +10,31 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.RestoreTests;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RestoreRecord.Step;
 import io.regent.postgres.WorkProgress;
+import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
+import io.regent.postgres.restore.RestoreFailure;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 
 /**
  * Decides whether an order of {@code regentctl restore} is carried out: only what the record in the store asks for at this moment, and one at a time. So an
  * order that was long on its way, or comes from somebody who may not write to the store, does nothing. Any thread may call it.
  */
-public final class RestoreOrders {
+public final class RestoreOrders implements RestoreTester {
 
     /** They work on the copy alone, and any other step may take their place. */
     private static final Set<RestoreOrder> ON_THE_COPY =
@@ -40,6 +48,8 @@ public final class RestoreOrders {
     private static final Set<RestoreOrder> WITHOUT_WRITER =
             EnumSet.of(RestoreOrder.RESTORE, RestoreOrder.SEAL, RestoreOrder.SET_ASIDE, RestoreOrder.SWAP);
 
+    private static final String TEST = "the test of the newest base backup";
+
     /** What is carried out or was last, and who waits for it. */
     private record Present(RestoreJob job, String ticket, boolean yields) {}
 
@@ -48,6 +58,7 @@ public final class RestoreOrders {
     private final RestoreWork work;
     private final SeparateChecks checks = new SeparateChecks();
     private Optional<Present> present = Optional.empty();
+    private volatile RestoreTests tests = RestoreTests.NONE;
 
     public RestoreOrders(AgentComponents components, RestoreFiles files) {
         this.components = components;
@@ -106,15 +117,61 @@ public final class RestoreOrders {
 
     /** The same for the test of the newest backup, which gives way to a real restore. */
     public RestoreAnswer test(String ticket) {
-        String what = "the test of the newest base backup";
         return unlessKnown(
                 ticket,
                 cluster -> RestoreRecord.in(cluster).isOpen()
                         ? new RestoreAnswer.Refused("A restore is in progress")
                         : begin(
-                                new Present(new RestoreJob(what, () -> work.rehearse(cluster)), ticket, true),
-                                what,
+                                new Present(new RestoreJob(TEST, () -> recordedTest(cluster)), ticket, true),
+                                TEST,
                                 false));
+    }
+
+    /** A test that is cancelled has no result. */
+    private Record recordedTest(Cluster cluster)
+            throws IOException, InterruptedException, RestoreFailure, BackupFailure {
+        Clocks clocks = components.clocks();
+        MemberName me = components.settings().file().name();
+        long began = clocks.monotonic().nanos();
+        try {
+            Record result = work.rehearse(cluster);
+            long seconds = Duration.ofNanos(clocks.monotonic().nanos() - began).toSeconds();
+            tests = new RestoreTests(
+                    Optional.of(new RestoreTests.Passed(clocks.wall().instant(), me, seconds)), Optional.empty());
+            return result;
+        } catch (IOException | RestoreFailure | BackupFailure | RuntimeException e) {
+            if (!Thread.currentThread().isInterrupted()) {
+                var failed = new RestoreTests.Failed(clocks.wall().instant(), me, ToolWords.of(ErrorText.of(e)));
+                tests = new RestoreTests(tests.passed(), Optional.of(failed));
+            }
+            throw e;
+        }
+    }
+
+    /** A running test keeps its ticket, because its caller would start another one if it were gone at the end. */
+    @Override
+    public void startTest() {
+        if (runningTest().isEmpty()) {
+            var _ = test(UUID.randomUUID().toString());
+        }
+    }
+
+    @Override
+    public RestoreTests testResults() {
+        return tests;
+    }
+
+    @Override
+    public void cancelTest(Duration atMost) throws InterruptedException {
+        Optional<RestoreJob> job = runningTest();
+        if (job.isPresent()) {
+            job.get().cancel();
+            job.get().await(atMost);
+        }
+    }
+
+    private synchronized Optional<RestoreJob> runningTest() {
+        return present.map(Present::job).filter(job -> job.is(TEST) && job.end().isEmpty());
     }
 
     /** The same for a check of another target. Like an order, it needs an open restore, so that a caller without access to the DCS causes no work at other times. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.RestoreTests;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.BackupKind;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three members, of which pg-1 leads, on paper. */
@@ -198,7 +200,7 @@ class BackupDutyTest {
     @Test
     void an_upgrade_gets_one_full_backup_from_the_primary_after_a_standby_has_ended_its_own() {
         cluster.untilBackupOn("pg-2");
-        var request = new BackupRequest();
+        var request = BackupRequest.ofUpgrade();
 
         cluster.upgrade = UpgradeRecord.NONE.at(UpgradeRecord.Step.BACKING_UP);
         cluster.request = Optional.of(request);
@@ -239,5 +241,76 @@ class BackupDutyTest {
         cluster.clock.advance(Duration.ofHours(1));
 
         cluster.untilBackupOn("pg-2");
+    }
+
+    @Test
+    void an_operator_gets_a_backup_at_once_also_after_a_failure() {
+        cluster.configure("schedule: every 9999d, run_on: leader, check_interval: 1d");
+        cluster.untilBackupOn("pg-1");
+        cluster.tool.fail("repository is full");
+        cluster.until(() -> !cluster.backups().failures().isEmpty());
+
+        var request = BackupRequest.ofOperator(BackupKind.DIFF);
+        cluster.request = Optional.of(request);
+        cluster.untilBackupOn("pg-1");
+        cluster.paused = true;
+        cluster.pass(A_WHILE);
+        cluster.finishBackup();
+
+        assertThat(request.failure()).isCompletedWithValue(Optional.empty());
+        assertThat(cluster.tool.orders()).map(BackupOrder::kind).containsExactly(BackupKind.FULL, BackupKind.DIFF);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, leader, is paused", "false, standby, no longer responsible"})
+    void an_operator_does_not_wait_for_a_backup_that_cannot_start(boolean paused, String place, String reason) {
+        cluster.configure("schedule: every 9999d, run_on: " + place);
+        cluster.paused = paused;
+        cluster.pass(A_WHILE);
+
+        var request = BackupRequest.ofOperator(BackupKind.FULL);
+        cluster.request = Optional.of(request);
+        cluster.until(request.failure()::isDone);
+
+        assertThat(request.failure().join().orElseThrow()).contains(reason);
+    }
+
+    @Test
+    void a_standby_tests_the_first_backup_and_then_on_schedule_whoever_is_left() {
+        cluster.configure("schedule: every 9999d, run_on: leader, restore_test: every 7d");
+        cluster.untilBackupOn("pg-1");
+        assertThat(cluster.testedOn).isEmpty();
+        cluster.finishBackup();
+        cluster.until(() ->
+                cluster.backups().restoreTests().flatMap(RestoreTests::passed).isPresent());
+        cluster.pass(A_WHILE);
+
+        cluster.cutOff("pg-2");
+        cluster.pass(A_WHILE);
+        assertThat(cluster.testedOn).containsExactly("pg-2");
+
+        cluster.clock.advance(Duration.ofDays(7));
+        cluster.pass(A_WHILE);
+        assertThat(cluster.testedOn).containsExactly("pg-2", "pg-3");
+    }
+
+    @Test
+    void a_failed_test_is_reported_until_the_next_backup_has_passed() {
+        cluster.configure("schedule: every 1d, run_on: leader, restore_test: every 9999d");
+        cluster.testsPass = false;
+        cluster.untilBackupOn("pg-1");
+        cluster.finishBackup();
+        cluster.until(() ->
+                cluster.backups().restoreTests().flatMap(RestoreTests::failed).isPresent());
+        cluster.testsPass = true;
+        cluster.pass(Duration.ofMinutes(15));
+        assertThat(cluster.testedOn).hasSize(1);
+
+        cluster.clock.advance(Duration.ofDays(1));
+        cluster.untilBackupOn("pg-1");
+        cluster.finishBackup();
+
+        cluster.until(
+                () -> cluster.backups().restoreTests().orElseThrow().failed().isEmpty());
     }
 }

@@ -14,6 +14,7 @@ import io.regent.dcs.Drain;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.RestoreTests;
 import io.regent.dcs.Status;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.backup.ClusterBackups;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /** The duties of three members over records in memory. In each round all read the records, do their turn, and write their own; their work comes to rest before the next. */
@@ -57,6 +59,8 @@ final class PaperCluster implements LocalLog {
     UpgradeRecord upgrade = UpgradeRecord.NONE;
     Optional<BackupRequest> request = Optional.empty();
     String leaderRole = "primary";
+    final List<String> testedOn = new CopyOnWriteArrayList<>();
+    volatile boolean testsPass = true;
 
     private final Map<MemberName, BackupDuty> duties = new TreeMap<>();
     private final Map<MemberName, Member> records = new TreeMap<>();
@@ -70,8 +74,44 @@ final class PaperCluster implements LocalLog {
         for (String name : List.of("pg-1", "pg-2", "pg-3")) {
             var member = new MemberName(name);
             duties.put(
-                    member, new BackupDuty(member, this, Optional::empty, clock, new Errands(this::thread, () -> {})));
+                    member,
+                    new BackupDuty(
+                            member,
+                            this,
+                            Optional::empty,
+                            new PaperTester(member),
+                            clock,
+                            new Errands(this::thread, () -> {})));
         }
+    }
+
+    /** Its tests end at once. */
+    private final class PaperTester implements RestoreTester {
+        private final MemberName member;
+        private volatile RestoreTests results = RestoreTests.NONE;
+
+        PaperTester(MemberName member) {
+            this.member = member;
+        }
+
+        @Override
+        public void startTest() {
+            testedOn.add(member.value());
+            results = testsPass
+                    ? new RestoreTests(
+                            Optional.of(new RestoreTests.Passed(clock.instant(), member, 7)), Optional.empty())
+                    : new RestoreTests(
+                            Optional.empty(),
+                            Optional.of(new RestoreTests.Failed(clock.instant(), member, "torn page")));
+        }
+
+        @Override
+        public RestoreTests testResults() {
+            return results;
+        }
+
+        @Override
+        public void cancelTest(Duration atMost) {}
     }
 
     private Thread thread(Runnable body) {
@@ -207,6 +247,8 @@ final class PaperCluster implements LocalLog {
                 "running",
                 "role",
                 member.equals(LEADER) ? leaderRole : "replica",
+                "replication_state",
+                member.equals(LEADER) ? "" : "streaming",
                 "timeline",
                 history.current().number(),
                 "backup",

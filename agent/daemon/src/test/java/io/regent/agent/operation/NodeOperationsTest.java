@@ -68,6 +68,7 @@ class NodeOperationsTest {
                 Citus.NONE,
                 new RestoreOrders(node.agentComponents, new LocalRestoreFiles(node.settings, node.clock)),
                 _ -> new RestoreAnswer.Refused("no upgrade"),
+                (_, _) -> new RestoreAnswer.Refused("no backups"),
                 new HostedOperations(node.agentComponents, peers, node.board),
                 reloads::incrementAndGet);
     }

@@ -6,8 +6,11 @@ import io.regent.agent.backup.Backups;
 import io.regent.agent.backup.LocalBackupAccess;
 import io.regent.agent.clock.Clocks;
 import io.regent.agent.configuration.LiveSettings;
+import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.FakePostgres;
 import io.regent.agent.fake.Samples;
+import io.regent.agent.restore.LocalRestoreFiles;
+import io.regent.agent.restore.RestoreOrders;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.ClientAccess;
@@ -29,10 +32,16 @@ class UpgradeStepsTest {
         StatusSource unpublished = () -> {
             throw new AssertionError("no HA cycle has run");
         };
+        var node = new FakeNode(directory.resolve("node"));
         var steps = new UpgradeSteps(
                 access.host(),
                 settings,
-                new Backups(settings, unpublished, new LocalBackupAccess(settings, postgres), Clocks.system()));
+                new Backups(
+                        settings,
+                        unpublished,
+                        new LocalBackupAccess(settings, postgres),
+                        new RestoreOrders(node.agentComponents, new LocalRestoreFiles(settings, node.clock)),
+                        Clocks.system()));
 
         assertThat(steps.check(UpgradeSteps.order("plan", new UpgradeRecord.Goal(17, 18, "link", Optional.empty())))
                         .obstacles())

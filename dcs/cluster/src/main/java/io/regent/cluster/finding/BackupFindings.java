@@ -3,6 +3,7 @@ package io.regent.cluster.finding;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
+import io.regent.dcs.RestoreTests;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.postgres.wal.Timeline;
 import java.time.Instant;
@@ -42,6 +43,9 @@ public final class BackupFindings {
         Optional<Catalogue> catalogue = backups.catalogue();
         return Stream.concat(
                 Stream.of(
+                                backups.restoreTests()
+                                        .flatMap(RestoreTests::failed)
+                                        .map(this::testFailed),
                                 catalogue.flatMap(this::impossible),
                                 archivingFails(),
                                 catalogue.flatMap(this::foreignTimeline),
@@ -50,6 +54,13 @@ public final class BackupFindings {
                                 catalogue.flatMap(this::gap))
                         .flatMap(Optional::stream),
                 failures());
+    }
+
+    private Finding testFailed(RestoreTests.Failed test) {
+        return new Finding(
+                Check.RESTORE_FAILS,
+                "The restore test failed on %s at %s: %s".formatted(test.member(), time(test.at()), test.words()),
+                new Remedy("Fix the cause, then test again:", advice.doctor() + " --restore-test"));
     }
 
     private Optional<Finding> impossible(Catalogue catalogue) {
@@ -146,7 +157,8 @@ public final class BackupFindings {
 
     private Remedy takeOne() {
         return new Remedy(
-                "Take a base backup with the backup tool, or wait for backup.schedule. Then check:", status());
+                "Wait for backup.schedule, or take a base backup now (with watch_only, in your own tool):",
+                advice.command("backup run"));
     }
 
     private String status() {

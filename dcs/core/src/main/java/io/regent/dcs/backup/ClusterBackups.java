@@ -3,7 +3,10 @@ package io.regent.dcs.backup;
 import io.regent.dcs.BackupNote;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Drain;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.RestoreTests;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -86,6 +89,25 @@ public record ClusterBackups(NavigableMap<MemberName, BackupNote> notes, Optiona
         return notes.values().stream()
                 .flatMap(note -> note.taken().stream())
                 .max(Comparator.comparing(BackupNote.Taken::at));
+    }
+
+    /** The latest results of the restore test; empty unless it is scheduled. */
+    public Optional<RestoreTests> restoreTests() {
+        return notes.values().stream()
+                .flatMap(note -> note.restoreTests().stream())
+                .reduce(RestoreTests::with);
+    }
+
+    /** Who runs the scheduled restore test: a streaming standby, which spares the primary's disk, or else the leader. */
+    public static Optional<MemberName> tester(Cluster cluster) {
+        return cluster.members().stream()
+                .filter(member ->
+                        member.data().backup().flatMap(BackupNote::restoreTests).isPresent())
+                .filter(member ->
+                        member.isStreaming() && !Drain.members(cluster).contains(member.name()))
+                .map(Member::name)
+                .min(Comparator.naturalOrder())
+                .or(cluster::leader);
     }
 
     /** The members whose last backup has failed. */

@@ -1,0 +1,69 @@
+package io.regent.agent.backup;
+
+import io.regent.dcs.BackupNote;
+import io.regent.dcs.Catalogue;
+import io.regent.dcs.Deadline;
+import io.regent.dcs.RestoreTests;
+import io.regent.dcs.backup.ClusterBackups;
+import io.regent.settings.BackupSchedule;
+import io.regent.settings.BackupSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Starts the restore test when {@code backup.restore_test} says so and this member is the one to run it. Never blocks; for one thread. */
+final class RestoreTestDuty {
+
+    /** A test stays due until it has a result: while it runs, and after a restore has cancelled it. */
+    private static final Duration BETWEEN_STARTS = Duration.ofMinutes(10);
+
+    private final RestoreTester tester;
+    private final Errands errands;
+    private RestoreTests known = RestoreTests.NONE;
+    private Optional<Deadline> nextStart = Optional.empty();
+
+    RestoreTestDuty(RestoreTester tester, Errands errands) {
+        this.tester = tester;
+        this.errands = errands.unannounced();
+    }
+
+    /** Returns what the member key is to say. Without a schedule that is nothing, because no later test would clear a failure. */
+    Optional<RestoreTests> turn(Situation situation, BackupSettings settings) {
+        known = known.with(tester.testResults())
+                .with(situation.backups().restoreTests().orElse(RestoreTests.NONE));
+        if (settings.restoreTest()
+                        .filter(schedule -> isDue(situation, schedule))
+                        .isPresent()
+                && mayStart(situation)) {
+            nextStart = Optional.of(Deadline.after(situation.now(), BETWEEN_STARTS));
+            var _ = errands.begin("start of the restore test", () -> {
+                tester.startTest();
+                return true;
+            });
+        }
+        return settings.restoreTest().map(_ -> known);
+    }
+
+    /** After a failure, the next base backup is tested. */
+    private boolean isDue(Situation situation, BackupSchedule schedule) {
+        Optional<Instant> newest = situation.backups().catalogue().flatMap(Catalogue::newest);
+        if (newest.isEmpty()) {
+            return false;
+        }
+        Optional<Instant> failedAt = known.failed().map(RestoreTests.Failed::at);
+        return failedAt.filter(newest.get()::isAfter).isPresent()
+                || failedAt.or(() -> known.passed().map(RestoreTests.Passed::at))
+                        .map(last -> schedule.due(last, situation.time()).isPresent())
+                        .orElse(true);
+    }
+
+    /** A running backup may expire the one under test, and its own result is the one worth testing. */
+    private boolean mayStart(Situation situation) {
+        return nextStart.map(time -> time.passedAt(situation.now())).orElse(true)
+                && !situation.knownUntil().passedAt(situation.now())
+                && situation.allowsBackup()
+                && !situation.isUpgrading()
+                && situation.backups().notes().values().stream().noneMatch(BackupNote::isRunning)
+                && ClusterBackups.tester(situation.cluster()).equals(Optional.of(situation.me()));
+    }
+}

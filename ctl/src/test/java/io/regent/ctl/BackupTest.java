@@ -1,0 +1,106 @@
+package io.regent.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.ctl.Cli.Outcome;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code backup} refuses, and what it prints, over members that answer as they are told. The leader is pg-1. */
+class BackupTest {
+
+    private static final String ROUTE = "POST /backup";
+
+    private final StubMembers members = new StubMembers();
+    private final Cli cli = members.cluster();
+
+    BackupTest() throws IOException {}
+
+    @BeforeEach
+    void all_are_fit() {
+        members.answering(ROUTE, 200, "{\"result\": {\"archive_mode\": true}}");
+    }
+
+    @AfterEach
+    void close() {
+        members.close();
+    }
+
+    private String refusal(String arguments) {
+        String config = cli.get("config");
+        Outcome outcome = cli.run(("backup " + arguments).split(" "));
+        assertThat(outcome.code()).as(outcome.toString()).isEqualTo(1);
+        assertThat(cli.get("config")).isEqualTo(config);
+        assertThat(members.requests()).noneMatch(request -> request.contains("create"));
+        return outcome.errors();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            setup demo                                    | Missing option --repository
+            setup demo --repository backups               | --repository: 'backups' is not allowed
+            setup demo --repository s3://id:word@acme     | 's3://(hidden)@acme' is not allowed
+            setup demo --repository s3://acme             | AWS_SECRET_ACCESS_KEY
+            setup demo --repository /b --retention-days 0 | --retention-days: 0 is not allowed
+            list demo --repository /b                     | --repository is an option of backup setup
+            run demo                                      | No backups are configured
+            """)
+    void bad_input_reaches_no_member(String arguments, String error) {
+        assertThat(refusal(arguments)).contains(error);
+        assertThat(members.requests()).isEmpty();
+    }
+
+    @Test
+    void every_member_s_obstacle_is_named_and_the_marker_is_removed() {
+        members.answering("pg-2", ROUTE, 200, "{\"failure\": \"/b is not shared\"}");
+        members.answering("pg-3", ROUTE, 501, "unknown");
+
+        assertThat(refusal("setup demo --repository /b"))
+                .contains("nothing was changed", "pg-2: /b is not shared", "pg-3: The agent is Patroni or an older");
+        assertThat(members.requests().getLast()).startsWith("pg-1").contains("unmark");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            config | "pause":true                      | is paused
+            config | "standby_cluster":{"host":"far"}  | A standby cluster takes no backups
+            status | "retain_slots":["pg_4"]           | pg_4 is absent
+            """)
+    void an_unsuitable_cluster_is_refused(String key, String fields, String error) {
+        cli.patch(key, fields);
+
+        assertThat(refusal("setup demo --repository /b")).contains(error);
+    }
+
+    @Test
+    void another_repository_needs_a_yes() {
+        cli.patch("config", "\"regent\":{\"backup\":{\"repository\":\"/old\"}}");
+        cli.answering("n");
+
+        assertThat(refusal("setup demo --repository /b")).contains("Aborted");
+    }
+
+    @Test
+    void a_failed_restore_test_is_no_success() {
+        members.answering("POST /restore-test", 200, "{\"failure\": \"torn page\"}");
+
+        Outcome outcome = cli.run("backup", "setup", "demo", "--repository", "/b", "--retention-days", "30");
+
+        assertThat(outcome.code()).isEqualTo(1);
+        assertThat(outcome.errors()).contains("torn page", "configured, but not proven", "regentctl backup setup demo");
+        assertThat(cli.get("config")).contains("\"repository\":\"/b\"", "\"retention_days\":30", "\"archive_timeout\"");
+    }
+
+    @Test
+    void the_list_is_for_people_or_for_programs() {
+        members.answering(ROUTE, 200, """
+                {"result": {"backups": [{"name": "1F", "finished": "2027-01-03T01:00:09Z", "timeline": 2, "bytes": 2048}]}}""");
+
+        assertThat(cli.run("backup", "list", "demo").output()).contains("1F", "2027-01-03 01:00:09 UTC", "2 kB");
+        assertThat(cli.run("backup", "list", "demo", "-f", "json").output()).contains("2027-01-03T01:00:09Z", "2048");
+    }
+}

@@ -1,0 +1,151 @@
+package io.regent.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.regent.FullRun;
+import io.regent.ToolCache;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.SetupHost;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@code regentctl backup} on what {@code regent init} and {@code join} make. */
+@FullRun.Only
+class BackupSetupIT {
+
+    private static final String TTL = "--ttl=20";
+    private static final String SUCCESS = "a base backup has been restored";
+    private static final String STARTED = "SELECT pg_postmaster_start_time()::text";
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @Test
+    void one_command_sets_up_backups_that_survive_a_failover() throws Exception {
+        SetupHost a = host("a");
+        SetupHost b = host("b");
+        List<String> tokens = SetupHost.tokens(a.init(TTL).orFail());
+        b.join(a, tokens.getFirst()).orFail();
+        host("w").join(a, tokens.getLast(), "--witness").orFail();
+        Path repository = Archiving.folder(clusters.workspace().path("100% shared"));
+        // The history of timeline 2 goes to the placeholder, before there is a repository.
+        a.ctl("switchover", "--force", "--candidate", "b").orFail();
+        await(
+                "a to stream",
+                () -> b.query("SELECT state FROM pg_stat_replication").equals(List.of("streaming")));
+        execute(b, "CREATE TABLE t AS SELECT 1 AS n");
+        refusals(a, b, repository);
+        List<String> started = b.query(STARTED);
+
+        assertThat(setup(a, repository.toString()).orFail())
+                .contains(SUCCESS, "1 tables, 1 rows", "Restore test: passed");
+
+        assertThat(b.query(STARTED)).isEqualTo(started);
+        assertThat(Archiving.find(repository, "00000002.history")).isPresent();
+        assertThat(a.ctl("doctor").output())
+                .doesNotContainPattern("\\[[a-z-]*(backup|archive|restore|parameter)[a-z-]*]");
+
+        b.kill();
+        await(
+                "a to be promoted",
+                () -> a.query("SELECT pg_is_in_recovery()::text").equals(List.of("false")));
+        await("a to lead the backups", () -> a.ctl("list", "-e").output().contains("managed by a\n"));
+        execute(a, "INSERT INTO t VALUES (2)");
+        a.ctl("backup", "run", "--type", "incr").orFail();
+        assertThat(a.ctl("backup", "list").orFail()).containsPattern("F_\\S+I ").contains("Restore test: passed");
+
+        execute(a, "INSERT INTO t VALUES (3)");
+        String target = a.query("SELECT now()::text").getFirst();
+        execute(a, "DROP TABLE t");
+        a.ctl("restore", "main", "--to", target, "--force").orFail();
+        a.ctl("restore", "main", "--confirm", "--force").orFail();
+        await("the rows", () -> a.query("SELECT n FROM t ORDER BY 1").equals(List.of("1", "2", "3")));
+    }
+
+    private static void refusals(SetupHost standby, SetupHost primary, Path repository) throws Exception {
+        String config = standby.ctl("show-config").orFail();
+        assertThat(setup(standby, repository + "/unmounted").output()).contains("is not a directory");
+
+        String file = Files.readString(standby.configuration());
+        reconfigure(standby, file + "backup: {program: /absent/pgbackrest}\n", "Changed in the configuration: backup");
+        execute(primary, "ALTER SYSTEM SET archive_command = 'true && true'");
+        execute(primary, "SELECT pg_reload_conf()");
+        assertThat(setup(standby, repository.toString()).output())
+                .contains("a: pgBackRest is not installed", "b: PostgreSQL has an archive_command of your own");
+
+        assertThat(standby.ctl("show-config").orFail()).isEqualTo(config);
+        assertThat(repository).isEmptyDirectory();
+        execute(primary, "ALTER SYSTEM RESET archive_command");
+        execute(primary, "SELECT pg_reload_conf()");
+        reconfigure(standby, file + "backup: {retention_days: 3}\n", "retention_days");
+    }
+
+    @Test
+    void s3_credentials_reach_a_later_member_and_nothing_public() throws Exception {
+        Path weed = ToolCache.folder("seaweedfs").resolve("bin/weed");
+        assumeTrue(Files.isExecutable(weed), "see .ci/backup-tools");
+        var s3 = new S3Server(clusters.workspace(), weed.toString());
+        String secret = Objects.requireNonNull(S3Server.credentials().get("AWS_SECRET_ACCESS_KEY"));
+        SetupHost a = host("a");
+        String token = SetupHost.tokens(a.init(TTL).orFail()).getFirst();
+        String[] setup = {"backup", "setup", "--repository", s3.repository()};
+        var wrong = new HashMap<>(S3Server.credentials());
+        wrong.put("AWS_SECRET_ACCESS_KEY", "wrong");
+
+        assertThat(a.ctl(wrong, setup).output()).contains("403", "nothing was changed");
+        assertThat(a.path("secrets")).isDirectoryNotContaining("glob:**/backup.s3*");
+        assertThat(a.ctl(S3Server.credentials(), setup).orFail()).contains(SUCCESS);
+
+        SetupHost b = host("b");
+        b.join(a, token).orFail();
+        a.ctl("switchover", "--force", "--candidate", "b").orFail();
+        await("b to lead the backups", () -> a.ctl("list", "-e").output().contains("managed by b\n"));
+        assertThat(a.ctl("backup", "run").orFail()).contains("on b");
+
+        assertThat(Files.getPosixFilePermissions(b.path("secrets/backup.s3")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(List.of(
+                        a.ctl("show-config").orFail(),
+                        a.ctl("history", "--audit").orFail(),
+                        b.query("SHOW archive_command").getFirst(),
+                        Files.readString(a.log()),
+                        Files.readString(b.log())))
+                .noneMatch(text -> text.contains(secret));
+    }
+
+    private static Shell.Result setup(SetupHost host, String repository) {
+        return host.ctl("backup", "setup", "--repository", repository);
+    }
+
+    private static void reconfigure(SetupHost host, String file, String logged) throws IOException {
+        Files.writeString(host.configuration(), file);
+        host.ctl("reload", "main", host.name(), "--force").orFail();
+        await("the reload", () -> Files.readString(host.log()).contains(logged));
+    }
+
+    private static void await(String what, WaitFor.Condition condition) {
+        WaitFor.until(what, Archiving.PATIENCE, condition);
+    }
+
+    private static void execute(SetupHost host, String sql) throws SQLException {
+        try (var connection = host.connect()) {
+            Sql.execute(connection, sql);
+        }
+    }
+
+    private SetupHost host(String name) {
+        return SetupHost.in(clusters.workspace(), name);
+    }
+}

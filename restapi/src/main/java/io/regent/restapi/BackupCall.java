@@ -1,0 +1,45 @@
+package io.regent.restapi;
+
+import io.regent.postgres.BackupKind;
+import io.regent.postgres.BackupRepository;
+import io.regent.postgres.S3Credentials;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The body of {@code POST /backup}. */
+public sealed interface BackupCall {
+
+    /** Lists the base backups. */
+    record Listing() implements BackupCall {}
+
+    /** Takes a base backup. */
+    record Run(BackupKind kind) implements BackupCall {}
+
+    /**
+     * One step of {@code regentctl backup setup}.
+     *
+     * @param marker the same in all steps of one setup
+     */
+    record Setup(Step step, BackupRepository repository, Optional<S3Credentials> credentials, String marker)
+            implements BackupCall {}
+
+    /** In the order of a setup. */
+    enum Step {
+        /** The leader creates the marker in a directory. */
+        MARK,
+        /** Each member checks its host, its server and its access to the repository. */
+        CHECK,
+        /** The leader removes the marker. */
+        UNMARK,
+        /** The leader creates the stanza. */
+        CREATE,
+        /** Each member keeps the credentials. */
+        ATTACH,
+        /** Each member waits until its server has the new {@code archive_command}. */
+        AWAIT;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.regent.restapi.operations;
+
+import io.regent.postgres.BackupKind;
+import io.regent.postgres.BackupRepository;
+import io.regent.postgres.S3Credentials;
+import io.regent.restapi.BackupCall;
+import io.regent.restapi.Operations;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** {@code POST /backup}. The caller sends the same request again until the work has ended. */
+public record BackupCalls(Operations operations) {
+
+    public ApiReply answer(Map<String, Object> body) {
+        String order = text(body, "order");
+        if (order.equals("list")) {
+            return give(body, new BackupCall.Listing());
+        }
+        if (order.equals("run")) {
+            return BackupKind.of(text(body, "type"))
+                    .map(kind -> give(body, new BackupCall.Run(kind)))
+                    .orElseGet(() -> fault("type", "one of full, diff, incr"));
+        }
+        return Stream.of(BackupCall.Step.values())
+                .filter(step -> step.word().equals(order))
+                .findFirst()
+                .map(step -> setup(step, body))
+                .orElseGet(() -> fault(
+                        "order",
+                        Stream.of(BackupCall.Step.values())
+                                .map(BackupCall.Step::word)
+                                .collect(Collectors.joining(", ", "one of list, run, ", ""))));
+    }
+
+    private ApiReply setup(BackupCall.Step step, Map<String, Object> body) {
+        Optional<BackupRepository> repository = BackupRepository.parse(text(body, "repository"));
+        Optional<S3Credentials> credentials = S3Credentials.of(text(body, "s3_key"), text(body, "s3_secret"));
+        String marker = text(body, "marker");
+        if (repository.isEmpty()) {
+            return fault("repository", BackupRepository.ALLOWED);
+        }
+        if (credentials.isEmpty() && (body.containsKey("s3_key") || body.containsKey("s3_secret"))) {
+            return fault("the pair of s3_key and s3_secret", "two words of printable characters");
+        }
+        if (!marker.matches("[0-9a-f-]{1,36}")) {
+            return fault("marker", "a UUID");
+        }
+        return give(body, new BackupCall.Setup(step, repository.get(), credentials, marker));
+    }
+
+    private ApiReply give(Map<String, Object> body, BackupCall call) {
+        return Restore.withTicket(body, ticket -> operations.backup(call, ticket));
+    }
+
+    private static ApiReply fault(String name, String allowed) {
+        return new ApiReply.Sentence(400, "%s is not allowed, it must be %s".formatted(name, allowed));
+    }
+
+    private static String text(Map<String, Object> body, String name) {
+        return body.get(name) instanceof String text ? text : "";
+    }
+}

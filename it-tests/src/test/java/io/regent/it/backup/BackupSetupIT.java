@@ -79,7 +79,10 @@ class BackupSetupIT {
         assertThat(setup(standby, repository + "/unmounted").output()).contains("is not a directory");
 
         String file = Files.readString(standby.configuration());
-        reconfigure(standby, file + "backup: {program: /absent/pgbackrest}\n", "Changed in the configuration: backup");
+        reconfigure(
+                standby,
+                file + "backup: {repository: '%s', program: /absent/pgbackrest}".formatted(repository),
+                "/absent/");
         execute(primary, "ALTER SYSTEM SET archive_command = 'true && true'");
         execute(primary, "SELECT pg_reload_conf()");
         assertThat(setup(standby, repository.toString()).output())
@@ -89,7 +92,7 @@ class BackupSetupIT {
         assertThat(repository).isEmptyDirectory();
         execute(primary, "ALTER SYSTEM RESET archive_command");
         execute(primary, "SELECT pg_reload_conf()");
-        reconfigure(standby, file + "backup: {retention_days: 3}\n", "retention_days");
+        reconfigure(standby, file, "/bin/true");
     }
 
     @Test
@@ -129,10 +132,10 @@ class BackupSetupIT {
         return host.ctl("backup", "setup", "--repository", repository);
     }
 
-    private static void reconfigure(SetupHost host, String file, String logged) throws IOException {
+    private static void reconfigure(SetupHost host, String file, String archiveCommand) throws IOException {
         Files.writeString(host.configuration(), file);
         host.ctl("reload", "main", host.name(), "--force").orFail();
-        await("the reload", () -> Files.readString(host.log()).contains(logged));
+        await("the reload", () -> host.query("SHOW archive_command").getFirst().startsWith(archiveCommand));
     }
 
     private static void await(String what, WaitFor.Condition condition) {

@@ -29,6 +29,10 @@ public record ToolHost(List<String> ssh) {
     private static final String PASSWORD = "(?<=password=)(?:'[^']*'|\\S+)|(?<=://)[^/@\\s]+:[^/@\\s]+(?=@)";
 
     private static final String HINT = "(?m)^\\s*HINT: .*";
+
+    /** After the status of a failed HTTP request pgBackRest prints all headers, and the response with the store's error code. */
+    private static final String HTTP_DUMP = "(?s)\\*{3} (?:Path|URI)/Query \\*{3}(?:.*?<Code>(\\w+)</Code>)?.*";
+
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(5);
 
     /**
@@ -135,8 +139,8 @@ public record ToolHost(List<String> ssh) {
     public static String reason(Program.Result ended) {
         var result = new Program.Result(
                 ended.exitCode(),
-                ended.output().replaceAll(HINT, ""),
-                ended.errors().replaceAll(HINT, ""));
+                ended.output().replaceAll(HINT, "").replaceFirst(HTTP_DUMP, "$1"),
+                ended.errors().replaceAll(HINT, "").replaceFirst(HTTP_DUMP, "$1"));
         return result.lastWords()
                 .replaceAll("\\s+", " ")
                 .replaceAll(PASSWORD, "(hidden)")

@@ -94,6 +94,16 @@ class SurfacesTest {
     }
 
     @Test
+    void every_member_exports_the_last_restore_test() {
+        var tested = new Scene("tested", cli -> cli.patch("members/pg-3", """
+                "backup":{"restore_tests":{"passed":{"at":"2027-01-03T04:00:00Z","member":"pg-3","seconds":61}}}"""), List.of());
+
+        assertThat(metrics(observer(tested)))
+                .containsPattern("regent_restore_test_success_time_seconds\\S+ 1798948800\n")
+                .containsPattern("regent_restore_test_duration_seconds\\S+ 61\n");
+    }
+
+    @Test
     void every_kind_of_operation_has_a_scene() {
         assertThat(OperationKind.values())
                 .allMatch(kind -> scenes().anyMatch(scene -> scene.findings().contains(kind.word() + "-open")));

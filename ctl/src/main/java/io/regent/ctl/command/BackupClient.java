@@ -32,6 +32,7 @@ final class BackupClient {
     private final CtlHost host;
     private final Terminal terminal;
     private long reported;
+    private Optional<String> shown = Optional.empty();
 
     BackupClient(RecordedCluster recorded, CommandContext commandContext) {
         this.recorded = recorded;
@@ -92,8 +93,10 @@ final class BackupClient {
         }
         OrderReply reply = OrderReply.of(answer);
         if (reply instanceof OrderReply.Running(Optional<String> progress)
+                && !progress.equals(shown)
                 && host.nanos() - reported >= BETWEEN_REPORTS.toNanos()) {
             reported = host.nanos();
+            shown = progress;
             progress.map("  "::concat).ifPresent(terminal::say);
         }
         return reply;

@@ -174,11 +174,7 @@ public record BackupSettings(
                 repository.orElse(new BackupRepository.Directory(Path.of("/"))),
                 program,
                 section.has("stanza") ? Optional.of(name(section, "stanza")) : Optional.empty(),
-                section.number(
-                        RETENTION,
-                        BackupToolSettings.Managed.USUAL_RETENTION_DAYS,
-                        1,
-                        BackupToolSettings.Managed.LONGEST_RETENTION_DAYS));
+                section.number(RETENTION, BackupToolSettings.Managed.USUAL_RETENTION_DAYS, 1, LONGEST_RETENTION));
     }
 
     private static String name(Section section, String key) {

@@ -25,7 +25,6 @@ public sealed interface BackupToolSettings {
             implements BackupToolSettings {
 
         public static final int USUAL_RETENTION_DAYS = 14;
-        public static final int LONGEST_RETENTION_DAYS = 36_500;
 
         /** With nothing but the repository given. */
         public static Managed of(BackupRepository repository) {

@@ -11,6 +11,7 @@ import io.regent.dcs.Cluster;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.BackupRepository;
 import io.regent.postgres.S3Credentials;
+import io.regent.settings.BackupSettings;
 import io.regent.settings.BackupToolSettings.Managed;
 import java.time.Instant;
 import java.util.List;
@@ -86,10 +87,10 @@ final class BackupCommand implements Command {
                         .orElseThrow(() -> new Refusal("%s: '%s' is not allowed, it must be %s"
                                 .formatted(REPOSITORY, BackupRepository.shown(text), BackupRepository.ALLOWED))));
         Optional<Integer> days = arguments.text(RETENTION).map(Integer::valueOf);
-        if (days.filter(given -> given < 1 || given > Managed.LONGEST_RETENTION_DAYS)
+        if (days.filter(given -> given < 1 || given > BackupSettings.LONGEST_RETENTION)
                 .isPresent()) {
             throw new Refusal("%s: %d is not allowed, it must be from 1 to %d"
-                    .formatted(RETENTION, days.get(), Managed.LONGEST_RETENTION_DAYS));
+                    .formatted(RETENTION, days.get(), BackupSettings.LONGEST_RETENTION));
         }
         return new BackupSetup.Wish(repository, days, arguments.has(CommonArguments.FORCE));
     }

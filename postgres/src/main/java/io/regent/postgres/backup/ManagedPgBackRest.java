@@ -1,11 +1,9 @@
 package io.regent.postgres.backup;
 
-import io.regent.postgres.ArchiveCommand;
 import io.regent.postgres.BackupRepository;
 import io.regent.postgres.PostgresSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,16 +29,6 @@ public record ManagedPgBackRest(
 
     public ManagedPgBackRest {
         program = List.copyOf(program);
-    }
-
-    /** The server's parameters with WAL archiving into the repository. An {@code archive_command} of the operator's own is never replaced. */
-    public Map<String, Object> archiving(Map<String, Object> parameters) {
-        var all = new LinkedHashMap<>(parameters);
-        if (ArchiveCommand.archivesNothing(String.valueOf(all.getOrDefault("archive_command", "")))) {
-            all.put("archive_command", archiveCommand());
-            all.merge("archive_mode", "on", (given, on) -> given.equals("always") ? given : on);
-        }
-        return all;
     }
 
     ManagedPgBackRest withCredentials(Path file) {

@@ -1,5 +1,6 @@
 package io.regent.agent.configuration;
 
+import io.regent.postgres.ArchiveCommand;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.Programs;
@@ -55,8 +56,19 @@ public final class ServerConfiguration {
         return file.backup()
                 .flatMap(BackupSettings::managed)
                 .filter(_ -> !live.isCloneInDcs())
-                .map(managed -> server.inEveryRole(pgBackRest(managed, file, server)::archiving))
+                .map(managed -> pgBackRest(managed, file, server).archiveCommand())
+                .map(command -> server.inEveryRole(parameters -> withArchiveCommand(parameters, command)))
                 .orElse(server);
+    }
+
+    /** An {@code archive_command} of the operator's own is never replaced. */
+    private static Map<String, Object> withArchiveCommand(Map<String, Object> parameters, String command) {
+        var all = new LinkedHashMap<>(parameters);
+        if (ArchiveCommand.archivesNothing(String.valueOf(all.getOrDefault("archive_command", "")))) {
+            all.put("archive_command", command);
+            all.merge("archive_mode", "on", (given, on) -> given.equals("always") ? given : on);
+        }
+        return all;
     }
 
     private static Map<String, Object> withFeedback(Map<String, Object> parameters) {

@@ -380,7 +380,7 @@ paths:
               required: [role, password]
               properties:
                 role: {type: string, enum: [superuser, replication, rewind]}
-                password: {type: string, description: As regentctl rotate-password generates it}
+                password: {type: string, description: A generated password}
             example: {role: superuser, password: regent-000000000000000000000000000000000000000000000000}
       responses:
         '200': {$ref: '#/components/responses/Done'}

@@ -5,6 +5,7 @@ import io.regent.dcs.HostPort;
 import io.regent.pki.EnrollmentClient;
 import io.regent.pki.Link;
 import io.regent.pki.PkiFailure;
+import io.regent.postgres.ArchiveCommand;
 import io.regent.postgres.sql.StandbyRequirements;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,7 +27,7 @@ final class PrimaryCluster {
 
     /** They name its members, or the new cluster has its own value. */
     private static final Set<String> NOT_COPIED =
-            Set.of("archive_mode", "archive_command", "synchronous_standby_names", "synchronized_standby_slots");
+            Set.of("archive_mode", "synchronous_standby_names", "synchronized_standby_slots");
 
     private final InitOptions options;
     private final NewHost host;
@@ -178,6 +179,8 @@ final class PrimaryCluster {
         var parameters = new TreeMap<>(ofPrimary);
         parameters.keySet().removeAll(NOT_COPIED);
         parameters.replaceAll((name, value) -> EMPTIED.contains(name) ? "" : value);
+        // Always, because the base backup may bring another one in postgresql.base.conf.
+        parameters.put("archive_command", ArchiveCommand.DISCARD);
         return parameters;
     }
 

@@ -85,7 +85,7 @@ class LinkedConfigTest {
                         "push %p",
                         "archive_library",
                         "push")))
-                .isEqualTo(Map.of("max_connections", "500", "archive_library", ""));
+                .isEqualTo(Map.of("max_connections", "500", "archive_library", "", "archive_command", "/bin/true"));
 
         Path auto = Files.writeString(folder.resolve("postgresql.auto.conf"), "archive_command = '/bin/true'\n");
         LinkOffer.requireNoArchivingInData(auto);

@@ -30,6 +30,7 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
             of("other problem", standby("'problem':'pg_rewind failed'"), "member-problem"),
             of("PgBouncer", standby("'pgbouncer_problem':'PgBouncer is paused'"), "pgbouncer-problem"),
             of("VIP of a standby", standby("'vip_problem':'no eth1','cannot_hold_vip':true"), "vip-problem"),
+            of("VIP without the capability", standby("'vip_problem':'the agent lacks CAP_NET_ADMIN'"), "vip-problem"),
             of("stuck standby", standby("'stuck':'WAL is missing'"), "member-stuck"),
             of("standby that receives no WAL", standby("'replication_state':null"), "standby-not-streaming"),
             of("lagging standby", standby("'xlog_location':1,'failover_obstacles':['lag']"), "standby-lagging"),

@@ -9,6 +9,9 @@ public interface ServerContents {
     /** Connects to each database in turn; empty when the server cannot be queried. */
     Optional<Inventory> inventory();
 
+    /** Runs the archive tool's read-only commands; empty when the server cannot be queried. */
+    Optional<PrimarySetup> primarySetup();
+
     /** Whether the last {@link #inventory} has found {@code pg_buffercache} and {@code pg_prewarm}. Never blocks. */
     boolean canPrewarm();
 

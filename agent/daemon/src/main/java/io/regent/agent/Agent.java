@@ -253,7 +253,7 @@ public class Agent implements AutoCloseable {
                 hosted,
                 reload);
         var followTrial = new FollowTrial(postgres, peers, clock);
-        var fitness = new FitnessWatch(settings, board, followTrial);
+        var fitness = new FitnessWatch(settings, board, followTrial, surroundings.clocks());
         var scheduledPrewarming = new ScheduledPrewarming(components, board, operations.prewarming());
         var status = new PresentStatus(
                 clock,

@@ -211,7 +211,9 @@ final class Daemon {
         var linked = new LinkedSettings(new AuditedStore(certificates.store(), audit), settings::file);
         certificates.reconcileLink(file.name(), () -> status.snapshot().dcs().lastRead(), linked);
         api.serve(certificates.enrollments(
-                file.storePath(), new JoinOffer(settings::file, () -> ServerConfiguration.of(settings)), linked));
+                file.storePath(),
+                new JoinOffer(settings::file, settings::dynamic, () -> ServerConfiguration.of(settings)),
+                linked));
         return certificates;
     }
 

@@ -2,7 +2,6 @@ package io.regent.settings;
 
 import static io.regent.settings.SharedSections.BACKUP;
 import static io.regent.settings.SharedSections.PGBOUNCER;
-import static io.regent.settings.SharedSections.TLS_NAMES;
 import static io.regent.settings.SharedSections.VIP;
 
 import io.regent.dcs.DynamicConfig;
@@ -93,7 +92,7 @@ public record MemberSections(AgentSettings settings, List<Fault> faults, List<Fa
         }
 
         private List<String> tlsNames() {
-            List<String> ofCluster = TlsSettings.names(new Section("", shared, problems()), TLS_NAMES);
+            List<String> ofCluster = new SharedSections(shared).tlsNames();
             Section tls = new Section("", own, problems()).section("tls");
             if (!tls.has("names")) {
                 return ofCluster;

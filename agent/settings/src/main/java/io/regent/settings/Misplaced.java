@@ -54,8 +54,7 @@ public final class Misplaced {
 
     private static String sharedForm(List<String> found) {
         List<String> shared = found.stream()
-                .map(name -> name.equals("tls") ? SharedSections.TLS_NAMES : name)
-                .filter(SharedSections.NAMES::contains)
+                .flatMap(name -> SharedSections.nameOf(name).stream())
                 .map("regent."::concat)
                 .toList();
         return shared.isEmpty() ? "" : ". For all members at once, set " + String.join(", ", shared);

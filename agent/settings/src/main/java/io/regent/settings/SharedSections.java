@@ -47,6 +47,29 @@ public record SharedSections(Map<String, Object> values) {
                 config.document(), List.of(REGENT, BACKUP, BackupSettings.REPOSITORY), repository.text()));
     }
 
+    /** The name under {@code regent} for a setting of a member's file; empty if it cannot be set there. */
+    public static Optional<String> nameOf(String setting) {
+        return Optional.of(setting.matches("tls(\\.names)?") ? TLS_NAMES : setting)
+                .filter(NAMES::contains);
+    }
+
+    /** What a member without sections of its own uses. */
+    public VipSettings vip() {
+        return VipSettings.from(root().section(VIP));
+    }
+
+    public Optional<PgbouncerSettings> pgbouncer() {
+        return PgbouncerSettings.from(root());
+    }
+
+    public List<String> tlsNames() {
+        return TlsSettings.names(root(), TLS_NAMES);
+    }
+
+    private Section root() {
+        return new Section("", values, new Problems());
+    }
+
     private static SharedSections in(Map<?, ?> regent) {
         var values = new LinkedHashMap<>(Maps.withoutNulls(regent));
         values.keySet().retainAll(NAMES);
@@ -59,11 +82,14 @@ public record SharedSections(Map<String, Object> values) {
      */
     public static DynamicConfig forAnotherCluster(DynamicConfig source) {
         Map<String, Object> copy = without(source, NAMES);
-        if (copy.get("postgresql") instanceof Map<?, ?> server && server.get("parameters") instanceof Map<?, ?> given) {
-            Map<String, Object> parameters = Maps.withTextKeys(given);
-            if (parameters.keySet().removeIf(name -> name.matches("(?i)archive_(command|library)"))) {
-                parameters.put("archive_command", ArchiveCommand.DISCARD);
-                copy = Maps.with(copy, List.of("postgresql", "parameters"), parameters);
+        for (String key : ServerSettings.PARAMETER_MAPS) {
+            if (copy.get("postgresql") instanceof Map<?, ?> server && server.get(key) instanceof Map<?, ?> given) {
+                Map<String, Object> parameters = Maps.withTextKeys(given);
+                if (parameters.keySet().removeIf(name -> name.matches("(?i)archive_(command|library)"))) {
+                    // An empty command would make PostgreSQL keep all WAL.
+                    parameters.put("archive_command", ArchiveCommand.DISCARD);
+                    copy = Maps.with(copy, List.of("postgresql", key), parameters);
+                }
             }
         }
         return new DynamicConfig(copy);

@@ -155,6 +155,23 @@ record SharedFindings(Observations seen) {
                 new RemedyStep(
                         "let the other members reach its PostgreSQL port and log in for replication; the leader retries within seconds",
                         program() + " list");
+            case ARCHIVE ->
+                new RemedyStep(
+                        "give it the primary's archive tool, its configuration and access to the archive; a pending archive_mode needs a restart. Then",
+                        command.apply("reload"));
+            case CERTIFICATE ->
+                new RemedyStep(
+                        "install a certificate there from the primary's CA, with these names, and set ssl, ssl_cert_file and ssl_key_file in its file. Then",
+                        command.apply("reload"));
+            case CA ->
+                new RemedyStep(
+                        "copy the primary's ssl_ca_file and ssl_crl_file there, and set them in its file. Then",
+                        command.apply("reload"));
+            case SECTION ->
+                new RemedyStep(
+                        "set them once for all members, as regent.backup, regent.vip, regent.pgbouncer or regent.tls_names",
+                        "%s edit-config %s"
+                                .formatted(program(), seen.site().path().scope()));
         };
     }
 

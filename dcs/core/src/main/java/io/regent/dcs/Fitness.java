@@ -21,7 +21,11 @@ public record Fitness(Map<Cause, String> findings) {
         LIBRARY,
         CHECKSUM,
         DISK,
-        REPLICATION;
+        REPLICATION,
+        ARCHIVE,
+        CERTIFICATE,
+        CA,
+        SECTION;
 
         /** Its name in the member key and in the metric. */
         public String word() {
@@ -60,6 +64,13 @@ public record Fitness(Map<Cause, String> findings) {
         return of(member).findings.values().stream()
                 .reduce((one, other) -> one + "; " + other)
                 .map(text -> "%s is unfit for promotion: %s".formatted(member.name(), text));
+    }
+
+    /** These findings and more. */
+    public Fitness with(Map<Cause, String> more) {
+        var all = new TreeMap<>(findings);
+        all.putAll(more);
+        return new Fitness(all);
     }
 
     /** The member as if it had published these findings. */

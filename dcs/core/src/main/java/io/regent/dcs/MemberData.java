@@ -56,6 +56,7 @@ import java.util.Optional;
  * @param backup absent without a section {@code backup}
  * @param collations the collation versions of its host, by provider or collation
  * @param cannotFollow why this leader could not replicate from a standby, by the standby's name
+ * @param service what this leader provides, for the standbys to compare with
  * @param unfit the findings of its {@link Fitness}, by the word of their cause
  * @param restore the progress of a restore beside its server
  * @param pgbouncerProblem why a PgBouncer that it manages does not lead to the primary
@@ -109,6 +110,7 @@ public record MemberData(
         Optional<BackupNote> backup,
         Map<String, String> collations,
         Map<String, String> cannotFollow,
+        Optional<PrimaryService> service,
         Map<String, String> unfit,
         Optional<Progress> restore,
         Optional<String> pgbouncerProblem,

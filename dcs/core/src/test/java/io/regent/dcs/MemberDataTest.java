@@ -45,7 +45,9 @@ class MemberDataTest {
             "newest_name":"a","too_old":true,"back_to":"2026-12-19T12:00:00Z","lack":"a gap","older_gap":"another","foreign_timeline":4},\
             "restore_obstacle":"a mount point","restore_tests":{"passed":{"at":"2026-12-27T04:01:00Z","member":"pg-2","seconds":60},\
             "failed":{"at":"2027-01-03T04:00:10Z","member":"pg-3","words":"no space"}}},\
-            "collations":{"icu":"153.120","libc":"2.36"},"cannot_follow":{"pg-3":"refused"},"unfit":{"collation":"differs","disk":"nearly full"},\
+            "collations":{"icu":"153.120","libc":"2.36"},"cannot_follow":{"pg-3":"refused"},\
+            "service":{"archives":true,"tls":true,"issuers":["CN=ca"],"self_signed":true,"names_host":true,"names":["db"],"client_cas":["0a"],\
+            "sections":["vip"]},"unfit":{"collation":"differs","disk":"nearly full"},\
             "restore":{"work":"restore","phase":"fetching"},"pgbouncer_problem":"paused"}""";
 
     @Test
@@ -62,6 +64,7 @@ class MemberDataTest {
                 "{\"failover_obstacles\":[]}",
                 "{\"slot_concerns\":{}}",
                 "{\"backup\":{}}",
+                "{\"service\":{}}",
                 "{\"role\":\"master\"}",
                 "{\"state\":\"running\",\"later\":{\"a\":[1,null]},\"nothing\":null}",
                 "{\"pending_restart_reason\":{\"a\":{\"old_value\":\"1\",\"later\":2}}}",

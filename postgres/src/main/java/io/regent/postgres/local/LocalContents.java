@@ -4,6 +4,7 @@ import io.regent.postgres.CachedBlocks;
 import io.regent.postgres.Inventory;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.PrimarySetup;
 import io.regent.postgres.ServerContents;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.sql.InventoryQuery;
@@ -40,6 +41,18 @@ final class LocalContents implements ServerContents {
             LOG.debug("Cannot query collations and extensions", e);
             return Optional.empty();
         }
+    }
+
+    @Override
+    public Optional<PrimarySetup> primarySetup() {
+        try {
+            return Optional.of(PrimarySetupQuery.run(settings.get()));
+        } catch (SQLException e) {
+            LOG.debug("Cannot query the archive and TLS parameters", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return Optional.empty();
     }
 
     @Override

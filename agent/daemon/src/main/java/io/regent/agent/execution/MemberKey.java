@@ -22,6 +22,7 @@ import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.PrimaryService;
 import io.regent.dcs.RegentVersion;
 import io.regent.dcs.SurvivalGoal;
 import io.regent.dcs.Tags;
@@ -54,7 +55,11 @@ public final class MemberKey {
      * @param collations the collation versions of this host
      * @param cannotFollow why this leader could not replicate from a standby, by the standby's name
      */
-    public record FitnessReport(Map<String, String> collations, Map<String, String> cannotFollow, Fitness own) {}
+    public record FitnessReport(
+            Map<String, String> collations,
+            Map<String, String> cannotFollow,
+            Optional<PrimaryService> service,
+            Fitness own) {}
 
     private final AgentComponents agentComponents;
     private final BooleanSupplier owesCheckpoint;
@@ -154,6 +159,7 @@ public final class MemberKey {
                 /* backup= */ work.backup(),
                 /* collations= */ work.fitness().collations(),
                 /* cannotFollow= */ work.fitness().cannotFollow(),
+                /* service= */ work.fitness().service(),
                 /* unfit= */ work.fitness().own().fields(),
                 /* restore= */ work.restore().map(PublishedValues::progress),
                 /* pgbouncerProblem= */ agentComponents.poolers().problem(),

@@ -1,5 +1,6 @@
 package io.regent.agent.successor;
 
+import io.regent.agent.clock.Clocks;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.execution.MemberKey.FitnessReport;
@@ -41,6 +42,7 @@ public final class FitnessWatch {
     private final Postgres postgres;
     private final MachineClock clock;
     private final FollowWatch followers;
+    private final ServiceWatch service;
     private volatile Inventory inventory = Inventory.EMPTY;
     private volatile Deadline next;
     private Optional<Check> last = Optional.empty();
@@ -48,12 +50,13 @@ public final class FitnessWatch {
     private Optional<String> obstacleToFollowing = Optional.empty();
     private Fitness fitness = new Fitness(Map.of());
 
-    public FitnessWatch(LiveSettings settings, StatusSource status, FollowTrial trial) {
+    public FitnessWatch(LiveSettings settings, StatusSource status, FollowTrial trial, Clocks clocks) {
         this.settings = settings;
         this.status = status;
         this.postgres = trial.postgres();
         this.clock = trial.clock();
         this.followers = new FollowWatch(trial);
+        this.service = new ServiceWatch(settings, postgres, clocks);
         this.next = new Deadline(clock.nanos());
     }
 
@@ -61,6 +64,10 @@ public final class FitnessWatch {
     public void turned() {
         followers.turned(status.snapshot());
         ServerStatus server = status.snapshot().server();
+        server.facts()
+                .filter(_ -> server.isRunning())
+                .map(ServerFacts::postmasterStart)
+                .ifPresent(service::turned);
         server.facts()
                 .map(ServerFacts::postmasterStart)
                 .filter(start -> server.isRunning()
@@ -80,20 +87,23 @@ public final class FitnessWatch {
         while (versions.size() > MOST_PUBLISHED) {
             versions.pollFirstEntry();
         }
-        return new FitnessReport(versions, leads(now) ? followers.confirmed() : Map.of(), fitness);
+        return leads(now)
+                ? new FitnessReport(versions, followers.confirmed(), service.published(), fitness)
+                : new FitnessReport(versions, Map.of(), Optional.empty(), fitness);
     }
 
     /** What the leader has published is kept when its member key is gone, because the leader race comes after that. */
     private void judge(StatusSnapshot now) {
         Cluster cluster = now.dcs().lastRead().orElse(Cluster.EMPTY);
         cluster.leaderMember().ifPresent(leader -> ofPrimary = leader.data().collations());
-        cluster.leaderMember()
-                .filter(FollowWatch::isPromoted)
-                .ifPresent(leader ->
-                        obstacleToFollowing = FollowWatch.about(now.node().name(), leader));
+        cluster.leaderMember().filter(FollowWatch::isPromoted).ifPresent(leader -> {
+            obstacleToFollowing = FollowWatch.about(now.node().name(), leader);
+            service.primaryHas(leader.data().service());
+        });
         Fitness judged = leads(now)
                 ? new Fitness(Map.of())
-                : FitnessRules.judge(inventory, ofPrimary, now.volumes(), obstacleToFollowing, fitness);
+                : FitnessRules.judge(inventory, ofPrimary, now.volumes(), obstacleToFollowing, fitness)
+                        .with(service.findings());
         if (!judged.equals(fitness) && !judged.findings().isEmpty()) {
             LOG.warn(
                     "This member is unfit for promotion, and ranks last: {}. See: regentctl doctor",

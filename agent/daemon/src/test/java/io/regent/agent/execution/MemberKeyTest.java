@@ -37,7 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MemberKeyTest {
 
     static final MemberKey.Background IDLE = new MemberKey.Background(
-            Optional.empty(), new MemberKey.FitnessReport(Map.of(), Map.of(), new Fitness(Map.of())), Optional.empty());
+            Optional.empty(),
+            new MemberKey.FitnessReport(Map.of(), Map.of(), Optional.empty(), new Fitness(Map.of())),
+            Optional.empty());
 
     @TempDir
     Path data;
@@ -175,6 +177,7 @@ class MemberKeyTest {
                 new MemberKey.FitnessReport(
                         Map.of("libc", "2.36"),
                         Map.of("node-2", "refused"),
+                        Optional.empty(),
                         new Fitness(Map.of(Fitness.Cause.DISK, "nearly full"))),
                 Optional.of(
                         new WorkProgress(WorkProgress.Work.RESTORE, Optional.empty(), "fetching", Optional.empty())));

@@ -2,6 +2,7 @@ package io.regent.agent.adoption;
 
 import io.regent.postgres.SlotSync;
 import io.regent.postgres.sql.ServerDescription;
+import io.regent.transport.libpq.ServerCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,10 +28,7 @@ record Consequences(Inventory server, AdoptedSettings settings) {
                 .forEach(name -> notes.add(
                         "%s changes from %s to 128MB of WAL, which standbys and pg_rewind need after a failover."
                                 .formatted(name, server.value(name))));
-        notes.add(
-                settings.keepsCertificate()
-                        ? "The server keeps its certificate, and members connect with sslmode=require. Standbys get certificates from the cluster's CA."
-                        : "ssl changes to on, with a certificate from the cluster's CA. Clients may still connect without TLS.");
+        notes.add(certificateNote());
         notes.add(
                 settings.hasSynchronousStandbys()
                         ? "synchronous_standby_names stays, so synchronous_mode is off: a failover can lose commits, and the new primary's commits wait until your synchronous standbys connect to it."
@@ -79,9 +77,19 @@ record Consequences(Inventory server, AdoptedSettings settings) {
                         "archive_command", "archive_library", "shared_preload_libraries", "session_preload_libraries"));
         listed(
                 notes,
-                "Set %s in regent.yml on hosts that join, or client certificates are not verified there.",
+                "Hosts that join need the files in %s, or they refuse client certificates.",
                 configured("ssl_ca_file", "ssl_crl_file", "ssl_crl_dir"));
         return notes;
+    }
+
+    private String certificateNote() {
+        if (!settings.keepsCertificate()) {
+            return "ssl changes to on, with a certificate from the cluster's CA. Clients may still connect without TLS.";
+        }
+        return "The server keeps its certificate, and members connect with sslmode=require. "
+                + (ServerCertificate.isPlaceholder(Path.of(server.value("ssl_cert_file")))
+                        ? "Standbys get certificates from the cluster's CA."
+                        : "Give each host its ssl_cert_file and ssl_key_file before it joins, or clients that verify the certificate refuse that host.");
     }
 
     private List<String> slotNotes() {

@@ -28,7 +28,7 @@ final class HostCommand {
     }
 
     /** In a session of its own, Ctrl-C does not reach the program. */
-    private static Program.Result result(String... command) {
+    static Program.Result result(String... command) {
         try {
             return Privileges.asRoot(Program.of(Stream.concat(Stream.of("setsid"), Stream.of(command))
                             .toList())

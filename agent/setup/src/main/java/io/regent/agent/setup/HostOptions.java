@@ -32,7 +32,8 @@ abstract sealed class HostOptions permits InitOptions, JoinOptions {
     @Option(
             names = "--tls-name",
             paramLabel = "HOST",
-            description = "Another name for the certificate, such as a virtual IP. Repeatable.")
+            description =
+                    "Another name for the certificate, such as a virtual IP. With init, for all members. Repeatable.")
     List<String> tlsNames = new ArrayList<>();
 
     @Option(
@@ -44,7 +45,8 @@ abstract sealed class HostOptions permits InitOptions, JoinOptions {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "The data directory. Default: ~postgres/regent/CLUSTER.")
+            description =
+                    "The data directory. Default: ~postgres/regent/CLUSTER; for join, pgBackRest's pg1-path if that is free.")
     Optional<Path> dataDir = Optional.empty();
 
     @Option(

@@ -1,5 +1,6 @@
 package io.regent.agent.setup;
 
+import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.raft.RaftMember;
@@ -144,7 +145,7 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                 });
     }
 
-    private static void writeFiles(NewHost host, ClusterProfile cluster, Map<String, Object> file, Undo undo)
+    private void writeFiles(NewHost host, ClusterProfile cluster, Map<String, Object> file, Undo undo)
             throws IOException {
         HostLayout layout = host.layout();
         if (cluster.isEmbedded()) {
@@ -156,7 +157,14 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                     "delete the keys of cluster %s in the DCS".formatted(cluster.scope()),
                     () -> ExternalScope.clear(cluster, new MemberName(host.name())));
         }
-        host.writeFiles(file, cluster, undo);
+        host.writeFiles(withTlsNames(file), cluster, undo);
+    }
+
+    /** Hosts that join get these names too. */
+    private Map<String, Object> withTlsNames(Map<String, Object> file) {
+        return options.tlsNames.isEmpty() || !file.containsKey("bootstrap")
+                ? file
+                : DocumentPatch.set(file, List.of("bootstrap", "dcs", "regent", "tls_names"), options.tlsNames);
     }
 
     private Authority authority(String scope) {

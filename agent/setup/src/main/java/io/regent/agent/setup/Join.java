@@ -9,10 +9,12 @@ import io.regent.pki.EnrollmentClient;
 import io.regent.pki.JoinToken;
 import io.regent.pki.PkiFailure;
 import io.regent.postgres.sql.StandbyRequirements;
+import io.regent.settings.SharedSections;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -52,12 +54,15 @@ final class Join {
         var client = new EnrollmentClient(options.api(), token, host.applicant());
         JoinDocument preview = preview(client);
         host.describe(preview.cluster().with(options.dcsCertificates), plan);
-        Optional<LocalServer> server = options.witness ? Optional.empty() : Optional.of(planServer(host, preview));
-        planEnrollment(host, server, client);
+        HostFit fit = HostFit.of(host, preview);
+        Optional<LocalServer> server = options.witness ? Optional.empty() : Optional.of(planServer(host, preview, fit));
+        planEnrollment(host, server, client, fit);
+        fit.vip().planCapability(plan);
         planStart(host, server);
         try {
             if (plan.run()) {
                 report(host, preview);
+                server.ifPresent(local -> fit.warnings(local.dataDir(), true).forEach(out::println));
             }
         } catch (SetupFailure e) {
             throw enrolled.isEmpty()
@@ -83,7 +88,7 @@ final class Join {
                         .formatted(options.api()));
     }
 
-    private LocalServer planServer(NewHost host, JoinDocument preview) throws IOException {
+    private LocalServer planServer(NewHost host, JoinDocument preview, HostFit fit) throws IOException {
         StandbyRequirements needs = preview.requirements().orElseThrow();
         var server = LocalServer.of(
                 host,
@@ -92,11 +97,21 @@ final class Join {
                 needs.port());
         Locales.installed().require(needs.locales());
         plan.fact("PostgreSQL", server.text() + "; a standby, from a base backup");
+        Optional<Path> forArchive =
+                options.dataDir.isPresent() ? Optional.empty() : fit.archiving().dataDirectory();
+        if (forArchive.isPresent()) {
+            server = server.in(forArchive.get());
+            plan.fact("Archiving", "the data directory is pgBackRest's pg1-path, " + server.dataDir());
+        }
+        fit.tls()
+                .parameters()
+                .forEach((name, file) -> plan.fact("TLS", "%s is %s, as on the member".formatted(name, file)));
+        fit.warnings(server.dataDir(), false).forEach(plan::note);
         server.planCreation(host, needs.tablespaces().stream().map(Path::of).toList(), plan);
         return server;
     }
 
-    private void planEnrollment(NewHost host, Optional<LocalServer> server, EnrollmentClient client) {
+    private void planEnrollment(NewHost host, Optional<LocalServer> server, EnrollmentClient client, HostFit fit) {
         HostLayout layout = host.layout();
         plan.add("Use the token to get this host's certificate, in " + layout.tls(), undo -> {
             host.createDirectories(undo);
@@ -107,8 +122,9 @@ final class Join {
         plan.add(host.filesDescription(), undo -> {
             ClusterProfile cluster = enrolled.orElseThrow();
             host.writeFiles(
-                    server.map(local -> MemberFile.member(host, local, cluster))
-                            .orElseGet(() -> MemberFile.witness(host, cluster)),
+                    server.isPresent()
+                            ? fit.applyTo(MemberFile.member(host, server.get(), cluster))
+                            : MemberFile.witness(host, cluster),
                     cluster,
                     undo);
         });
@@ -192,6 +208,15 @@ final class Join {
                     options.api().host(),
                     String.join(", ", preview.notCopied()),
                     host.layout().file());
+        }
+        List<String> shareable = preview.notCopied().stream()
+                .flatMap(setting -> SharedSections.nameOf(setting).stream())
+                .map("regent."::concat)
+                .toList();
+        if (!shareable.isEmpty()) {
+            out.printf(
+                    "Or set %s once for all members: %s edit-config%n",
+                    String.join(", ", shareable), host.layout().regentctl());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.regent.agent.setup;
 
 import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.DcsSection;
+import io.regent.settings.Maps;
 import io.regent.transport.json.InvalidField;
 import io.regent.transport.json.JsonBinding;
 import java.util.LinkedHashMap;
@@ -15,8 +16,11 @@ import java.util.TreeMap;
  *
  * @param requirements only in a preview for a standby, and only while the member's PostgreSQL answers
  * @param notCopied settings of that member which the operator has to add, because they refer to its host or hold other secrets
+ * @param needs only in a preview for a standby
  */
-record JoinDocument(ClusterProfile cluster, Optional<StandbyRequirements> requirements, List<String> notCopied) {
+record JoinDocument(
+        ClusterProfile cluster, Optional<StandbyRequirements> requirements, List<String> notCopied, HostNeeds needs) {
+    private static final String NEEDS = "host_needs";
 
     /** The fields that every document has. Those of the requirements stand beside them. */
     private record Fields(
@@ -59,6 +63,9 @@ record JoinDocument(ClusterProfile cluster, Optional<StandbyRequirements> requir
                 cluster.secrets(),
                 notCopied)));
         requirements.map(JsonBinding::plain).ifPresent(json::putAll);
+        if (!needs.equals(HostNeeds.UNKNOWN)) {
+            json.put(NEEDS, JsonBinding.plain(needs));
+        }
         return json;
     }
 
@@ -68,7 +75,11 @@ record JoinDocument(ClusterProfile cluster, Optional<StandbyRequirements> requir
             Optional<StandbyRequirements> requirements = json.containsKey("major_version")
                     ? Optional.of(JsonBinding.complete(json, StandbyRequirements.class))
                     : Optional.empty();
-            return new JoinDocument(fields.cluster(), requirements, fields.notCopied);
+            HostNeeds needs = json.get(NEEDS) instanceof Map<?, ?> given
+                    ? JsonBinding.lenient(Maps.withTextKeys(given), HostNeeds.class)
+                            .orElse(HostNeeds.UNKNOWN)
+                    : HostNeeds.UNKNOWN;
+            return new JoinDocument(fields.cluster(), requirements, fields.notCopied, needs);
         } catch (InvalidField e) {
             throw new SetupFailure("the member's response lacks '%s'. Install the same version of Regent on both hosts"
                     .formatted(e.field()));

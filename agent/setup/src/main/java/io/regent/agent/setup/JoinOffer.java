@@ -1,5 +1,6 @@
 package io.regent.agent.setup;
 
+import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.StoreSetting;
 import io.regent.dcs.raft.RaftSettings;
@@ -14,6 +15,7 @@ import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.BackupToolSettings;
 import io.regent.settings.DcsSection;
+import io.regent.settings.SharedSections;
 import io.regent.settings.secret.StoredSecret;
 import io.regent.settings.secret.UnreadableSecret;
 import java.io.IOException;
@@ -33,7 +35,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param server how the agent reaches its PostgreSQL
  */
-public record JoinOffer(Supplier<AgentSettings> settings, Supplier<PostgresSettings> server) implements JoinDocuments {
+public record JoinOffer(
+        Supplier<AgentSettings> settings, Supplier<DynamicConfig> dynamic, Supplier<PostgresSettings> server)
+        implements JoinDocuments {
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinOffer.class);
 
@@ -45,6 +49,7 @@ public record JoinOffer(Supplier<AgentSettings> settings, Supplier<PostgresSetti
             "tls.names",
             "restapi.allowlist",
             "postgresql.callbacks",
+            "postgresql.parameters.archive_command",
             "postgresql.pg_hba");
 
     @Override
@@ -56,15 +61,23 @@ public record JoinOffer(Supplier<AgentSettings> settings, Supplier<PostgresSetti
                 throw new PkiFailure("this cluster uses %s, and only the embedded DCS has witnesses"
                         .formatted(file.dcs().name()));
             }
-            return new JoinDocument(cluster, Optional.empty(), List.of()).write();
+            return new JoinDocument(cluster, Optional.empty(), List.of(), HostNeeds.UNKNOWN).write();
         }
         return new JoinDocument(
                         cluster,
                         preview ? requirements() : Optional.empty(),
-                        NOT_COPIED.stream()
-                                .filter(path -> isSet(file.configuration().document(), path))
-                                .toList())
+                        notCopied(file),
+                        preview ? HostNeeds.of(file, dynamic.get(), server.get()) : HostNeeds.UNKNOWN)
                 .write();
+    }
+
+    /** Where the cluster has a section, that of the file holds only this host's differences. */
+    private List<String> notCopied(AgentSettings file) {
+        Map<String, Object> shared = SharedSections.of(dynamic.get()).values();
+        return NOT_COPIED.stream()
+                .filter(path -> isSet(file.configuration().document(), path))
+                .filter(path -> !shared.containsKey(SharedSections.nameOf(path).orElse("")))
+                .toList();
     }
 
     private Optional<StandbyRequirements> requirements() {

@@ -23,6 +23,10 @@ record LocalServer(ServerBinaries binaries, Path dataDir, int port) {
                 host.options().port.orElse(defaultPort));
     }
 
+    LocalServer in(Path directory) {
+        return new LocalServer(binaries, directory.normalize(), port);
+    }
+
     String text() {
         return "%s, port %d".formatted(binaries.text(), port);
     }

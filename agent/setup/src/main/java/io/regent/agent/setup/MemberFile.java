@@ -24,11 +24,8 @@ final class MemberFile {
         Map<String, Object> file =
                 ordered("scope", cluster.scope(), "namespace", cluster.namespace(), "name", host.name());
         host.options().site.ifPresent(site -> file.put("site", site));
-        Map<String, Object> tls = ordered("directory", host.layout().tls());
-        if (!host.options().tlsNames.isEmpty()) {
-            tls.put("names", host.options().tlsNames);
-        }
-        file.put("tls", tls);
+        // The names of --tls-name are part of the enrollment. As tls.names they would hide regent.tls_names.
+        file.put("tls", ordered("directory", host.layout().tls()));
         file.put(cluster.dcs().name(), cluster.isEmbedded() ? raft(host, cluster) : externalDcs(host, cluster));
         file.put("ctl", ordered("cacert", pki.caBundle(), "certfile", pki.certificate(), "keyfile", pki.key()));
         return file;

@@ -21,12 +21,17 @@ final class TablespaceLocation {
 
     /** In the system's directories, the agent's user must be able to create the location without root. */
     static void requireSafe(Path location, AgentUser user) {
-        Path target = Privileges.asRoot(() -> Writers.of(location).target());
-        if (!location.isAbsolute() || (OF_THE_SYSTEM.matcher(target.toString()).matches() && !isUsers(target, user))) {
+        if (!isSafe(location, user)) {
             throw new SetupFailure(
                     "the cluster has a tablespace in %1$s, among the system's directories. If that is right, run: install -d -o %2$s -m 700 %1$s"
                             .formatted(location, user.name()));
         }
+    }
+
+    static boolean isSafe(Path location, AgentUser user) {
+        Path target = Privileges.asRoot(() -> Writers.of(location).target());
+        return location.isAbsolute()
+                && (!OF_THE_SYSTEM.matcher(target.toString()).matches() || isUsers(target, user));
     }
 
     private static boolean isUsers(Path path, AgentUser user) {

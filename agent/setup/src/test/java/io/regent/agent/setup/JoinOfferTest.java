@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.regent.dcs.DynamicConfig;
 import io.regent.pki.Applicant;
 import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.AgentSettings;
@@ -35,7 +36,8 @@ class JoinOfferTest {
                 """.formatted(data);
         AgentSettings file = AgentSettings.load(Optional.empty(), Map.of("PATRONI_CONFIGURATION", yaml))
                 .value();
-        var offer = new JoinOffer(() -> file, () -> fail("only a preview queries the server"));
+        var offer =
+                new JoinOffer(() -> file, () -> DynamicConfig.EMPTY, () -> fail("only a preview queries the server"));
 
         ClusterProfile cluster = JoinDocument.read(offer.of(new Applicant("b", false, List.of("b")), Map.of(), false))
                 .cluster();
@@ -61,6 +63,18 @@ class JoinOfferTest {
         assertThat(document.requirements()).contains(new StandbyRequirements(17, 5432, List.of("C"), List.of()));
         assertThat(document.cluster().api()).isEqualTo(new ApiAccess(Map.of("al", "read"), false, true));
         assertThat(document.write()).isEqualTo(json);
+    }
+
+    @Test
+    void the_needs_of_a_host_are_an_optional_field() {
+        String needs = """
+                {"host_needs":{"data_dir":"/data","archive_command":"push %p","is_generated":true,"tls_files":{"ssl_ca_file":"/ca"},\
+                "tls_directory":"/tls","sections":{"pgbouncer":{},"tls_names":["db"]}},""";
+        Map<String, Object> json =
+                Json.parseObject(needs + PREVIEW.substring(1)).orElseThrow();
+
+        assertThat(JoinDocument.read(json).needs().archiveCommand()).contains("push %p");
+        assertThat(JoinDocument.read(json).write()).isEqualTo(json);
     }
 
     @Test

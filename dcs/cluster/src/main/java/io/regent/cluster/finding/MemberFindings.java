@@ -1,6 +1,7 @@
 package io.regent.cluster.finding;
 
 import io.regent.cluster.SlotRisks;
+import io.regent.cluster.VipCapability;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Drain;
 import io.regent.dcs.Fitness;
@@ -88,18 +89,22 @@ public record MemberFindings(Evidence evidence, Advice advice) {
                                                 "The agent tries again in every HA cycle. On the host of that PgBouncer, check that it runs, and read its log:",
                                                 "systemctl status pgbouncer"))),
                         member.vipProblem()
-                                .map(problem -> reported(
-                                        Check.VIP_PROBLEM,
-                                        name,
-                                        problem,
-                                        new Remedy(
-                                                "On that host, check vip.interface, and that the service has CAP_NET_ADMIN:",
-                                                "ip address && systemctl show regent -p AmbientCapabilities"))),
+                                .map(problem -> reported(Check.VIP_PROBLEM, name, problem, vipRemedy(problem))),
                         Fitness.sentence(member)
                                 .map(cause -> new Finding(Check.STANDBY_UNFIT, cause, advice.askDoctor())))
                 .flatMap(Optional::stream)
                 .map(finding -> about(name, finding))
                 .toList();
+    }
+
+    private static Remedy vipRemedy(String problem) {
+        return problem.contains(VipCapability.NAME)
+                ? new Remedy(
+                        "As root on that host, grant it and replace the agent; one host at a time, the leader last:",
+                        VipCapability.GRANT + " && regent --replace")
+                : new Remedy(
+                        "On that host, check vip.interface, and that the service has CAP_NET_ADMIN:",
+                        "ip address && systemctl show regent -p AmbientCapabilities");
     }
 
     private Stream<Finding> of(Member member) {

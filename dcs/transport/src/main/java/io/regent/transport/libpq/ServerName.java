@@ -22,9 +22,9 @@ import javax.net.ssl.X509TrustManager;
 record ServerName(X509TrustManager issuers, List<String> hosts) implements X509TrustManager {
 
     /** Kinds of subject alternative names in RFC 5280. */
-    private static final int DNS_NAME = 2;
+    static final int DNS_NAME = 2;
 
-    private static final int IP_ADDRESS = 7;
+    static final int IP_ADDRESS = 7;
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
@@ -76,7 +76,7 @@ record ServerName(X509TrustManager issuers, List<String> hosts) implements X509T
         }
     }
 
-    private static List<String> alternatives(X509Certificate certificate, int kind) throws CertificateException {
+    static List<String> alternatives(X509Certificate certificate, int kind) throws CertificateException {
         var found = new ArrayList<String>();
         for (List<?> entry : Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.<List<?>>of())) {
             if (entry.getFirst().equals(kind) && entry.get(1) instanceof String value) {
@@ -86,7 +86,7 @@ record ServerName(X509TrustManager issuers, List<String> hosts) implements X509T
         return found;
     }
 
-    private static Optional<String> commonName(X509Certificate certificate) throws CertificateException {
+    static Optional<String> commonName(X509Certificate certificate) throws CertificateException {
         try {
             return new LdapName(certificate.getSubjectX500Principal().getName())
                     .getRdns().stream()

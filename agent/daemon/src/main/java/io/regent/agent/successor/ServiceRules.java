@@ -1,0 +1,122 @@
+package io.regent.agent.successor;
+
+import io.regent.dcs.Fitness.Cause;
+import io.regent.dcs.PrimaryService;
+import io.regent.dcs.SecretMask;
+import io.regent.settings.AgentSettings;
+import io.regent.transport.libpq.ServerCertificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Compares what this member would provide with what the primary does. The primary publishes only what passes the same checks on its own host, so a
+ * check that misunderstands a setup finds nothing.
+ */
+record ServiceRules(OwnService own, AgentSettings file) {
+
+    /** The member key must stay small, also with a whole system's CAs in {@code ssl_ca_file}. */
+    private static final int MOST_PUBLISHED = 8;
+
+    /** What this member publishes as the leader. Of the TLS names only those of the cluster count: others may be this host's. */
+    PrimaryService published(List<String> clusterNames) {
+        Optional<ServerCertificate> verifiable = own.certificate().filter(_ -> !own.hasPlaceholder() && !own.expired());
+        Stream<String> addresses = file.vip().leader().stream()
+                .flatMap(vip -> vip.addresses().stream())
+                .map(vip -> vip.address().getHostAddress());
+        return new PrimaryService(
+                own.setup().archiveObstacle().isEmpty(),
+                own.setup().certificate().isPresent(),
+                verifiable.map(this::issuers).orElse(List.of()),
+                verifiable.filter(ServerCertificate::selfSigned).isPresent(),
+                verifiable.filter(certificate -> certificate.names(host())).isPresent(),
+                Stream.concat(addresses, clusterNames.stream())
+                        .filter(name -> verifiable
+                                .filter(certificate -> certificate.names(name))
+                                .isPresent())
+                        .distinct()
+                        .limit(MOST_PUBLISHED)
+                        .toList(),
+                own.clientCas().stream()
+                        .filter(_ -> own.setup().verifiesClients())
+                        .limit(MOST_PUBLISHED)
+                        .toList(),
+                sections());
+    }
+
+    Map<Cause, String> findings(PrimaryService primary) {
+        var findings = new EnumMap<Cause, String>(Cause.class);
+        own.setup()
+                .archiveObstacle()
+                .filter(_ -> primary.archives())
+                .ifPresent(cause -> findings.put(Cause.ARCHIVE, "it could not archive WAL: " + SecretMask.text(cause)));
+        certificateFault(primary).ifPresent(text -> findings.put(Cause.CERTIFICATE, text));
+        if (!own.clientCas().containsAll(primary.clientCas())) {
+            findings.put(
+                    Cause.CA, "its ssl_ca_file lacks a CA of the primary's, so it would refuse client certificates");
+        }
+        var missing = new ArrayList<>(primary.sections());
+        missing.removeAll(sections());
+        if (!missing.isEmpty()) {
+            findings.put(Cause.SECTION, "it lacks the primary's settings " + String.join(", ", missing));
+        }
+        return findings;
+    }
+
+    private Optional<String> certificateFault(PrimaryService primary) {
+        if (primary.tls() && own.setup().certificate().isEmpty()) {
+            return Optional.of("ssl is off, so clients that require TLS could not connect");
+        }
+        // An adopted Debian server keeps its placeholder, so the clients of its cluster have never verified.
+        boolean isAdopted = own.hasPlaceholder() && primary.issuers().contains(PrimaryService.MANAGED);
+        return own.certificate()
+                .filter(_ -> !primary.issuers().isEmpty() && !isAdopted)
+                .flatMap(certificate -> refusal(certificate, primary))
+                .map("clients that verify the primary would refuse its certificate, which "::concat);
+    }
+
+    /** Where each host signs its own certificate, clients either verify none or know all. */
+    private Optional<String> refusal(ServerCertificate certificate, PrimaryService primary) {
+        if (certificate.selfSigned() && primary.selfSigned()) {
+            return Optional.empty();
+        }
+        if (Collections.disjoint(issuers(certificate), primary.issuers())) {
+            return Optional.of("is issued by %s instead of %s"
+                    .formatted(
+                            certificate.issuers().getFirst(), primary.issuers().getFirst()));
+        }
+        if (own.expired()) {
+            return Optional.of("has expired");
+        }
+        List<String> unnamed = Stream.concat(
+                        Stream.of(host()).filter(_ -> primary.namesHost()), primary.names().stream())
+                .filter(name -> !certificate.names(name))
+                .toList();
+        return unnamed.isEmpty() ? Optional.empty() : Optional.of("does not name " + String.join(", ", unnamed));
+    }
+
+    private List<String> issuers(ServerCertificate certificate) {
+        return Stream.concat(
+                        certificate.issuers().stream(),
+                        Stream.of(PrimaryService.MANAGED).filter(_ -> own.hasManagedCertificate(file)))
+                .toList();
+    }
+
+    private List<String> sections() {
+        return Stream.of(
+                        file.backup().map(_ -> "backup"),
+                        file.vip().leader().map(_ -> "vip"),
+                        file.pgbouncer().map(_ -> "pgbouncer"),
+                        file.tls().filter(tls -> !tls.names().isEmpty()).map(_ -> "tls.names"))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private String host() {
+        return file.postgresql().connectAddress().host();
+    }
+}

@@ -1,0 +1,59 @@
+package io.regent.transport.libpq;
+
+import io.regent.transport.tls.InvalidTls;
+import io.regent.transport.tls.PemFile;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * What a client verifies of a server's certificate.
+ *
+ * @param issuers the distinguished names of the CAs in its chain, its own issuer first
+ */
+public record ServerCertificate(
+        List<String> issuers,
+        boolean selfSigned,
+        Instant expires,
+        List<String> dnsNames,
+        List<String> addresses,
+        List<String> commonNames) {
+
+    /**
+     * Reads {@code ssl_cert_file}.
+     *
+     * @throws InvalidTls when it cannot be read
+     */
+    public static ServerCertificate read(Path file) {
+        var pem = new PemFile("ssl_cert_file", file);
+        List<X509Certificate> chain =
+                pem.certificates().stream().map(X509Certificate.class::cast).toList();
+        X509Certificate own = chain.getFirst();
+        try {
+            return new ServerCertificate(
+                    chain.stream()
+                            .map(link -> link.getIssuerX500Principal().getName())
+                            .distinct()
+                            .toList(),
+                    own.getIssuerX500Principal().equals(own.getSubjectX500Principal()),
+                    own.getNotAfter().toInstant(),
+                    ServerName.alternatives(own, ServerName.DNS_NAME),
+                    ServerName.alternatives(own, ServerName.IP_ADDRESS),
+                    ServerName.commonName(own).stream().toList());
+        } catch (CertificateException e) {
+            throw new InvalidTls(pem.setting(), "%s cannot be read: %s".formatted(file, e.getMessage()));
+        }
+    }
+
+    /** Debian gives every server the self-signed certificate of its host, which only encrypts. */
+    public static boolean isPlaceholder(Path file) {
+        return file.endsWith("ssl-cert-snakeoil.pem");
+    }
+
+    /** Whether {@code sslmode=verify-full} accepts it for this host name or IP address. */
+    public boolean names(String host) {
+        return ServerName.isNamed(host, dnsNames, addresses, commonNames);
+    }
+}

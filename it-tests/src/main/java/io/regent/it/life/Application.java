@@ -120,9 +120,14 @@ final class Application implements AutoCloseable {
         return connect(host.address(), "any", sslmode);
     }
 
+    /** PgBouncer serves the managed certificate, also beside an adopted server. */
+    Connection connectToPooler(Host host) throws SQLException {
+        return connect(host.address() + ":" + Poolers.PORT, "any", "verify-full");
+    }
+
     private Connection connect(String hosts, String type, String mode) throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:postgresql://%s/%s?targetServerType=%s&sslmode=%s&sslrootcert=%s&connectTimeout=3&socketTimeout=20&hostRecheckSeconds=0"
+                "jdbc:postgresql://%s/%s?targetServerType=%s&sslmode=%s&sslrootcert=%s&connectTimeout=3&socketTimeout=20&hostRecheckSeconds=0&prepareThreshold=0"
                         .formatted(hosts, DATABASE, type, mode, caBundle),
                 USER,
                 PASSWORD);

@@ -2,8 +2,10 @@ package io.regent.it.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,18 +28,26 @@ final class Checks {
     }
 
     void all() throws SQLException {
+        var start = Instant.now();
         ledger();
         standbysStream();
         subscriber();
         slotOnEveryMember();
         life.cluster().hosts().forEach(Checks::amcheck);
+        life.cluster().hosts().forEach(this::poolerCommits);
+        Backups.awaitArchiving(life);
+        life.monitoring.awaitScrapes(life.cluster(), start);
         doctorReports();
     }
 
     /** The client commits, and every running member has what was acknowledged. */
     void ledger() {
+        ledgerOn(life.cluster().running());
+    }
+
+    void ledgerOn(List<Host> hosts) {
         life.application.awaitCommits();
-        for (Host host : life.cluster().running()) {
+        for (Host host : hosts) {
             life.application.awaitLedgerOn(host.toString(), () -> life.application.connectTo(host));
         }
     }
@@ -72,6 +82,15 @@ final class Checks {
         }
     }
 
+    private void poolerCommits(Host host) {
+        WaitFor.until("a commit through the PgBouncer of " + host, WaitFor.PATIENCE, () -> {
+            try (var connection = life.application.connectToPooler(host)) {
+                Sql.execute(connection, "CREATE TABLE IF NOT EXISTS pooled (); INSERT INTO pooled DEFAULT VALUES");
+                return true;
+            }
+        });
+    }
+
     static void amcheck(Host host) {
         host.run(Host.POSTGRES + "pg_amcheck --heapallindexed " + Application.DATABASE)
                 .orFail();
@@ -84,7 +103,6 @@ final class Checks {
 
     void doctorReports(Host host, String... findings) {
         var expected = new TreeSet<>(List.of(findings));
-        expected.add("no-backup");
         if (life.cluster().version() < 17) {
             expected.add("slot-at-risk");
         }

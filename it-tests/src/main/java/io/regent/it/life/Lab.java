@@ -26,7 +26,7 @@ final class Lab {
         Shell.run("install", "-d", "-m", "1777", shared().toString()).orFail();
     }
 
-    /** Returns a system with the package installed. It is the disk of a host that stays off, and lasts as long as the workspace. */
+    /** Returns a copy of the system with the package installed, which lasts as long as the workspace. */
     static Path install(Path deb, Path system, Workspace workspace) {
         var host = workspace.closing(SystemdHost.of(
                 system,

@@ -1,6 +1,6 @@
 package io.regent.it.life;
 
-import java.nio.file.Path;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +19,7 @@ final class Life {
     final Random chance;
     final Application application;
     final Subscriber subscriber;
+    final Monitoring monitoring;
     final Checks checks = new Checks(this);
 
     private final Optional<Integer> ttl;
@@ -37,9 +38,9 @@ final class Life {
         adopted = chance.nextBoolean();
         firstVersion =
                 chance.nextBoolean() || only.stream().anyMatch(Task::needsOldVersion) ? OLD_VERSION : NEW_VERSION;
-        // An adopted server keeps Debian's self-signed certificate.
-        application = lab.workspace().closing(new Application(caBundle(), adopted ? "require" : "verify-full"));
+        application = lab.workspace().closing(new Application(lab.shared().resolve("ca.crt"), serverSslmode()));
         subscriber = new Subscriber(lab);
+        monitoring = new Monitoring(lab.workspace(), lab.shared());
     }
 
     void live(int tasks) throws Exception {
@@ -67,6 +68,10 @@ final class Life {
         String printed = adopted ? adopt(first) : create(first);
         cluster.join(hosts.subList(1, 3), printed);
         subscriber.start(cluster);
+        Poolers.install(this, hosts);
+        Poolers.enable(this);
+        monitoring.watch(cluster);
+        Backups.setUp(this);
         checks.all();
     }
 
@@ -127,8 +132,24 @@ final class Life {
     }
 
     /** Gives the clients the cluster's present addresses. */
-    void updateClients() throws SQLException {
+    void updateClients() throws IOException, SQLException {
         subscriber.follow(cluster);
+        monitoring.watch(cluster);
+    }
+
+    /** The life goes on in another cluster. */
+    void moveTo(Cluster successor) throws IOException, SQLException {
+        cluster = successor;
+        application.useServers(cluster.hosts());
+        distributeCaBundle();
+        updateClients();
+    }
+
+    /** The subscriber starts over, after a task that has lost its slot and reports that. */
+    void resolveSlotGap() throws SQLException {
+        subscriber.resynchronize(cluster);
+        checks.doctorReports("slot-gap");
+        regentctl("resolve-slot %s %s --force", cluster.name(), Subscriber.SLOT);
     }
 
     /** Gives the clients the cluster's present CA certificates. */
@@ -136,7 +157,8 @@ final class Life {
         regentctl("ca bundle >%1$s/ca.new && mv %1$s/ca.new %1$s/ca.crt", Lab.SHARED);
     }
 
-    private Path caBundle() {
-        return lab.shared().resolve("ca.crt");
+    /** An adopted server keeps Debian's self-signed certificate. */
+    String serverSslmode() {
+        return adopted ? "require" : "verify-full";
     }
 }

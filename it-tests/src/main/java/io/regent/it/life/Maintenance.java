@@ -13,7 +13,10 @@ final class Maintenance {
 
     /** docs/switchover.md */
     static void switchover(Life life) {
-        Host candidate = life.oneOf(life.cluster().standbys());
+        switchOverTo(life, life.oneOf(life.cluster().standbys()));
+    }
+
+    private static void switchOverTo(Life life, Host candidate) {
         life.regentctl("switchover %s --candidate %s --force", life.cluster().name(), candidate);
         assertThat(life.cluster().primary()).isEqualTo(candidate);
     }
@@ -29,7 +32,7 @@ final class Maintenance {
                         host -> assertThat(host.query("SHOW max_connections")).isEqualTo(wanted));
     }
 
-    /** docs/replicas.md. The new member then becomes the primary, because it must be able to do that job. */
+    /** docs/replicas.md */
     static void replaceHost(Life life) throws IOException, SQLException {
         Cluster cluster = life.cluster();
         Host lost = life.oneOf(cluster.standbys());
@@ -38,10 +41,29 @@ final class Maintenance {
         List<Host> fresh = life.lab.newHosts(lost.site(), 1);
         life.checks.doctorReports("member-missing", "dcs-voter-missing");
         cluster.join(fresh, life.regentctl("member replace %s --force", lost));
+        Poolers.install(life, fresh);
         life.updateClients();
+        promote(life, fresh.getFirst());
+    }
+
+    /** docs/replicas.md */
+    static void changeAddress(Life life) throws IOException, SQLException {
+        Host host = life.oneOf(life.cluster().standbys());
+        String former = host.address();
+        host.type("systemctl stop regent");
+        host.cutPower();
+        host.moveTo(life.lab.newAddress(host.site()));
+        host.boot();
+        host.type("sed -i 's/\\b%s\\b/%s/g' /etc/regent/regent.yml", former, host.address());
+        host.type("systemctl restart regent");
+        life.updateClients();
+        promote(life, host);
+    }
+
+    /** A member that has changed must be able to do the primary's job. */
+    private static void promote(Life life, Host host) throws SQLException {
         life.checks.all();
-        life.regentctl("switchover %s --candidate %s --force", cluster.name(), fresh.getFirst());
-        assertThat(cluster.primary()).isEqualTo(fresh.getFirst());
+        switchOverTo(life, host);
     }
 
     /** docs/replicas.md */
@@ -73,6 +95,11 @@ final class Maintenance {
         life.checks.doctorReports("paused");
         life.regentctl("resume %s --wait", life.cluster().name());
         assertThat(primary.query("SELECT pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    /** docs/passwords.md */
+    static void rotatePassword(Life life) {
+        life.regentctl("rotate-password %s --force", life.oneOf(List.of("superuser", "replication", "rewind")));
     }
 
     /** docs/tls.md */

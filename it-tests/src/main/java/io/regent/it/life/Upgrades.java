@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.sql.SQLException;
 import java.util.Set;
 
-/** docs/upgrade.md */
+/** docs/upgrade.md. An upgrade from before PostgreSQL 17 loses logical slots. */
 final class Upgrades {
 
     private Upgrades() {}
@@ -14,7 +14,11 @@ final class Upgrades {
         run(life);
         life.application.awaitCommits();
         life.regentctl("upgrade finish %s --force", life.cluster().name());
-        resolveGap(life);
+        for (Host host : life.cluster().hosts()) {
+            host.type("DEBIAN_FRONTEND=noninteractive apt-get -qy purge postgresql-%d", Life.OLD_VERSION);
+        }
+        life.cluster().primary().type("runuser -u postgres -- pg_dump -f /dev/null %s", Application.DATABASE);
+        life.resolveSlotGap();
     }
 
     static void rollBack(Life life) throws SQLException {
@@ -25,18 +29,11 @@ final class Upgrades {
         life.regentctl("upgrade rollback %s --force", life.cluster().name());
         life.application.restartFrom(before);
         assertThat(life.cluster().version()).isEqualTo(Life.OLD_VERSION);
-        resolveGap(life);
+        life.resolveSlotGap();
     }
 
     private static void run(Life life) {
         life.regentctl("upgrade run %s --to %d --force", life.cluster().name(), Life.NEW_VERSION);
         assertThat(life.cluster().version()).isEqualTo(Life.NEW_VERSION);
-    }
-
-    /** An upgrade from before PostgreSQL 17 loses logical slots. */
-    private static void resolveGap(Life life) throws SQLException {
-        life.subscriber.resynchronize(life.cluster());
-        life.checks.doctorReports("slot-gap");
-        life.regentctl("resolve-slot %s %s --force", life.cluster().name(), Subscriber.SLOT);
     }
 }

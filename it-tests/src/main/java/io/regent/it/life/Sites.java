@@ -1,0 +1,41 @@
+package io.regent.it.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** docs/standby-cluster.md */
+final class Sites {
+
+    private Sites() {}
+
+    /** A second site gets a standby cluster, serves the client for a while, and is given up again. */
+    static void switchThereAndBack(Life life) throws IOException, SQLException {
+        Cluster east = life.cluster();
+        List<Host> hosts = life.lab.newHosts(life.lab.newSite(), 2);
+        var west = new Cluster("west", hosts.subList(0, 1));
+        String source = east.primary().address();
+        String token = life.regentctl("token create --quiet").strip();
+        west.join(
+                hosts.subList(1, 2),
+                life.init(hosts.getFirst(), "--cluster west --standby-of %s --token %s".formatted(source, token)));
+        life.distributeCaBundle();
+        List<Host> all = Stream.concat(east.hosts().stream(), hosts.stream()).toList();
+        life.application.useServers(all);
+
+        life.regentctl("switch-cluster --recreate-logical-slots --force");
+        assertThat(new Cluster("both", all).primary()).isIn(hosts);
+        life.checks.ledgerOn(all);
+        west.primary().type("regentctl switch-cluster --force");
+        assertThat(new Cluster("both", all).primary()).isIn(east.hosts());
+        life.checks.ledgerOn(all);
+
+        life.regentctl("unlink-cluster --force");
+        life.application.useServers(east.hosts());
+        west.destroy();
+        life.subscriber.resynchronize(east);
+    }
+}

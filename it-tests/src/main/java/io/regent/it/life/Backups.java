@@ -80,6 +80,7 @@ final class Backups {
         rebuilt.join(hosts.subList(1, 3), life.init(hosts.getFirst(), "--restore --repository " + REPOSITORY));
         Poolers.install(life, hosts);
         life.moveTo(rebuilt);
+        Poolers.enable(life);
         life.application.restartFrom(before);
         life.subscriber.resynchronize(rebuilt);
     }

@@ -1,0 +1,174 @@
+package io.regent.it.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.FullRun;
+import io.regent.it.harness.Account;
+import io.regent.it.harness.Clusters;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Product;
+import io.regent.it.harness.SetupHost;
+import io.regent.it.harness.Shell;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Disaster recovery and clones of the default cluster, with the backups of {@code regentctl backup setup}. */
+@FullRun.Only
+@SuppressWarnings("NullAway.Init")
+class InitFromBackupIT {
+
+    private static final String ROWS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM orders";
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    private SetupHost source;
+    private Path repository;
+    private String fromRepository;
+
+    @BeforeEach
+    void backUpACluster() throws Exception {
+        source = host("source");
+        repository = Files.createDirectory(clusters.workspace().path("repository"));
+        Account.own(repository);
+        fromRepository = "--repository=" + repository;
+        source.init("--ttl=20", "--cluster=shop", "--allow=192.0.2.0/24").orFail();
+        execute(source, "CREATE TABLE orders AS SELECT 1 AS n");
+        source.ctl("backup", "setup", fromRepository, "--force").orFail();
+        execute(source, "INSERT INTO orders VALUES (2)");
+        source.query("SELECT pg_create_restore_point('good')");
+        execute(source, "INSERT INTO orders VALUES (3)");
+        archiveNow(source);
+    }
+
+    @Test
+    void a_lost_cluster_comes_back_on_new_hosts_and_continues_its_backups() throws Exception {
+        source.kill();
+        SetupHost a = host("a");
+        SetupHost b = host("b");
+
+        assertThat(a.init("--restore", fromRepository, "--to=name:unknown").output())
+                .contains("There is no restore point 'unknown'", "All changes to this host were undone.");
+        assertThat(a.path("")).doesNotExist();
+        String restored =
+                a.init("--restore", fromRepository, "--allow=198.51.100.0/24").orFail();
+        execute(a, "INSERT INTO orders VALUES (4)");
+        b.join(a, SetupHost.tokens(restored).getFirst()).orFail();
+
+        awaitRows(b, "1,2,3,4");
+        assertThat(restored).contains("a is the leader of cluster shop");
+        assertThat(a.query("SELECT address FROM pg_hba_file_rules")).contains("192.0.2.0", "198.51.100.0");
+        for (String file : List.of("secrets/superuser", "secrets/agent", "state/tls/ca.crt")) {
+            assertThat(Files.mismatch(source.path(file), a.path(file))).isNotNegative();
+        }
+        archiveNow(a);
+        a.ctl("backup", "run").orFail();
+        assertThat(a.ctl("restore", "shop", "--to=latest", "--check").orFail()).contains("read without a gap");
+    }
+
+    @Test
+    void a_clone_leaves_the_repository_as_it_is() throws Exception {
+        source.kill();
+        String before = listing();
+        SetupHost clone = host("clone");
+
+        assertThat(clone.init("--clone", fromRepository, "--cluster=shop").output())
+                .contains("--cluster: 'shop' is not allowed");
+        assertThat(clone.init("--clone", fromRepository, "--stanza=other").output())
+                .contains("one of shop");
+        assertThat(clone.init("--clone", fromRepository, "--to=name:good").orFail())
+                .contains("leader of cluster shop-clone");
+        execute(clone, "INSERT INTO orders VALUES (9)");
+        clone.query("SELECT pg_switch_wal()");
+
+        assertThat(clone.query(ROWS)).containsExactly("1,2,9");
+        assertThat(clone.query("SHOW archive_mode")).containsExactly("off");
+        assertThat(clone.ctl("show-config").orFail()).doesNotContain(repository.toString());
+        assertThat(listing()).isEqualTo(before);
+    }
+
+    @Test
+    void hosts_that_have_lost_their_data_and_the_dcs_are_restored_from_the_joined_one() throws Exception {
+        SetupHost b = host("b");
+        b.join(source, source.newToken()).orFail();
+        for (SetupHost host : List.of(source, b)) {
+            host.kill();
+            empty(host.path("state/data"));
+        }
+        assertThat(restore(b).output()).contains("still has the DCS of shop");
+        empty(source.path("state/raft"));
+        empty(b.path("state/raft"));
+
+        assertThat(restore(b).orFail()).contains("The new DCS starts when the agents of source run");
+        b.startAgent();
+        WaitFor.until(
+                "b to wait for the other host",
+                WaitFor.PATIENCE,
+                () -> Files.readString(b.log()).contains("this restored host waits for source"));
+        source.startAgent();
+
+        awaitRows(source, "1,2,3");
+        WaitFor.until(
+                "a commit",
+                WaitFor.PATIENCE,
+                () -> !b.query("INSERT INTO orders VALUES (4) RETURNING n").isEmpty());
+        awaitRows(source, "1,2,3,4");
+        archiveNow(b);
+    }
+
+    private Shell.Result restore(SetupHost host) {
+        return Shell.runUnprivileged(
+                List.of(
+                        Product.REGENT.agent().toString(),
+                        "--restore",
+                        fromRepository,
+                        host.configuration().toString()),
+                ProcessCluster.environment(Product.REGENT));
+    }
+
+    private SetupHost host(String name) {
+        return SetupHost.in(clusters.workspace(), name);
+    }
+
+    private String listing() throws IOException {
+        try (var files = Files.walk(repository)) {
+            return files.map(file -> file + " " + file.toFile().lastModified())
+                    .sorted()
+                    .toList()
+                    .toString();
+        }
+    }
+
+    private void archiveNow(SetupHost primary) throws SQLException {
+        primary.query("SELECT txid_current()");
+        String segment =
+                primary.query("SELECT pg_walfile_name(pg_switch_wal())").getFirst();
+        WaitFor.until(
+                segment + " in the repository",
+                WaitFor.PATIENCE,
+                () -> listing().matches("(?s).*" + segment + "-[0-9a-f]+\\.zst .*"));
+    }
+
+    private static void awaitRows(SetupHost host, String rows) {
+        WaitFor.until(
+                "the rows on " + host, WaitFor.PATIENCE, () -> host.query(ROWS).equals(List.of(rows)));
+    }
+
+    private static void empty(Path directory) {
+        Shell.run("find", directory.toString(), "-mindepth", "1", "-delete").orFail();
+    }
+
+    private static void execute(SetupHost host, String statement) throws SQLException {
+        try (var connection = host.connect()) {
+            Sql.execute(connection, statement);
+        }
+    }
+}

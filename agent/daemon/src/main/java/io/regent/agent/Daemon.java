@@ -107,7 +107,7 @@ final class Daemon {
         var dynamicFile = new DynamicConfigFile(file.postgresql().dataDir());
         var settings = LiveSettings.atStart(source, environment, file, dynamicFile.load());
         // before the checks of the host, which read the certificate files that this repairs
-        settings.file().tls().ifPresent(tls -> ManagedCertificates.renewAtStart(tls, clocks.wall()));
+        settings.file().tls().ifPresent(tls -> ManagedCertificates.renewAtStart(tls, settings, clocks.wall()));
         settings.readSelectedVersion();
         Optional<String> searchPath = Optional.ofNullable(environment.get("PATH"));
         List<Fault> faults = HostChecks.faults(file, searchPath);

@@ -2,6 +2,8 @@ package io.regent.pki;
 
 import io.regent.dcs.HostPort;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,34 @@ public record Applicant(String name, boolean witness, List<String> addresses) {
             return Optional.of(InetAddress.ofLiteral(address));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
+        }
+    }
+
+    /**
+     * This host with the addresses that its configuration has now. After a change, the IP address with which it has enrolled stays only if
+     * the host still has it, because clients may still use it then.
+     */
+    Applicant at(List<String> configured) {
+        List<String> added = configured.stream()
+                .filter(address -> HostPort.isCertifiable(address) && !addresses.contains(address))
+                .toList();
+        if (added.isEmpty()) {
+            return this;
+        }
+        boolean isGone = !configured.contains(addresses.getFirst())
+                && literal(addresses.getFirst()).filter(Applicant::isForeign).isPresent();
+        return new Applicant(
+                name,
+                witness,
+                Stream.concat(added.stream(), addresses.stream().skip(isGone ? 1 : 0))
+                        .toList());
+    }
+
+    private static boolean isForeign(InetAddress address) {
+        try {
+            return NetworkInterface.getByInetAddress(address) == null;
+        } catch (SocketException e) {
+            throw new PkiFailure("Cannot list the addresses of this host", e);
         }
     }
 

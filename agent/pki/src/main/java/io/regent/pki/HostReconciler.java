@@ -16,6 +16,7 @@ public final class HostReconciler {
     private final Renewal renewal;
     private final PkiDirectory directory;
     private final Services services;
+    private final Runnable onNewAddress;
     private Optional<Loaded> requested = Optional.empty();
     private BooleanSupplier reloaded = () -> false;
     private String failure = "";
@@ -29,7 +30,9 @@ public final class HostReconciler {
 
     private record Loaded(long epoch, List<X509Certificate> chain, List<String> revoked) {}
 
-    public HostReconciler(PkiKey key, Renewal renewal, Services services) {
+    /** @param onNewAddress runs before a new address of this host is recorded, and again if it throws */
+    public HostReconciler(PkiKey key, Renewal renewal, Services services, Runnable onNewAddress) {
+        this.onNewAddress = onNewAddress;
         this.key = key;
         this.renewal = renewal;
         this.directory = renewal.directory();
@@ -56,6 +59,11 @@ public final class HostReconciler {
             apply(state, seen);
         }
         if (seen.isPresent() && !reported(state).equals(state)) {
+            if (state.owner(directory.publicKey())
+                    .filter(self -> !renewal.current(self).equals(self.applicant()))
+                    .isPresent()) {
+                onNewAddress.run();
+            }
             key.update(this::reported);
         }
     }
@@ -107,7 +115,7 @@ public final class HostReconciler {
                 && files.chain().contains(state.trust().issuer().certificate()));
         return Rotation.advanced(state.owner(directory.publicKey())
                 .map(self -> state.with(new EnrolledHost(
-                        self.applicant(),
+                        renewal.current(self),
                         self.publicKey(),
                         loaded.map(Loaded::epoch).orElse(self.epoch()),
                         loaded.map(files -> Authority.expiry(files.chain())).orElse(self.expires()),

@@ -23,12 +23,27 @@ import org.slf4j.LoggerFactory;
  * Renews this host's certificate after half of its lifetime, and when the CA or its names change. It needs neither the DCS nor a valid
  * certificate: a member signs its own, and a witness asks any member.
  *
+ * @param ownAddresses the hosts of a member's {@code connect_address} settings
  * @param moreNames for a member's certificate, besides the addresses with which it has enrolled
  */
-public record Renewal(PkiDirectory directory, Supplier<List<String>> moreNames, InstantSource time) {
+public record Renewal(
+        PkiDirectory directory,
+        Supplier<List<String>> ownAddresses,
+        Supplier<List<String>> moreNames,
+        InstantSource time) {
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
     private static final Integer DNS_NAME = 2;
     private static final int HTTPS = 443;
+
+    /** For a host that keeps the addresses with which it has enrolled. */
+    public Renewal(PkiDirectory directory, Supplier<List<String>> moreNames, InstantSource time) {
+        this(directory, List::of, moreNames, time);
+    }
+
+    /** This host as it should be enrolled. */
+    Applicant current(EnrolledHost self) {
+        return self.applicant().at(ownAddresses.get());
+    }
 
     /** Also restores the files that follow from this host's copy of the state, so that a damaged one does not keep the host from starting. */
     public void renewIfDue() {
@@ -40,7 +55,7 @@ public record Renewal(PkiDirectory directory, Supplier<List<String>> moreNames, 
 
     void renewIfDue(PkiState state) {
         EnrolledHost self = state.requiredOwner(directory.publicKey());
-        Applicant wanted = self.applicant().with(moreNames.get());
+        Applicant wanted = current(self).with(moreNames.get());
         if (isDue(state, wanted)) {
             directory.saveCertificate(
                     wanted.witness()

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,32 @@ class HostReconcilerTest {
 
         assertThat(hosts.directory("second").chain().getFirst().getSubjectAlternativeNames())
                 .startsWith(List.of(2, "db.example.com"), List.of(7, "127.0.0.1"));
+    }
+
+    @Test
+    void the_certificate_follows_the_address_and_keeps_one_that_the_host_still_has() throws GeneralSecurityException {
+        var admissions = new AtomicInteger();
+        moveTo("192.0.2.1", admissions::incrementAndGet);
+        assertThatThrownBy(() -> moveTo("192.0.2.2", () -> {
+                    throw new PkiFailure("refused");
+                }))
+                .hasMessage("refused");
+
+        moveTo("192.0.2.2", admissions::incrementAndGet);
+        moveTo("192.0.2.2", admissions::incrementAndGet);
+
+        assertThat(admissions).hasValue(2);
+        assertThat(hosts.directory("second").chain().getFirst().getSubjectAlternativeNames())
+                .startsWith(List.of(7, "192.0.2.2"))
+                .contains(List.of(7, "127.0.0.1"))
+                .doesNotContain(List.of(7, "192.0.2.1"));
+    }
+
+    private void moveTo(String address, Runnable onNewAddress) {
+        PkiDirectory directory = hosts.directory("second");
+        var renewal = new Renewal(directory, () -> List.of(address), List::of, () -> start);
+        new HostReconciler(PkiKey.of(hosts.store, directory), renewal, () -> () -> true, onNewAddress)
+                .reconcile(Optional.of(hosts.key.cluster()));
     }
 
     @Test

@@ -92,7 +92,10 @@ final class TestHosts implements AutoCloseable {
 
     HostReconciler reconciler(String name, HostReconciler.Services services) {
         return new HostReconciler(
-                PkiKey.of(store, directory(name)), new Renewal(directory(name), List::of, () -> now), services);
+                PkiKey.of(store, directory(name)),
+                new Renewal(directory(name), List::of, () -> now),
+                services,
+                () -> {});
     }
 
     void reconcile(String... names) {

@@ -4,6 +4,7 @@ import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.setup.JoinOffer;
 import io.regent.agent.setup.LinkOffer;
+import io.regent.agent.setup.MemberAdmission;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
@@ -54,8 +55,18 @@ public final class ManagedCertificates implements AutoCloseable {
     }
 
     /** Runs before anything loads the certificate, which may have expired or been damaged while the member was down. A failure does not keep PostgreSQL down. */
-    public static void renewAtStart(TlsSettings tls, InstantSource time) {
-        renewAtStart(new Renewal(new PkiDirectory(tls.directory()), tls::names, time));
+    public static void renewAtStart(TlsSettings tls, LiveSettings settings, InstantSource time) {
+        renewAtStart(memberRenewal(tls, settings, time));
+    }
+
+    private static Renewal memberRenewal(TlsSettings tls, LiveSettings settings, InstantSource time) {
+        return new Renewal(
+                new PkiDirectory(tls.directory()),
+                () -> List.of(
+                        settings.file().postgresql().connectAddress().host(),
+                        settings.file().restapi().connectAddress().host()),
+                () -> settings.file().tls().orElse(tls).names(),
+                time);
     }
 
     /** The same for a witness, whose certificate has no further names. */
@@ -78,11 +89,7 @@ public final class ManagedCertificates implements AutoCloseable {
             Supplier<Optional<Cluster>> seen,
             HostReconciler.Services services,
             InstantSource time) {
-        var renewal = new Renewal(
-                new PkiDirectory(tls.directory()),
-                () -> settings.file().tls().orElse(tls).names(),
-                time);
-        var certificates = new ManagedCertificates(Backends.open(settings.file()), renewal);
+        var certificates = new ManagedCertificates(Backends.open(settings.file()), memberRenewal(tls, settings, time));
         var credentials = new AtomicReference<>(settings.file().dcs().settings());
         certificates.start(
                 () -> {
@@ -92,7 +99,8 @@ public final class ManagedCertificates implements AutoCloseable {
                     }
                     return seen.get();
                 },
-                services);
+                services,
+                () -> MemberAdmission.afterAddressChange(certificates.store, settings.file()));
         return certificates;
     }
 
@@ -112,7 +120,8 @@ public final class ManagedCertificates implements AutoCloseable {
                     () -> store.read() instanceof ReadAnswer.Seen(Cluster cluster)
                             ? Optional.of(cluster)
                             : Optional.empty(),
-                    () -> () -> true);
+                    () -> () -> true,
+                    () -> {});
             return certificates;
         } catch (PkiFailure e) {
             throw new InvalidDcsSettings("tls.directory", e.getMessage() + ". regent join --witness creates this file");
@@ -151,8 +160,8 @@ public final class ManagedCertificates implements AutoCloseable {
         };
     }
 
-    private void start(Supplier<Optional<Cluster>> seen, HostReconciler.Services services) {
-        var reconciler = new HostReconciler(key, renewal, services);
+    private void start(Supplier<Optional<Cluster>> seen, HostReconciler.Services services, Runnable onNewAddress) {
+        var reconciler = new HostReconciler(key, renewal, services, onNewAddress);
         // a platform thread: disk and CPU work must not occupy the carriers on which the leader lease is renewed
         Thread.ofPlatform()
                 .daemon()

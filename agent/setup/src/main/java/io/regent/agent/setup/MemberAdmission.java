@@ -2,37 +2,41 @@ package io.regent.agent.setup;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
+import io.regent.dcs.DcsStore;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
+import io.regent.postgres.Credentials;
+import io.regent.postgres.LoginRole;
+import io.regent.postgres.error.ErrorText;
+import io.regent.settings.AgentSettings;
 import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Extends pg_hba in the dynamic configuration for a host that it does not cover. */
-final class MemberAdmission {
+public final class MemberAdmission {
 
+    private static final Logger LOG = LoggerFactory.getLogger(MemberAdmission.class);
     private static final int ATTEMPTS = 10;
 
     private MemberAdmission() {}
 
     /** Admits the present members too, because they connect to the new one after a failover. */
     static void apply(NewHost host, ClusterProfile profile, Cluster cluster, Undo undo) throws IOException {
-        var addresses = new ArrayList<>(List.of(OwnAddress.text(host.address().ip())));
-        for (Member member : cluster.members()) {
-            if (member.address().isPresent()) {
-                addresses.add(OwnAddress.text(
-                        InetAddress.getByName(member.address().get().host())));
-            }
-        }
+        List<String> addresses = withMembers(host.address().ip(), cluster);
         List<String> added = HbaRules.missing(lines(cluster), profile.users(), addresses);
         // Without the list, the operator maintains pg_hba.conf, and a list would replace that file.
         if (added.isEmpty() || lines(cluster).isEmpty()) {
@@ -43,26 +47,70 @@ final class MemberAdmission {
         undo.add(
                 "remove this host from pg_hba: regentctl edit-config",
                 () -> edit(host.layout(), lines -> lines.filter(line -> !own.contains(line))));
-        edit(host.layout(), lines -> Stream.concat(added.stream(), lines.filter(line -> !added.contains(line))));
+        edit(host.layout(), prepending(added));
+    }
+
+    /** The same for a member whose {@code postgresql.connect_address} has changed. */
+    public static void afterAddressChange(DcsStore store, AgentSettings member) {
+        var users = new TreeMap<String, String>();
+        for (LoginRole role : LoginRole.values()) {
+            member.postgresql()
+                    .authentication()
+                    .of(role)
+                    .flatMap(Credentials::username)
+                    .ifPresent(user -> users.put(role.word(), user));
+        }
+        var dcs = new DcsClient(member.dcs(), store);
+        Cluster cluster = dcs.read();
+        try {
+            InetAddress own =
+                    InetAddress.getByName(member.postgresql().connectAddress().host());
+            List<String> added = HbaRules.missing(lines(cluster), users, withMembers(own, cluster));
+            if (!added.isEmpty() && !lines(cluster).isEmpty()) {
+                edit(dcs, prepending(added));
+                LOG.info("This member has a new address. Added to pg_hba: {}", String.join("; ", added));
+            }
+        } catch (UnknownHostException e) {
+            throw new SetupFailure("cannot admit the new address in pg_hba: " + ErrorText.of(e));
+        }
+    }
+
+    private static List<String> withMembers(InetAddress own, Cluster cluster) throws UnknownHostException {
+        var addresses = new ArrayList<>(List.of(OwnAddress.text(own)));
+        for (Member member : cluster.members()) {
+            if (member.address().isPresent()) {
+                addresses.add(OwnAddress.text(
+                        InetAddress.getByName(member.address().get().host())));
+            }
+        }
+        return addresses;
+    }
+
+    private static UnaryOperator<Stream<String>> prepending(List<String> added) {
+        return lines -> Stream.concat(added.stream(), lines.filter(line -> !added.contains(line)));
     }
 
     private static void edit(HostLayout layout, UnaryOperator<Stream<String>> change) {
         try (var dcs = DcsClient.of(layout.file())) {
-            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-                Cluster cluster = dcs.read();
-                Versioned<DynamicConfig> config = cluster.config().orElseThrow();
-                Map<String, Object> changed = DocumentPatch.set(
-                        config.value().document(),
-                        List.of("postgresql", "pg_hba"),
-                        change.apply(lines(cluster).stream()).toList());
-                if (dcs.store()
-                                .write(
-                                        ClusterKey.CONFIG,
-                                        Json.compact(changed),
-                                        new Precondition.Unchanged(config.revision()))
-                        instanceof WriteAnswer.Done) {
-                    return;
-                }
+            edit(dcs, change);
+        }
+    }
+
+    private static void edit(DcsClient dcs, UnaryOperator<Stream<String>> change) {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            Cluster cluster = dcs.read();
+            Versioned<DynamicConfig> config = cluster.config().orElseThrow();
+            Map<String, Object> changed = DocumentPatch.set(
+                    config.value().document(),
+                    List.of("postgresql", "pg_hba"),
+                    change.apply(lines(cluster).stream()).toList());
+            if (dcs.store()
+                            .write(
+                                    ClusterKey.CONFIG,
+                                    Json.compact(changed),
+                                    new Precondition.Unchanged(config.revision()))
+                    instanceof WriteAnswer.Done) {
+                return;
             }
         }
         throw new SetupFailure("the DCS did not accept the change of pg_hba. Run on a member: regentctl doctor");

@@ -105,6 +105,13 @@ final class AutoVoters implements AutoCloseable {
             return false;
         }
         var present = new PresentMembers(lifecycle.askPartners());
+        Optional<Participant> former = participants.formerAddress(self, present);
+        if (former.isPresent()) {
+            // that address will not vote again, so the DCS tolerates as many failures without it
+            HostPort address = former.get().address();
+            return (!participants.voters().contains(address) || apply(new VoterPlan.Change(address, false)))
+                    && participants.delete(client, former.get(), TO_READ);
+        }
         // a voter that has lost its disk must not vote as if it still had what it acknowledged
         Optional<HostPort> emptied =
                 participants.voters().stream().filter(present::isEmpty).findFirst();

@@ -41,12 +41,41 @@ record Participants(KeyListing listing) {
 
     /** Writes a participant's record; false if somebody has changed it since this read. */
     boolean write(RaftMembers client, Participant participant, Duration deadline) throws StoreUnavailable {
-        KeyListing.Item before = listing.keys().get(participant.key());
-        Precondition unchanged = before == null
-                ? new Precondition.Absent()
-                : new Precondition.Unchanged(before.value().revision());
-        String command = CommandText.write(new KeyCommand.Write(participant.key(), participant.write(), unchanged));
-        return client.ask(RequestKind.WRITE, command.getBytes(StandardCharsets.UTF_8), deadline).length > 0;
+        return send(
+                client, new KeyCommand.Write(participant.key(), participant.write(), unchanged(participant)), deadline);
+    }
+
+    /** The same for its deletion. */
+    boolean delete(RaftMembers client, Participant participant, Duration deadline) throws StoreUnavailable {
+        return send(client, new KeyCommand.Delete(participant.key(), unchanged(participant)), deadline);
+    }
+
+    private static boolean send(RaftMembers client, KeyCommand command, Duration deadline) throws StoreUnavailable {
+        byte[] body = CommandText.write(command).getBytes(StandardCharsets.UTF_8);
+        return client.ask(RequestKind.WRITE, body, deadline).length > 0;
+    }
+
+    private Precondition unchanged(Participant participant) {
+        long revision = revision(participant);
+        return revision < 0 ? new Precondition.Absent() : new Precondition.Unchanged(revision);
+    }
+
+    private long revision(Participant participant) {
+        KeyListing.Item item = listing.keys().get(participant.key());
+        return item == null ? -1 : item.value().revision();
+    }
+
+    /**
+     * The record of a host that now runs at another address. The former address may still lead to that host, as when a DNS name replaces
+     * an IP address.
+     */
+    Optional<Participant> formerAddress(HostPort raftLeader, PresentMembers others) {
+        return active().filter(former -> !former.address().equals(raftLeader) && !others.takesPart(former.address()))
+                .filter(former -> active().anyMatch(current -> !current.equals(former)
+                        && current.installation().equals(former.installation())
+                        && (current.address().equals(raftLeader) || others.answers(current.address()))
+                        && (!others.answers(former.address()) || revision(former) < revision(current))))
+                .findFirst();
     }
 
     Stream<Participant> all() {

@@ -136,7 +136,11 @@ record PresentMembers(PartnerViews partners) {
                         .flatMap(address -> Addresses.parse(address).stream()));
     }
 
-    private boolean takesPart(HostPort member) {
+    boolean answers(HostPort member) {
+        return state(member).isPresent();
+    }
+
+    boolean takesPart(HostPort member) {
         return state(member).flatMap(RaftMemberState::progress).isPresent();
     }
 

@@ -75,7 +75,9 @@ public final class RaftMember implements StoreMember {
         } catch (IOException e) {
             memberConnections.close();
             throw new InvalidDcsSettings(
-                    "raft.bind_addr", "cannot listen on %s: %s".formatted(address.text(), e.getMessage()));
+                    "raft.bind_addr",
+                    "cannot listen on %s: %s. If this host has a new address, see docs/replicas.md#change-the-address-of-a-host"
+                            .formatted(address.text(), e.getMessage()));
         }
     }
 

@@ -98,8 +98,12 @@ public record RaftSettings(
         Path directory = section.file("data_dir").orElse(Path.of("")).toAbsolutePath();
         boolean autoVoters = section.isOn(AUTO_VOTERS);
         // hosts come and go without an edit of this file
-        List<HostPort> known =
-                autoVoters ? new ParticipantFiles(directory).peers().orElse(configured) : configured;
+        List<HostPort> seen =
+                autoVoters ? new ParticipantFiles(directory).peers().orElse(List.of()) : List.of();
+        // when this host has a new address, the others may have new ones too
+        List<HostPort> known = !seen.isEmpty() && self.map(seen::contains).orElse(true)
+                ? seen
+                : Stream.concat(seen.stream(), configured.stream()).distinct().toList();
         List<HostPort> partners = known.stream()
                 .filter(partner -> !self.equals(Optional.of(partner)))
                 .toList();

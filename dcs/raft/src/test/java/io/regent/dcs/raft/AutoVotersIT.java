@@ -254,6 +254,102 @@ class AutoVotersIT {
         }
     }
 
+    @Test
+    void a_voter_gets_a_new_address_and_the_former_one_again() throws Exception {
+        try (var members = new TestMembers(folder, 4, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            startThree(members, admin);
+            members.stop(1);
+
+            members.startAt(1, 3, FIRST);
+
+            awaitHosts(members, admin, 0, 2, 3);
+            members.stop(1);
+            members.start(1, FIRST);
+            awaitHosts(members, admin, 0, 1, 2);
+            members.stop(0);
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    void without_a_quorum_a_moved_voter_keeps_its_log_and_can_go_back() throws Exception {
+        try (var members = new TestMembers(folder, 4, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            startThree(members, admin);
+            members.stop(1);
+            members.stop(2);
+            members.startAt(1, 3, FIRST);
+            awaitMoved(admin, 1);
+            members.stop(1);
+
+            members.start(1, FIRST);
+
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    @FullRun.Only
+    void after_all_hosts_have_moved_at_once_the_dcs_is_recovered() throws Exception {
+        try (var members = new TestMembers(folder, 6, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            startThree(members, admin);
+            members.stopAll();
+            members.startAt(0, 3, List.of(3));
+            members.startAt(1, 4, List.of(3));
+            members.startAt(2, 5, List.of(3, 4));
+            awaitMoved(admin, 3);
+
+            admin.recover();
+
+            awaitHosts(members, admin, 3, 4, 5);
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    void the_only_voter_continues_at_a_new_address_but_not_before_it_reaches_the_other_host() throws Exception {
+        try (var members = new TestMembers(folder, 3, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            init(members, admin);
+            members.stop(0);
+            members.startAt(0, 2, List.of(2));
+            awaitHosts(members, admin, 2);
+            assertHasData(members);
+
+            members.start(1, List.of(2));
+            admin.awaitVoters(members.address(1));
+            members.stopAll();
+            members.start(0, FIRST);
+            awaitMoved(admin, 1);
+            assertThat(admin.status().leader()).isEmpty();
+            members.start(1, List.of(2));
+
+            awaitVoters(members, admin, 0);
+            assertHasData(members);
+        }
+    }
+
+    @Test
+    void the_only_voter_yields_at_its_new_address_to_a_recovered_dcs() throws Exception {
+        try (var members = new TestMembers(folder, 3, AUTOMATIC);
+                RaftAdmin admin = members.admin()) {
+            init(members, admin);
+            join(members, admin, 1);
+            RaftMemberIT.await(() -> Files.exists(members.directory(1).resolve("raft-copy.json")));
+            members.stop(0);
+            admin.recover();
+
+            members.startAt(0, 2, List.of(2));
+
+            admin.awaitVoters(members.address(2));
+            RaftMemberIT.await(() -> admin.participants().size() == 2);
+            awaitVoters(members, admin, 1);
+            assertHasData(members);
+        }
+    }
+
     /** Takes the minute after which a voter counts as lost. */
     @Test
     @FullRun.Only
@@ -290,6 +386,27 @@ class AutoVotersIT {
         RaftMemberIT.await(() -> status(admin).members().stream()
                 .flatMap(member -> member.waitsFor().stream())
                 .anyMatch(reason -> reason.contains(words)));
+    }
+
+    private static void startThree(TestMembers members, RaftAdmin admin) throws Exception {
+        init(members, admin);
+        members.start(1, FIRST);
+        members.start(2, FIRST);
+        awaitVoters(members, admin, 0, 1, 2);
+    }
+
+    private static void awaitMoved(RaftAdmin admin, int count) throws Exception {
+        RaftMemberIT.await(() -> admin.status().members().stream()
+                        .flatMap(member -> member.waitsFor().stream())
+                        .filter(reason -> reason.contains("raft.self_addr was"))
+                        .count()
+                == count);
+    }
+
+    /** They vote, and the DCS knows no other address. */
+    private static void awaitHosts(TestMembers members, RaftAdmin admin, int... addresses) throws Exception {
+        awaitVoters(members, admin, addresses);
+        RaftMemberIT.await(() -> admin.participants().size() == addresses.length);
     }
 
     private static void stopFirstOfTwo(TestMembers members, RaftAdmin admin) throws Exception {

@@ -49,6 +49,18 @@ final class TestMembers implements AutoCloseable {
                         settings(member, named.stream().map(addresses::get).toList()), host(member)));
     }
 
+    /** Starts a stopped member, with its name and its directory, at the address of another. */
+    void startAt(int member, int address, List<Integer> named) {
+        running.put(
+                member,
+                RaftMember.start(
+                        settings(
+                                member,
+                                address,
+                                named.stream().map(addresses::get).toList()),
+                        host(member)));
+    }
+
     static StoreHost host(int member) {
         return new StoreHost(Optional.of("node-" + member), Optional.of("east"));
     }
@@ -65,8 +77,12 @@ final class TestMembers implements AutoCloseable {
     }
 
     private RaftSettings settings(int member, List<String> named) {
+        return settings(member, member, named);
+    }
+
+    private RaftSettings settings(int member, int address, List<String> named) {
         var settings = new HashMap<>(common);
-        settings.put("self_addr", addresses.get(member));
+        settings.put("self_addr", addresses.get(address));
         settings.put("partner_addrs", named);
         settings.put("data_dir", directory(member).toString());
         return RaftSettings.of(settings);

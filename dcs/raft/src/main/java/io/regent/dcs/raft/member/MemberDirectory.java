@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
+import io.regent.dcs.raft.link.Addresses;
 import io.regent.postgres.error.ErrorText;
 import io.regent.transport.json.ChecksummedJson;
 import java.io.IOException;
@@ -37,8 +38,10 @@ final class MemberDirectory {
     private static final String LOG = "raft-log-";
     private static final String DISK = "disk";
     private static final String HERITAGE = "heritage";
+    private static final String ADDRESS = "address";
 
     private final Path path;
+    private final HostPort self;
     private volatile Contents contents;
 
     /**
@@ -46,11 +49,14 @@ final class MemberDirectory {
      *
      * @param disk another one whenever the log begins anew
      * @param heritage the keys with which its store is to begin, until it has begun
+     * @param address under which the log was written; releases before 0.3.0 did not record it
      */
-    private record Contents(String disk, Optional<StoreIdentity> store, Optional<String> heritage) {}
+    private record Contents(
+            String disk, Optional<StoreIdentity> store, Optional<String> heritage, Optional<HostPort> address) {}
 
-    private MemberDirectory(Path path, Contents contents) {
+    private MemberDirectory(Path path, HostPort self, Contents contents) {
         this.path = path;
+        this.self = self;
         this.contents = contents;
     }
 
@@ -72,10 +78,10 @@ final class MemberDirectory {
                 }
             }
             if (Files.exists(path.resolve(IDENTITY)) || Files.exists(path.resolve(DUPLICATE))) {
-                return reopen(path);
+                return reopen(path, self);
             }
-            var memberDirectory =
-                    new MemberDirectory(path, new Contents(anotherDisk(), Optional.empty(), Optional.empty()));
+            var memberDirectory = new MemberDirectory(
+                    path, self, new Contents(anotherDisk(), Optional.empty(), Optional.empty(), Optional.of(self)));
             memberDirectory.save(memberDirectory.contents);
             return memberDirectory;
         } catch (IOException e) {
@@ -96,6 +102,11 @@ final class MemberDirectory {
         return contents.heritage();
     }
 
+    /** The address under which this member has voted, if that is not its present one. */
+    Optional<HostPort> formerAddress() {
+        return contents.address().filter(address -> store().isPresent() && !address.equals(self));
+    }
+
     Path log() {
         return path.resolve(LOG + contents.disk());
     }
@@ -106,7 +117,7 @@ final class MemberDirectory {
             deleteOlderLogs();
         }
         String disk = store().isPresent() ? anotherDisk() : disk();
-        save(new Contents(disk, Optional.of(joined), Optional.empty()));
+        save(disk, Optional.of(joined), Optional.empty());
     }
 
     /** A vote that moves back and forth must not fill the disk. */
@@ -121,19 +132,19 @@ final class MemberDirectory {
     }
 
     /** Makes the member the only one of a store that takes the place of its own, and begins with these keys. */
-    void succeed(StoreIdentity lost, String self, String keys) throws IOException {
+    void succeed(StoreIdentity lost, String keys) throws IOException {
         String disk = anotherDisk();
-        save(new Contents(disk, Optional.of(lost.successor(self, disk)), Optional.of(keys)));
+        save(disk, Optional.of(lost.successor(self.text(), disk)), Optional.of(keys));
     }
 
     /** Makes the member belong to no store. */
     void abandon() throws IOException {
-        save(new Contents(anotherDisk(), Optional.empty(), Optional.empty()));
+        save(anotherDisk(), Optional.empty(), Optional.empty());
     }
 
     /** The store has begun. */
     void begun() throws IOException {
-        save(new Contents(disk(), store(), Optional.empty()));
+        save(disk(), store(), Optional.empty());
     }
 
     private static String anotherDisk() {
@@ -141,11 +152,12 @@ final class MemberDirectory {
     }
 
     /** Restores either file of the identity from the other. A full disk does not keep the member from starting. */
-    private static MemberDirectory reopen(Path path) throws IOException {
+    private static MemberDirectory reopen(Path path, HostPort self) throws IOException {
         Optional<Contents> original = read(path.resolve(IDENTITY));
         Optional<Contents> duplicate = read(path.resolve(DUPLICATE));
         var directory = new MemberDirectory(
                 path,
+                self,
                 original.or(() -> duplicate)
                         .orElseThrow(() -> new InvalidDcsSettings(
                                 SETTING,
@@ -157,6 +169,9 @@ final class MemberDirectory {
                 replace(path.resolve(IDENTITY), Files.readString(path.resolve(DUPLICATE)));
             } else if (!original.equals(duplicate)) {
                 directory.save(directory.contents);
+            }
+            if (directory.contents.address().isEmpty()) {
+                directory.save(directory.disk(), directory.store(), directory.heritage());
             }
         } catch (IOException e) {
             LOGGER.warn("raft: {} cannot be written: {}", path, ErrorText.of(e));
@@ -174,13 +189,21 @@ final class MemberDirectory {
                 .map(fields -> new Contents(
                         String.valueOf(fields.get(DISK)),
                         StoreIdentity.read(fields),
-                        Optional.ofNullable(fields.get(HERITAGE)).map(Object::toString)));
+                        Optional.ofNullable(fields.get(HERITAGE)).map(Object::toString),
+                        Optional.ofNullable(fields.get(ADDRESS))
+                                .map(Object::toString)
+                                .flatMap(Addresses::parse)));
+    }
+
+    private void save(String disk, Optional<StoreIdentity> store, Optional<String> heritage) throws IOException {
+        save(new Contents(disk, store, heritage, Optional.of(self)));
     }
 
     private void save(Contents next) throws IOException {
         var fields = new TreeMap<String, Object>(Map.of(DISK, next.disk()));
         next.store().ifPresent(storeIdentity -> fields.putAll(storeIdentity.fields()));
         next.heritage().ifPresent(keys -> fields.put(HERITAGE, keys));
+        next.address().ifPresent(address -> fields.put(ADDRESS, address.text()));
         String text = ChecksummedJson.write(fields);
         // an outdated duplicate would bring back a Raft log that the member has given up
         Files.deleteIfExists(path.resolve(DUPLICATE));

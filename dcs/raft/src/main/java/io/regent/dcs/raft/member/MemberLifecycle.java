@@ -64,6 +64,9 @@ public final class MemberLifecycle implements AutoCloseable {
     /** The Raft log of the only voter, while that waits to learn whether the DCS was recovered without it. */
     private volatile Optional<StoredLog> held = Optional.empty();
 
+    /** Present while the Raft log belongs to another address. */
+    private volatile Optional<AddressChange> moved = Optional.empty();
+
     /** From a start at which no partner answers, until one does or the operator decides. */
     private volatile boolean mayBeSuperseded;
 
@@ -179,7 +182,8 @@ public final class MemberLifecycle implements AutoCloseable {
                         progress.map(known -> texts(known.members())).orElseGet(this::configured)),
                 placement,
                 placement.isAutomatic() && files.hasCopy(),
-                damaged.or(() -> held)
+                unusedLog()
+                        .or(() -> held)
                         .map(log -> OptionalLong.of(log.last()))
                         .orElseGet(() -> bootstrap().isPresent() ? OptionalLong.of(0) : OptionalLong.empty()));
     }
@@ -187,6 +191,10 @@ public final class MemberLifecycle implements AutoCloseable {
     /** The hosts that must have no DCS before this member initializes one alone; empty when it may not do that. */
     private Optional<List<String>> bootstrap() {
         return placement.isAutomatic() && memberDirectory.store().isEmpty() ? files.bootstrap() : Optional.empty();
+    }
+
+    private Optional<StoredLog> unusedLog() {
+        return damaged.or(() -> moved.map(AddressChange::log));
     }
 
     private List<String> configured() {
@@ -222,6 +230,9 @@ public final class MemberLifecycle implements AutoCloseable {
                 found(founding);
                 LockSupport.parkNanos(
                         (waitsFor.equals(SPARE) ? checkInterval.afterSuccess() : WHILE_FOUNDING).toNanos());
+            } else if (moved.isPresent()) {
+                followAddressChange(store.get());
+                LockSupport.parkNanos(WHILE_REPAIRING.toNanos());
             } else if (held.isPresent()) {
                 awaitPartner(store.get());
                 LockSupport.parkNanos(WHILE_HELD.toNanos());
@@ -254,6 +265,38 @@ public final class MemberLifecycle implements AutoCloseable {
             if (consensus == null && memberDirectory.store().equals(Optional.of(store))) {
                 mayBeSuperseded = placement.isAutomatic() && views.answers().isEmpty() && !wasAlone;
                 takePart(store);
+            }
+        }
+    }
+
+    private void followAddressChange(StoreIdentity store) {
+        PartnerViews views = askPartners();
+        if (leaveIfSuperseded(store, views)) {
+            return;
+        }
+        synchronized (this) {
+            // it may have been admitted or recovered in the meantime
+            if (moved.isEmpty()) {
+                return;
+            }
+            AddressChange change = moved.get();
+            try {
+                switch (change.next(store, views)) {
+                    case WAIT -> waitFor(change.reason());
+                    case REJOIN -> begin(memberDirectory::abandon);
+                    case CONTINUE -> {
+                        LOG.info(
+                                "raft: the only voter of the embedded DCS continues at its new address {}",
+                                self.text());
+                        String keys = KeysSnapshot.write(change.log().keys());
+                        if (continueWith(new ParticipantFiles.Copy(store, keys)) instanceof RaftReply.Done refusal
+                                && refusal.body().length > 0) {
+                            waitFor(refusal.text());
+                        }
+                    }
+                }
+            } catch (IOException e) {
+                waitFor("the Raft log cannot be used: " + ErrorText.of(e));
             }
         }
     }
@@ -459,21 +502,21 @@ public final class MemberLifecycle implements AutoCloseable {
         } catch (IOException e) {
             return RaftReply.done("the Raft log cannot be read: " + ErrorText.of(e));
         }
-        if (lost.isEmpty()) {
-            return RaftReply.done(waitsFor);
-        }
-        String keys = lost.get().image();
-        if (keys.length() > CommandText.LARGEST / 2) {
+        return lost.isEmpty() ? RaftReply.done(waitsFor) : continueWith(lost.get());
+    }
+
+    private RaftReply continueWith(ParticipantFiles.Copy lost) {
+        if (lost.image().length() > CommandText.LARGEST / 2) {
             return RaftReply.done(
                     "the DCS data is too large to recover in place: stop the remaining members, empty their"
                             + " raft.data_dir, start them, and run regentctl raft restore with a backup. See docs/embedded-dcs.md");
         }
-        return begin(() -> memberDirectory.succeed(lost.get().store(), self.text(), keys));
+        return begin(() -> memberDirectory.succeed(lost.store(), lost.image()));
     }
 
-    /** The keys that this member has, or that are left in its damaged Raft log. */
+    /** The keys that this member has, or that are in a Raft log that it cannot vote with. */
     private Optional<String> image() throws IOException {
-        Optional<StoredLog> log = damaged;
+        Optional<StoredLog> log = unusedLog();
         return log.isPresent()
                 ? Optional.of(KeysSnapshot.write(log.get().keys()))
                 : Optional.ofNullable(consensus).map(Consensus::image);
@@ -506,6 +549,17 @@ public final class MemberLifecycle implements AutoCloseable {
         }
         try {
             StoredLog log = StoredLog.read(new RatisFiles(memberDirectory.log(), storeIdentity.id()));
+            moved = memberDirectory.formerAddress().map(former -> new AddressChange(former, log));
+            if (moved.isPresent()) {
+                // the list of peers on disk may be older than the Raft log
+                partners = Stream.concat(
+                                partners.stream(), log.heirsOf(moved.get().former()).stream())
+                        .filter(partner -> !partner.equals(self))
+                        .distinct()
+                        .toList();
+                waitFor(moved.get().reason());
+                return;
+            }
             Optional<String> damage = log.damage();
             if (damage.isPresent()) {
                 waitFor(
@@ -546,6 +600,7 @@ public final class MemberLifecycle implements AutoCloseable {
         consensus = null;
         damaged = Optional.empty();
         held = Optional.empty();
+        moved = Optional.empty();
         if (joined != null) {
             joined.close();
         }

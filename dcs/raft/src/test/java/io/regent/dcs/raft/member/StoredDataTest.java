@@ -54,6 +54,17 @@ class StoredDataTest {
         }
     }
 
+    @Test
+    void a_directory_without_an_address_records_the_one_of_its_next_start(@TempDir Path folder) throws IOException {
+        unpack("data-dir-0.1.0.zip", folder);
+
+        assertThat(MemberDirectory.open(folder, SELF).formerAddress()).isEmpty();
+
+        assertThat(folder.resolve("raft-member.json")).content().contains("\"address\":\"127.0.0.1:2222\"");
+        assertThat(MemberDirectory.open(folder, new HostPort("127.0.0.2", 2222)).formerAddress())
+                .contains(SELF);
+    }
+
     private static String value(KeyListing keyListing, String key) {
         return Objects.requireNonNull(keyListing.keys().get("/service/demo/" + key), key)
                 .value()

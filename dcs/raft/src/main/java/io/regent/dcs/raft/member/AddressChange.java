@@ -1,0 +1,46 @@
+package io.regent.dcs.raft.member;
+
+import io.regent.dcs.HostPort;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A member that starts with another address than the one under which its Raft log was written. Raft knows voters by their addresses, so the
+ * member must not vote with that log. It keeps the log while the DCS may need it, so that the operator can go back to the former address.
+ */
+record AddressChange(HostPort former, StoredLog log) {
+
+    /** What the member does next. */
+    enum Step {
+        WAIT,
+        /** The former address has no vote any more: the member begins again without a log. */
+        REJOIN,
+        /** It was the only voter, so its log has every write: it continues the DCS under the new address. */
+        CONTINUE
+    }
+
+    Step next(StoreIdentity store, PartnerViews views) throws IOException {
+        if (MemberLifecycle.membershipObstacle(former.text(), store, views).isPresent()) {
+            return Step.REJOIN;
+        }
+        boolean isCopy = Optional.ofNullable(views.answers().get(former.text()))
+                .flatMap(RaftMemberState::progress)
+                .isPresent();
+        if (isCopy || !log.voters().equals(List.of(former)) || log.damage().isPresent()) {
+            return Step.WAIT;
+        }
+        // as at any start of the only voter, another host may have recovered the DCS meanwhile
+        List<HostPort> heirs = log.heirsOf(former);
+        return heirs.isEmpty()
+                        || heirs.stream().anyMatch(heir -> views.answers().containsKey(heir.text()))
+                ? Step.CONTINUE
+                : Step.WAIT;
+    }
+
+    String reason() {
+        return ("raft.self_addr was %s before: waiting for the other hosts to replace that address. If this lasts, see"
+                        + " docs/replicas.md#change-the-address-of-a-host")
+                .formatted(former.text());
+    }
+}

@@ -690,6 +690,32 @@ paths:
         '411': {$ref: '#/components/responses/ErrorPage'}
         '413': {$ref: '#/components/responses/ErrorPage'}
         '503': {$ref: '#/components/responses/Refusal'}
+  /replication-check:
+    post:
+      tags: [members]
+      summary: Try this member's replication login at a server of the other cluster, before a cluster switch
+      description: The open switch must name the server; otherwise the response is 409. 422 has the cause of a failed login.
+      security: [{basic: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [server]
+              properties:
+                server: {type: string}
+            example: {server: 'west-1:5432'}
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/ErrorPage'}
+        '401': {$ref: '#/components/responses/NotAuthenticated'}
+        '403': {$ref: '#/components/responses/Refusal'}
+        '409': {$ref: '#/components/responses/Refusal'}
+        '411': {$ref: '#/components/responses/ErrorPage'}
+        '413': {$ref: '#/components/responses/ErrorPage'}
+        '422': {$ref: '#/components/responses/Refusal'}
+        '503': {$ref: '#/components/responses/Refusal'}
   /vip:
     post:
       tags: [members]

@@ -101,7 +101,20 @@ public record Scene(String name, Consumer<Cli> change, List<String> findings) {
                             "{'rollouts':[{'by':'eve','what':'restarts','state':'stopped','reason':'pg-3 is down'}]}"),
                     "rollout-open"),
             of("upgrade", put("upgrade", "{'step':'waiting','from':17,'to':18}"), "upgrade-open"),
-            of("cluster switch", put("switch", "{'phase':'catch-up','by':'eve'}"), "switch-open"));
+            of("cluster switch", put("switch", "{'phase':'catch-up','by':'eve'}"), "switch-open"),
+            of(
+                    "cluster switch that has stopped without a primary",
+                    put("switch", "{'phase':'promote','by':'eve','execution':{'failure':'west is unreachable'}}")
+                            .andThen(standbyLeader("null")),
+                    "switch-open"),
+            of(
+                    "cluster switch whose old side does not follow",
+                    put(
+                                    "switch",
+                                    "{'phase':'follow','by':'eve','execution':{'activity':'Waiting: pg-2 does not stream'}}")
+                            .andThen(standbyLeader("null")),
+                    "standby-leader-stalled",
+                    "switch-open"));
 
     private static Scene of(String name, Consumer<Cli> change, String... findings) {
         return new Scene(name, change, List.of(findings));

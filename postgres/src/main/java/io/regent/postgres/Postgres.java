@@ -198,6 +198,9 @@ public interface Postgres extends AutoCloseable {
      */
     Optional<String> obstacleToFollowing(Upstream standby);
 
+    /** Why a replication login at that server fails now, whatever the cause; empty when it works. Blocks and may be called like {@link #stateOf}. */
+    Optional<String> replicationLoginFailure(Upstream server);
+
     /**
      * {@code recovery_min_apply_delay} of a standby that waits for it at this moment. One that still has log of an older timeline to replay
      * streams again when it has done so, and no sooner. May be called from any thread at any time.

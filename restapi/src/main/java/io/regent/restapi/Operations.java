@@ -1,6 +1,7 @@
 package io.regent.restapi;
 
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
@@ -65,6 +66,9 @@ public interface Operations {
 
     /** Tries a replication connection to each of the standbys, and returns the cause of each failure. Blocks for some ten seconds at most. */
     Map<MemberName, String> obstaclesToFollowing(List<Member> standbys);
+
+    /** Why this member's replication login at a server of another cluster fails; empty when it works. Blocks for some ten seconds at most. */
+    Optional<String> replicationLoginFailure(HostPort server);
 
     /** Restarts the server now and waits for the end of it, as long as the start may take. */
     RestartAnswer restart(RestartConditions conditions);

@@ -3,6 +3,7 @@ package io.regent.restapi;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.ReadAnswer;
@@ -76,6 +77,7 @@ public final class FakeOperations implements Operations {
     public volatile OperationAnswer plan = new OperationAnswer.Rejected(503, "The DCS is unreachable");
     public List<Member> workers = List.of();
     public Optional<String> readerAddressRefusal = Optional.empty();
+    public Optional<String> loginFailure = Optional.empty();
     public Optional<String> poolerFault = Optional.empty();
     public Optional<String> poolersObjection = Optional.empty();
     public Optional<String> poolersReport = Optional.empty();
@@ -128,6 +130,11 @@ public final class FakeOperations implements Operations {
         var given = new LinkedHashMap<MemberName, CandidateAnswer>();
         members.forEach(member -> given.put(member.name(), answers.getOrDefault(member.name(), candidate)));
         return given;
+    }
+
+    @Override
+    public Optional<String> replicationLoginFailure(HostPort server) {
+        return loginFailure;
     }
 
     @Override

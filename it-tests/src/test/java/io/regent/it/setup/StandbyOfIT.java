@@ -124,8 +124,7 @@ class StandbyOfIT {
     private static void switchSides(SetupHost from, SetupHost to, Writer writer) throws Exception {
         writer.awaitProgress();
         assertThat(from.ctl("switch-cluster", "--force").orFail()).contains("Success");
-        WaitFor.until(
-                "the stream from " + to, WaitFor.PATIENCE, () -> to.query(SLOT).equals(List.of("true")));
+        assertThat(to.query(SLOT)).containsExactly("true");
         writer.awaitProgress();
         assertThat(writer.missingOn(to::connect)).isEmpty();
     }

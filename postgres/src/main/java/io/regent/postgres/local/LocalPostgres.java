@@ -433,6 +433,11 @@ public final class LocalPostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> replicationLoginFailure(Upstream server) {
+        return new LeaderProbe(settings).loginFailure(server);
+    }
+
+    @Override
     public Optional<String> replayDelay() {
         return Queries.replayDelay(settings);
     }

@@ -137,6 +137,17 @@ public record LeaderProbe(PostgresSettings settings) {
         }
     }
 
+    /** See {@code Postgres.replicationLoginFailure}. */
+    public Optional<String> loginFailure(Upstream server) {
+        try (var _ = Sessions.replication(server, settings.authentication().replication(), LIMIT)) {
+            return Optional.empty();
+        } catch (SQLException e) {
+            return closedPort(server, e)
+                    .or(() -> Optional.of(
+                            SessionFailure.of(e, LoginRole.REPLICATION).words()));
+        }
+    }
+
     private static Optional<String> closedPort(Upstream server, SQLException failure) {
         if (!(failure.getCause() instanceof ConnectException) && !isUnreachable(failure)) {
             return Optional.empty();

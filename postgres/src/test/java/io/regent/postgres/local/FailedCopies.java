@@ -90,6 +90,10 @@ final class FailedCopies {
                     .get()
                     .asString()
                     .contains("password authentication failed", "postgresql.authentication.replication");
+            assertThat(copy.replicationLoginFailure(upstream()))
+                    .get()
+                    .asString()
+                    .contains("password authentication failed");
             assertThat(copy.refusal(upstream(), FIRST_SEGMENT))
                     .hasValueSatisfying(
                             reason -> assertThat(reason).startsWith("a: FATAL: password authentication failed"));
@@ -98,6 +102,11 @@ final class FailedCopies {
             assertThat(copy.stateOf(upstream())).isEqualTo(RemoteState.UP);
             assertThat(primary.stateOf(to(settings))).isEqualTo(RemoteState.DOWN);
             assertThat(copy.obstacleToFollowing(upstream())).isEmpty();
+            assertThat(copy.replicationLoginFailure(upstream())).isEmpty();
+            assertThat(primary.replicationLoginFailure(to(settings)))
+                    .get()
+                    .asString()
+                    .contains("port is unreachable");
             assertThat(primary.obstacleToFollowing(to(settings)))
                     .get()
                     .asString()

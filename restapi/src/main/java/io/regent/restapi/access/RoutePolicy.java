@@ -10,7 +10,7 @@ public final class RoutePolicy {
 
     /** Agents send these on their own; they are nobody's order. */
     private static final Set<String> BETWEEN_MEMBERS =
-            Set.of("failsafe", "citus", "mpp", "vip", "pgbouncer", "prewarm", "upgrade-files");
+            Set.of("failsafe", "citus", "mpp", "vip", "pgbouncer", "prewarm", "upgrade-files", "replication-check");
 
     /** The caller repeats these for as long as the response is 202, or is not authenticated until the response. Only the result is recorded. */
     private static final Set<String> POLLED =

@@ -35,6 +35,7 @@ import io.regent.restapi.operations.Passwords;
 import io.regent.restapi.operations.PoolerPointing;
 import io.regent.restapi.operations.PrewarmRequest;
 import io.regent.restapi.operations.Reinitialize;
+import io.regent.restapi.operations.ReplicationCheck;
 import io.regent.restapi.operations.Restart;
 import io.regent.restapi.operations.Restore;
 import io.regent.restapi.operations.Switchover;
@@ -384,6 +385,10 @@ final class ApiResponses {
 
     Passwords passwords() {
         return passwords;
+    }
+
+    ReplicationCheck replicationCheck() {
+        return new ReplicationCheck(operations);
     }
 
     PrewarmRequest prewarm() {

@@ -81,6 +81,9 @@ record UnsafeAction(RequestBody body, Function<Map<String, Object>, ApiReply> pe
         actions.put(
                 "POST " + PASSWORD_FINISH, new UnsafeAction(RequestBody.MANDATORY, apiResponses.passwords()::finish));
         actions.put("POST prewarm", new UnsafeAction(RequestBody.MANDATORY, apiResponses.prewarm()::perform));
+        actions.put(
+                "POST replication-check",
+                new UnsafeAction(RequestBody.MANDATORY, apiResponses.replicationCheck()::perform));
         actions.put("POST enroll", new UnsafeAction(RequestBody.MANDATORY, apiResponses.enroll()::answer));
         actions.put("POST upgrade-files", new UnsafeAction(RequestBody.MANDATORY, apiResponses::upgradeFiles));
         actions.put("POST vip", new UnsafeAction(RequestBody.MANDATORY, apiResponses::leaveReaderAddress));

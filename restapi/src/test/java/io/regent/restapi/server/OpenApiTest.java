@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ClusterKey;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
@@ -14,7 +15,9 @@ import io.regent.dcs.MemberState;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ReadAnswer.Unreachable;
 import io.regent.dcs.SynchronousMode;
+import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
+import io.regent.dcs.wire.ClusterReader;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.wal.Lsn;
 import io.regent.restapi.CandidateAnswer;
@@ -230,6 +233,11 @@ class OpenApiTest {
                     agent.candidate = new CandidateAnswer.Silent("timeout");
                 },
                 agent -> agent.config = new ConfigAnswer.Refused("ttl: 'soon' is not allowed"),
+                agent -> agent.reading = switching(),
+                agent -> {
+                    agent.reading = switching();
+                    agent.loginFailure = Optional.of("no pg_hba.conf entry");
+                },
                 agent -> agent.reading = scheduled(),
                 agent -> {
                     agent.reading = scheduled();
@@ -248,5 +256,10 @@ class OpenApiTest {
                 Optional.empty(),
                 TestNode.member("pg-1", Map.of()),
                 TestNode.member("pg-2", Map.of())));
+    }
+
+    private static Seen switching() {
+        String journal = "{\"phase\":\"check\",\"standby_cluster\":{\"host\":\"west-1\"}}";
+        return new Seen(ClusterReader.read(Map.of(ClusterKey.SWITCH, new Versioned<>(journal, 1)), 1));
     }
 }

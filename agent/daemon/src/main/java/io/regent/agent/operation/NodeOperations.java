@@ -20,6 +20,7 @@ import io.regent.dcs.ClusterPath;
 import io.regent.dcs.ClusterStore;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Fitness;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -32,6 +33,7 @@ import io.regent.postgres.Outcome;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.RolePassword;
 import io.regent.postgres.ScramVerifier;
+import io.regent.postgres.Upstream;
 import io.regent.postgres.restore.plan.RestoreOrder;
 import io.regent.postgres.restore.plan.RestoreTarget;
 import io.regent.postgres.upgrade.BundleTransfer;
@@ -186,6 +188,12 @@ public final class NodeOperations implements Operations {
     @Override
     public Map<MemberName, CandidateAnswer> askCandidates(List<Member> members) {
         return peers.askCandidates(members);
+    }
+
+    @Override
+    public Optional<String> replicationLoginFailure(HostPort server) {
+        return postgres.replicationLoginFailure(
+                new Upstream(server.host(), server.host(), server.port(), Optional.empty()));
     }
 
     @Override

@@ -442,6 +442,11 @@ public final class FakePostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> replicationLoginFailure(Upstream server) {
+        return obstacleToFollowing(server);
+    }
+
+    @Override
     public Optional<String> obstacleToFollowing(Upstream standby) {
         return Optional.empty();
     }

@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.operation.RemoteCluster;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -101,27 +101,38 @@ public final class ClusterSwitch implements Operation<SwitchRecord> {
                 ? new Move.Stop<>("--to names a member of this cluster, it must name one of its standby cluster")
                 : other.submit(
                         announcement,
-                        () -> other.config(config -> new Move.Probe<>(ours -> {
+                        () -> other.config(config -> {
                             SwitchRecord planned = SwitchPlan.of(state, facts, remote, config);
-                            Optional<Long> mark = facts.cluster().leader().map(ours.marks()::get);
-                            Optional<Integer> version = facts.cluster()
-                                    .leader()
-                                    .map(ours.answers()::get)
-                                    .map(Status::majorVersion);
-                            if (mark.isEmpty() || version.isEmpty()) {
-                                return new Move.Wait<>("the primary does not report its LSN", TO_CATCH_UP);
-                            }
-                            SwitchRecord checked = new WalLevels(
-                                            facts, version.get(), remote, ClusterSettings.lenient(config))
-                                    .checked(planned);
-                            return other.whenAll(
-                                    remote.candidates(),
-                                    status -> status.lsn() >= mark.get()
-                                            && status.replication().isPresent(),
-                                    "is behind, or does not replicate",
-                                    TO_CATCH_UP,
-                                    new Move.Save<>(checked.at(Phase.DEMOTE).say("1/4  Demote " + facts.name())));
-                        }))));
+                            // members try logins only at servers that the journal names
+                            return planned.futureUpstreams().equals(state.futureUpstreams())
+                                    ? checkPlan(planned, facts, remote, ClusterSettings.lenient(config))
+                                    : new Move.Save<>(planned);
+                        })));
+    }
+
+    private static Move<SwitchRecord> checkPlan(
+            SwitchRecord planned, Facts facts, RemoteCluster remote, ClusterSettings remoteSettings) {
+        return new Move.Probe<>(ours -> {
+            Optional<Long> mark = facts.cluster().leader().map(ours.marks()::get);
+            Optional<Integer> version =
+                    facts.cluster().leader().map(ours.answers()::get).map(Status::majorVersion);
+            if (mark.isEmpty() || version.isEmpty()) {
+                return new Move.Wait<>("the primary does not report its LSN", TO_CATCH_UP);
+            }
+            SwitchRecord checked = new WalLevels(facts, version.get(), remote, remoteSettings).checked(planned);
+            return new OtherCluster(planned, Move.Stop::new)
+                    .whenAll(
+                            remote.candidates(),
+                            status -> status.lsn() >= mark.get()
+                                    && status.replication().isPresent(),
+                            "is behind, or does not replicate",
+                            TO_CATCH_UP,
+                            new ReverseLogins(facts, remote)
+                                    .whenAllWork(
+                                            checked,
+                                            ready -> new Move.Save<>(
+                                                    ready.at(Phase.DEMOTE).say("1/4  Demote " + facts.name()))));
+        });
     }
 
     private static Move<SwitchRecord> demote(SwitchRecord state, Facts facts) {
@@ -184,32 +195,40 @@ public final class ClusterSwitch implements Operation<SwitchRecord> {
     /** The permanent slots have moved. Here they would have no consumer, and retain WAL for ever. */
     private static Move<SwitchRecord> awaitPrimary(SwitchRecord state, Facts facts) {
         var other = new OtherCluster(state, reason -> waitFor(reason, state));
-        return other.cluster(remote -> remote.leader()
-                .map(leader -> other.whenAll(
-                        List.of(leader),
-                        Status::isPrimary,
-                        "does not accept writes yet",
-                        state.execution().timeout(),
-                        new Move.Configure<>(
-                                facts.configWith(SLOTS, SwitchPlan.remainingSlots(facts)),
-                                new Move.Save<>(state.handedOver()
-                                        .at(Phase.FOLLOW)
-                                        .say("4/4  %s accepts writes at %s. Replicate from it"
-                                                .formatted(leader.name(), leader.address()))))))
-                .orElseGet(() -> waitFor("the other cluster has no primary yet", state)));
+        return other.whenPrimary(
+                Status::isPrimary,
+                "does not accept writes yet",
+                leader -> new Move.Configure<>(
+                        facts.configWith(SLOTS, SwitchPlan.remainingSlots(facts)),
+                        new Move.Save<>(state.handedOver()
+                                .at(Phase.FOLLOW)
+                                .say("4/4  %s accepts writes at %s. Replicate from it"
+                                        .formatted(leader.name(), leader.address())))));
     }
 
+    /**
+     * A WAL receiver also reports streaming for the rest of the old timeline, and before its request is refused. So the new primary has to confirm
+     * the stream, after this side has reached its timeline.
+     */
     private static Move<SwitchRecord> follow(SwitchRecord state, Facts facts) {
-        return new Move.Probe<>(ours -> facts.cluster()
-                        .leader()
-                        .map(ours.answers()::get)
-                        .flatMap(Status::replication)
-                        .filter("streaming"::equals)
-                        .isPresent()
-                ? new Move.Save<>(state.at(Phase.ENDED))
-                : waitFor(
-                        "the standby leader does not stream yet; the other cluster's pg_hba must admit the replication user from here",
-                        state));
+        var other = new OtherCluster(state, reason -> waitFor(reason, state));
+        return new Move.Probe<>(ours -> {
+            Optional<MemberName> leader = facts.cluster().leader();
+            Optional<Status> status = leader.map(ours.answers()::get);
+            if (status.flatMap(Status::replication).filter("streaming"::equals).isEmpty()) {
+                return waitFor(
+                        "the standby leader does not stream yet"
+                                + status.flatMap(found -> found.stuck().or(found::problem))
+                                        .map(": "::concat)
+                                        .orElse("; its server log has the cause"),
+                        state);
+            }
+            return other.whenPrimary(
+                    primary -> primary.timeline() == status.orElseThrow().timeline()
+                            && primary.receivers().contains(leader.orElseThrow().value()),
+                    "does not send its timeline to %s yet".formatted(leader.orElseThrow()),
+                    _ -> new Move.Save<>(state.at(Phase.ENDED)));
+        });
     }
 
     private static boolean isOwn(RemoteCluster remote, Facts facts) {

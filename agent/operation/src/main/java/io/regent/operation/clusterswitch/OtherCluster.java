@@ -60,6 +60,15 @@ record OtherCluster(SwitchRecord state, Function<String, Move<SwitchRecord>> oth
                 _ -> Optional.of(then.get()));
     }
 
+    /** Waits until that cluster has a leader which reports the wanted status. */
+    Move<SwitchRecord> whenPrimary(
+            Predicate<Status> wanted, String complaint, Function<RemoteMember, Move<SwitchRecord>> then) {
+        Duration limit = state.execution().timeout();
+        return cluster(remote -> remote.leader()
+                .map(leader -> whenAll(List.of(leader), wanted, complaint, limit, then.apply(leader)))
+                .orElseGet(() -> new Move.Wait<>("the other cluster has no primary yet", limit)));
+    }
+
     /** Waits until each of these members reports the wanted status. */
     Move<SwitchRecord> whenAll(
             List<RemoteMember> members,

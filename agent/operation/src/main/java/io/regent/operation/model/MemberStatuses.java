@@ -30,7 +30,11 @@ public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Lo
         REPLAYED
     }
 
-    /** One answer. */
+    /**
+     * One answer.
+     *
+     * @param receivers the {@code application_name} of each standby to which it sends WAL
+     */
     public record Status(
             String state,
             Optional<String> stuck,
@@ -39,7 +43,8 @@ public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Lo
             long timeline,
             long lsn,
             long replayed,
-            int majorVersion) {
+            int majorVersion,
+            List<String> receivers) {
 
         public static Status of(MemberStatus status) {
             return new Status(
@@ -50,7 +55,11 @@ public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Lo
                     status.timelineId().orElse(0),
                     status.furthest().position(),
                     status.replayed().orElse(Lsn.NONE).position(),
-                    status.majorVersion().orElse(0));
+                    status.majorVersion().orElse(0),
+                    status.replication().stream()
+                            .filter(sender -> sender.state().orElse("").matches("catchup|streaming"))
+                            .flatMap(sender -> sender.applicationName().stream())
+                            .toList());
         }
 
         public boolean isStandby() {

@@ -14,10 +14,12 @@ import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.operation.SwitchRecord;
 import io.regent.dcs.operation.SwitchRecord.Phase;
 import io.regent.operation.model.Order;
+import io.regent.postgres.LoginRole;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,6 +79,20 @@ class ClusterSwitchSimulationTest {
     @Test
     void a_site_that_misses_the_last_wal_is_not_promoted() {
         assertThat(play(1, Phase.DEMOTE, (_, site) -> site.stopReceiving())).isFalse();
+    }
+
+    @Test
+    void a_site_that_refuses_the_replication_login_is_refused_before_the_demotion() {
+        assertThat(play(4, Phase.CHECK, (stage, site) -> {
+                    site.front().refuseNewLogins(Set.of(LoginRole.REPLICATION));
+                    assertThat(stage.runUntil(() -> state(stage).phase() != Phase.CHECK, Play.MINUTES))
+                            .isTrue();
+                    assertThat(state(stage).execution().failure())
+                            .get()
+                            .asString()
+                            .contains("Nothing was changed", "could not replicate from remote", "refuses the login");
+                }))
+                .isFalse();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RolloutRun;
+import io.regent.dcs.operation.SwitchRecord;
 import io.regent.dcs.operation.UpgradeRecord;
 import java.util.Optional;
 import java.util.function.Function;
@@ -46,7 +47,12 @@ record OperationFindings(Cluster cluster, Advice advice) {
                                 cause,
                                 new Remedy("See its progress and the next commands:", advice.command("upgrade status")))
                         .when(UpgradeRecord.in(cluster).keepsWritersOut(), Severity.CRITICAL);
-            case SWITCH -> new Finding(Check.SWITCH_OPEN, cause, progress());
+            case SWITCH ->
+                new Finding(Check.SWITCH_OPEN, cause, progress())
+                        .when(
+                                SwitchRecord.in(cluster).keepsWritersOut()
+                                        && !SwitchRecord.in(cluster).hasWork(),
+                                Severity.CRITICAL);
             case ROLLOUT ->
                 RolloutRun.in(cluster).is(RolloutRun.State.STOPPED)
                         ? new Finding(

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.HostPort;
 import io.regent.transport.json.JsonBinding;
 import io.regent.transport.json.OrEmpty;
 import java.util.List;
@@ -88,6 +90,19 @@ public record SwitchRecord(
         return with("urls", urls).with("standby_cluster", section).with("slots", slots);
     }
 
+    /** The servers of the other cluster, once the open switch is planned. */
+    public List<HostPort> futureUpstreams() {
+        return isOpen() ? new DynamicConfig(Map.of("standby_cluster", section)).standbyClusterHosts() : List.of();
+    }
+
+    /** Whether this cluster is demoted, and the other one is not known to accept writes. */
+    public boolean keepsWritersOut() {
+        return switch (phase()) {
+            case DEMOTE, CATCH_UP, PROMOTE, AWAIT_PRIMARY, UNDO, TAKE_OVER -> true;
+            case CHECK, FOLLOW, ENDED -> false;
+        };
+    }
+
     public SwitchRecord handedOver() {
         return with("handed_over", true);
     }
@@ -130,6 +145,7 @@ public record SwitchRecord(
                                 execution()
                                         .failure()
                                         .map(", and has stopped: %s. See regentctl operation status"::formatted)
+                                        .or(() -> execution().activity().map(". "::concat))
                                         .orElse("")))
                 .filter(_ -> isOpen());
     }

@@ -40,6 +40,10 @@ final class RemoteApi {
                         "running",
                         "replication_state",
                         "streaming",
+                        "replication",
+                        site.receivers().stream()
+                                .map(name -> Map.of("application_name", name, "state", "streaming"))
+                                .toList(),
                         "timeline",
                         end.timeline().number(),
                         "xlog",

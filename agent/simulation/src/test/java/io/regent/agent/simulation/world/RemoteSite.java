@@ -64,6 +64,15 @@ public final class RemoteSite {
         return List.of(first, second).stream().anyMatch(Server::canCommit);
     }
 
+    /** The members of the simulated cluster that stream from this site. */
+    List<String> receivers() {
+        return world.nodes().stream()
+                .filter(node ->
+                        node.server().isStreaming() && node.server().upstream().equals(Optional.of(ADDRESS)))
+                .map(node -> node.name().value())
+                .toList();
+    }
+
     /** Cuts the line between the sites, or mends it. */
     public void link(boolean whole) {
         linked = whole;

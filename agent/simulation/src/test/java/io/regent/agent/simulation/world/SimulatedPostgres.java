@@ -194,6 +194,11 @@ final class SimulatedPostgres implements Postgres {
     }
 
     @Override
+    public Optional<String> replicationLoginFailure(Upstream upstream) {
+        return obstacleToFollowing(upstream);
+    }
+
+    @Override
     public ServerContents contents() {
         return new SampleContents(world.wiring().inventory(node.name()));
     }

@@ -1,0 +1,38 @@
+package io.regent.restapi.operations;
+
+import io.regent.dcs.Cluster;
+import io.regent.dcs.HostPort;
+import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.operation.SwitchRecord;
+import io.regent.restapi.Operations;
+import java.util.Map;
+
+/**
+ * {@code POST /replication-check}: tries the replication login that this member needs after a cluster switch. The server must be one that the open
+ * switch has recorded, so that no caller can have the password sent elsewhere.
+ */
+public record ReplicationCheck(Operations operations) {
+
+    /** 422 has the cause of a failed login. */
+    public ApiReply perform(Map<String, Object> body) {
+        if (!(body.get("server") instanceof String server)) {
+            return new ApiReply.ErrorPage(400);
+        }
+        return switch (operations.readCluster()) {
+            case ReadAnswer.Unreachable(String cause) -> new ApiReply.Sentence(503, "the DCS is unreachable: " + cause);
+            case ReadAnswer.Seen(Cluster cluster) ->
+                SwitchRecord.in(cluster).futureUpstreams().stream()
+                        .filter(planned -> planned.text().equals(server))
+                        .findFirst()
+                        .map(this::login)
+                        .orElseGet(() -> new ApiReply.Sentence(409, "no open cluster switch names this server"));
+        };
+    }
+
+    private ApiReply.Sentence login(HostPort server) {
+        return operations
+                .replicationLoginFailure(server)
+                .map(cause -> new ApiReply.Sentence(422, cause))
+                .orElseGet(() -> new ApiReply.Sentence(200, "OK"));
+    }
+}

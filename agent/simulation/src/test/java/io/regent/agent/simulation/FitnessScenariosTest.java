@@ -20,6 +20,7 @@ import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.Tags;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.Inventory;
+import io.regent.postgres.PrimarySetup;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.HashSet;
@@ -31,11 +32,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A standby's host has another glibc than the primary's, and the standby has the highest {@code failover_priority}. */
+/** A standby's host has another glibc than the primary's or cannot archive, and the standby has the highest {@code failover_priority}. */
 class FitnessScenariosTest {
     private static final Duration FOR_GOOD = Duration.ofHours(2);
 
     private final Set<MemberName> upgraded = new HashSet<>();
+    private final Set<MemberName> withoutArchive = new HashSet<>();
 
     @ParameterizedTest
     @EnumSource
@@ -88,9 +90,30 @@ class FitnessScenariosTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void a_standby_that_could_not_archive_is_passed_over_until_it_can(SynchronousMode mode) {
+        play(hosts(mode), stage -> {
+            SimulatedNode unfit = impairFavourite(stage, withoutArchive);
+
+            assertThat(failOver(stage)).describedAs(stage.story()).isNotSameAs(unfit);
+
+            stage.runFor(Duration.ofSeconds(30));
+            assertThat(Fitness.isUnfit(stage.world().cluster(), unfit.name())).isTrue();
+
+            withoutArchive.clear();
+            assertThat(stage.runUntil(() -> !Fitness.isUnfit(stage.world().cluster(), unfit.name()), MINUTES))
+                    .isTrue();
+        });
+    }
+
     private SimulatedNode upgradeFavourite(Stage stage) {
+        return impairFavourite(stage, upgraded);
+    }
+
+    private static SimulatedNode impairFavourite(Stage stage, Set<MemberName> impaired) {
         SimulatedNode favourite = otherStandby(stage, standby(stage));
-        upgraded.add(favourite.name());
+        impaired.add(favourite.name());
         stage.runFor(MINUTES);
         assertThat(stage.world().cluster().members().stream()
                         .filter(Fitness::isUnfit)
@@ -123,6 +146,15 @@ class FitnessScenariosTest {
             public Tags tags(MemberName member) {
                 int priority = member.value().charAt(member.value().length() - 1);
                 return new Tags(Map.of("failover_priority", priority, "sync_priority", priority));
+            }
+
+            @Override
+            public Optional<PrimarySetup> primarySetup(MemberName member) {
+                return Optional.of(new PrimarySetup(
+                        Optional.of("its host lacks pgbackrest").filter(_ -> withoutArchive.contains(member)),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false));
             }
 
             @Override

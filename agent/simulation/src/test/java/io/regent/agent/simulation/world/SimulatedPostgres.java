@@ -200,7 +200,8 @@ final class SimulatedPostgres implements Postgres {
 
     @Override
     public ServerContents contents() {
-        return new SampleContents(world.wiring().inventory(node.name()));
+        return new SampleContents(
+                world.wiring().inventory(node.name()), world.wiring().primarySetup(node.name()));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.regent.dcs.DcsStore;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
 import io.regent.postgres.Inventory;
+import io.regent.postgres.PrimarySetup;
 import io.regent.restapi.client.MemberApi;
 import io.regent.settings.SynchronousSettings;
 import io.regent.watchdog.Watchdog;
@@ -285,5 +286,10 @@ public interface Wiring {
     /** What the databases find on the host of a member. */
     default Inventory inventory(MemberName member) {
         return Inventory.EMPTY;
+    }
+
+    /** How the server of a member would archive and use TLS; empty if its agent cannot find out. */
+    default Optional<PrimarySetup> primarySetup(MemberName member) {
+        return Optional.empty();
     }
 }

@@ -22,6 +22,7 @@ final class Checks {
             Set.of("host-pauses", "watchdog-absent", "postgresql-unsupported");
 
     private final Life life;
+    private final Set<Integer> versionsWithArchiveGap = new TreeSet<>();
 
     Checks(Life life) {
         this.life = life;
@@ -96,14 +97,23 @@ final class Checks {
                 .orFail();
     }
 
-    /** Waits until doctor reports exactly these findings, besides those that a healthy cluster of this version has. */
+    /** The gap stays for the rest of the life. Each major version has a WAL archive of its own. */
+    void expectArchiveGap() {
+        versionsWithArchiveGap.add(life.cluster().version());
+    }
+
+    /** Waits until doctor reports exactly these findings, besides the lasting ones. */
     void doctorReports(String... findings) {
         doctorReports(life.oneOf(life.cluster().running()), findings);
     }
 
     void doctorReports(Host host, String... findings) {
         var expected = new TreeSet<>(List.of(findings));
-        if (life.cluster().version() < 17) {
+        int version = life.cluster().version();
+        if (versionsWithArchiveGap.contains(version)) {
+            expected.add("archive-gap");
+        }
+        if (version < 17) {
             expected.add("slot-at-risk");
         }
         life.lab.transcript().command("%s# regentctl doctor    # expecting %s".formatted(host, expected));

@@ -36,6 +36,8 @@ final class Sites {
         life.regentctl("unlink-cluster --force");
         life.application.useServers(east.hosts());
         west.destroy();
+        // WEST has archived no WAL while it was the primary cluster.
+        life.checks.expectArchiveGap();
         life.subscriber.resynchronize(east);
     }
 }

@@ -2,6 +2,7 @@ package io.regent.ctl.command;
 
 import io.regent.ctl.command.PasswordStanding.Step;
 import io.regent.ctl.output.Roles;
+import io.regent.ctl.session.MemberApis;
 import io.regent.ctl.session.Refusal;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
@@ -12,6 +13,7 @@ import io.regent.postgres.GeneratedPassword;
 import io.regent.postgres.ScramVerifier;
 import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.client.RestAnswer.Replied;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,9 @@ import java.util.function.Function;
  */
 record GeneratedRotation(
         PasswordRotation own, Function<ScramVerifier, PasswordRotation> rotations, Optional<String> ownUrl) {
+
+    /** An agent reads the files every few seconds, and may need more than one HA cycle to use them. */
+    private static final Duration TO_USE_FILES = Duration.ofMinutes(1);
 
     static boolean appliesTo(Credentials credentials, PasswordFiles files) {
         return files.current().isPresent()
@@ -56,6 +61,7 @@ record GeneratedRotation(
                 send(member, "password-store", Map.of("role", own.role().word(), "password", password));
             }
         }
+        rotation.await(TO_USE_FILES, now -> members.stream().map(Member::name).allMatch(now::knowsPassword));
         finish(rotation, rotation.apply(true));
     }
 
@@ -65,7 +71,7 @@ record GeneratedRotation(
             ownFirst(own.recorded().read()).reversed().stream()
                     .filter(member -> where.contains(member.name()))
                     .forEach(member -> send(member, "password-finish", rotation.question()));
-            standing = rotation.await(PasswordRotation.TO_READ_FILES, now -> now.next() instanceof Step.Nothing);
+            standing = rotation.await(TO_USE_FILES, now -> now.next() instanceof Step.Nothing);
         }
         if (standing.next() instanceof Step.Nothing) {
             own.terminal()
@@ -91,17 +97,13 @@ record GeneratedRotation(
             throw new Refusal(String.join("\n", absent));
         }
         for (Member member : PasswordRotation.members(cluster)) {
-            if (member.apiUrl().filter(GeneratedRotation::isPrivate).isEmpty()) {
+            if (!MemberApis.mayCarrySecrets(member)) {
                 throw new Refusal(
                         "The REST API of %s has no TLS, so no password is sent to it. Write the new password to %s on every member, and run this command again"
                                 .formatted(member.name(), own.files().next().orElseThrow()));
             }
         }
         return ownFirst(cluster);
-    }
-
-    private static boolean isPrivate(String url) {
-        return url.matches("https://.*|http://127\\.0\\.0\\.[0-9]+:[0-9]+(/.*)?");
     }
 
     private List<Member> ownFirst(Cluster cluster) {

@@ -39,7 +39,7 @@ record PasswordRotation(
     private static final Duration POLL = Duration.ofMillis(500);
 
     /** Members that were told to reload, or whose files have changed, have read them by then; an agent that was just started answers. */
-    static final Duration TO_READ_FILES = Duration.ofSeconds(10);
+    private static final Duration TO_READ_FILES = Duration.ofSeconds(10);
 
     /** For standbys to replay the change. */
     private static final Duration TO_FOLLOW = Duration.ofMinutes(1);

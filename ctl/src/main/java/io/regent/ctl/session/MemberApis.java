@@ -50,6 +50,13 @@ public final class MemberApis {
         this.terminal = terminal;
     }
 
+    /** Whether requests to that member are encrypted, or stay on this host. */
+    public static boolean mayCarrySecrets(Member member) {
+        return member.apiUrl()
+                .filter(url -> url.matches("https://.*|http://127\\.0\\.0\\.[0-9]+:[0-9]+(/.*)?"))
+                .isPresent();
+    }
+
     /** Asks a member for its status. */
     public RestAnswer status(Member member) {
         return member.apiUrl()

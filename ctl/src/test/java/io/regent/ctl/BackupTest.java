@@ -55,6 +55,15 @@ class BackupTest {
     }
 
     @Test
+    void the_s3_key_is_not_sent_without_tls() {
+        cli.put("members/pg-3", cli.get("members/pg-3").replace("http://127.0.0.1", "http://localhost"));
+        cli.variable("AWS_ACCESS_KEY_ID", "id").variable("AWS_SECRET_ACCESS_KEY", "hush");
+
+        assertThat(refusal("setup demo --repository s3://acme")).contains("The REST API of pg-3 has no TLS");
+        assertThat(members.requests()).isEmpty();
+    }
+
+    @Test
     void every_member_s_obstacle_is_named_and_the_marker_is_removed() {
         members.answering("pg-2", ROUTE, 200, "{\"failure\": \"/b is not shared\"}");
         members.answering("pg-3", ROUTE, 501, "unknown");

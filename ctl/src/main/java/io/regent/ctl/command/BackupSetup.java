@@ -5,6 +5,7 @@ import io.regent.cluster.finding.BackupFindings;
 import io.regent.cluster.finding.Finding;
 import io.regent.ctl.output.BackupText;
 import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.MemberApis;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.session.Terminal;
@@ -134,6 +135,13 @@ final class BackupSetup {
         }
         if (modes.standbyCluster()) {
             obstacles.add("A standby cluster takes no backups. Set them up on its source, or after its promotion");
+        }
+        if (fields.containsKey("s3_secret")) {
+            cluster.members().stream()
+                    .filter(member -> !MemberApis.mayCarrySecrets(member))
+                    .forEach(member -> obstacles.add(
+                            "The REST API of %s has no TLS, so the S3 key is not sent to it. See docs/tls.md"
+                                    .formatted(member.name())));
         }
         if (modes.paused()) {
             obstacles.add("The cluster is paused. Run: regentctl resume " + recorded.arguments());

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class CommandSettings {
 
     private static final Pattern SECTION =
-            Pattern.compile("postgresql(\\.(parameters(_[a-z_]+)?|recovery_conf))?|standby_cluster");
+            Pattern.compile("postgresql(\\.(parameters(_[a-z_]+)?|recovery_conf))?|standby_cluster|regent");
+
+    /** They name programs, password files, whom those passwords are sent to, and the addresses and names that a host claims. */
+    private static final Pattern SHARED_SECTION = Pattern.compile("regent\\.(backup|pgbouncer|vip|tls_names)");
 
     private static final Pattern HARMLESS_FOR_MEMBERS = Pattern.compile("""
             postgresql\\.(pg_ctl_timeout|remove_data_directory_on_(diverged_timelines|rewind_failure)|use_pg_rewind|use_slots|use_unix_socket(_repl)?)\
@@ -67,6 +70,9 @@ final class CommandSettings {
     }
 
     private static boolean isHarmful(String path) {
+        if (SHARED_SECTION.matcher(path).matches()) {
+            return true;
+        }
         var parameter = PARAMETER.matcher(path);
         return parameter.matches()
                 ? namesSomething(parameter.group(1))

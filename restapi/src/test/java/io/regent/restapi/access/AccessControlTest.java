@@ -80,6 +80,11 @@ class AccessControlTest {
                 "{postgresql={use_pg_rewind=true, use_slots=false, pg_ctl_timeout=30}}|",
                 "{standby_cluster={host=a, port=5432}}|",
                 "{slots={archive_command={type=physical}}}|",
+                "{regent={backup={backup_command=evil}}}|regent.backup",
+                "{regent={pgbouncer={on_new_primary=evil}}}|regent.pgbouncer",
+                "{regent={vip={address=192.0.2.9/24}}}|regent.vip",
+                "{regent={tls_names=bank.example}}|regent.tls_names",
+                "{regent={logical_slot_failover=true}}|",
             })
     void a_stranger_makes_no_host_run_anything(String body, @Nullable String setting) {
         var open = new AccessControl(AccessRules.NONE, () -> 0);

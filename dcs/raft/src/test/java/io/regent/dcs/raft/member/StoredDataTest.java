@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -63,6 +64,20 @@ class StoredDataTest {
         assertThat(folder.resolve("raft-member.json")).content().contains("\"address\":\"127.0.0.1:2222\"");
         assertThat(MemberDirectory.open(folder, new HostPort("127.0.0.2", 2222)).formerAddress())
                 .contains(SELF);
+    }
+
+    @Test
+    void the_permission_to_initialize_is_a_list_of_hosts_and_was_empty_in_earlier_releases(@TempDir Path folder)
+            throws IOException {
+        var files = new ParticipantFiles(folder);
+        Path file = Files.writeString(folder.resolve("raft-bootstrap"), "");
+        assertThat(files.bootstrap()).contains(List.of());
+
+        files.permitBootstrap(List.of("db2", "db3"));
+
+        assertThat(file).hasContent("db2\ndb3");
+        assertThat(files.bootstrap()).contains(List.of("db2", "db3"));
+        assertThat(StoreIdentity.FORGOTTEN).hasToString("00000000-0000-0000-0000-000000000000");
     }
 
     private static String value(KeyListing keyListing, String key) {

@@ -31,6 +31,16 @@ record OperationFindings(Cluster cluster, Advice advice) {
                         .flatMap(Function.identity());
     }
 
+    private Finding openSwitch(SwitchRecord state, String cause) {
+        String activity = state.execution()
+                .activity()
+                .filter(_ -> state.hasWork())
+                .map(". "::concat)
+                .orElse("");
+        return new Finding(Check.SWITCH_OPEN, cause + activity, progress())
+                .when(state.keepsWritersOut() && !state.hasWork(), Severity.CRITICAL);
+    }
+
     private Finding open(OperationKind kind, String cause) {
         return switch (kind) {
             case RESTORE ->
@@ -47,12 +57,7 @@ record OperationFindings(Cluster cluster, Advice advice) {
                                 cause,
                                 new Remedy("See its progress and the next commands:", advice.command("upgrade status")))
                         .when(UpgradeRecord.in(cluster).keepsWritersOut(), Severity.CRITICAL);
-            case SWITCH ->
-                new Finding(Check.SWITCH_OPEN, cause, progress())
-                        .when(
-                                SwitchRecord.in(cluster).keepsWritersOut()
-                                        && !SwitchRecord.in(cluster).hasWork(),
-                                Severity.CRITICAL);
+            case SWITCH -> openSwitch(SwitchRecord.in(cluster), cause);
             case ROLLOUT ->
                 RolloutRun.in(cluster).is(RolloutRun.State.STOPPED)
                         ? new Finding(

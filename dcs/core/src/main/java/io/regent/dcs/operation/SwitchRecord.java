@@ -145,7 +145,6 @@ public record SwitchRecord(
                                 execution()
                                         .failure()
                                         .map(", and has stopped: %s. See regentctl operation status"::formatted)
-                                        .or(() -> execution().activity().map(". "::concat))
                                         .orElse("")))
                 .filter(_ -> isOpen());
     }

@@ -28,7 +28,9 @@ final class PoolerProcesses implements AutoCloseable {
     /** With n processes found, 14 * n + 7 connections in a row miss a further one less than once in a million searches. */
     private static final int PROBES_PER_PROCESS = 14;
 
-    private static final int PROBES_AT_ONCE = 4;
+    /** On a busy host a round takes seconds, most of them waiting to be scheduled, and a switchover waits for the search. */
+    private static final int PROBES_AT_ONCE = 12;
+
     private static final Duration SEARCH_LIMIT = Duration.ofSeconds(20);
 
     private final Supplier<PoolerConsole> open;
@@ -85,8 +87,10 @@ final class PoolerProcesses implements AutoCloseable {
         int before = consoles.size();
         List<PoolerConsole> probes = Stream.generate(open).limit(PROBES_AT_ONCE).toList();
         try {
+            probes.forEach(probe -> probe.send("SHOW CLIENTS"));
             for (PoolerConsole probe : probes) {
-                Answer answer = probe.ask("SHOW CLIENTS");
+                Duration limit = PoolerConsole.ANSWER_LIMIT;
+                Answer answer = probe.receive(Deadline.after(clock.nanos(), limit), limit);
                 Set<String> sessions = adminSessions(answer);
                 incomplete = incomplete.or(() -> answer.failure("SHOW CLIENTS"));
                 if (!sessions.isEmpty() && Collections.disjoint(sessions, known)) {

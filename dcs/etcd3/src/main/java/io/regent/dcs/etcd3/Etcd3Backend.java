@@ -9,6 +9,8 @@ import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.adapter.StoreSection;
 import io.regent.dcs.adapter.etcd.EtcdSettings;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -41,10 +43,12 @@ public final class Etcd3Backend implements DcsBackend {
     @Override
     public ReadAnswer look(Map<String, Object> settings, ClusterPath path, Duration atMost) {
         Budget budget = Budget.of(atMost);
+        Duration half = atMost.dividedBy(2);
         return new Gateway(settings(settings))
-                .read(path, atMost.dividedBy(2))
+                .read(path, half)
                 .<ReadAnswer>map(ReadAnswer.Seen::new)
-                .orElseGet(() -> DcsBackend.super.look(settings, path, budget.left()));
+                // On a busy host the gateway can overrun the whole budget, and gRPC still gets its half.
+                .orElseGet(() -> DcsBackend.super.look(settings, path, Collections.max(List.of(budget.left(), half))));
     }
 
     static EtcdSettings settings(Map<String, Object> settings) {

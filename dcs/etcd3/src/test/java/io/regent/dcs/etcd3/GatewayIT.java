@@ -78,6 +78,16 @@ class GatewayIT {
         }
     }
 
+    @Test
+    void a_gateway_that_overruns_the_budget_makes_the_dcs_unreachable_and_causes_no_exception() {
+        try (var server = EtcdServer.start("--enable-grpc-gateway=false")) {
+            Map<String, Object> settings = Map.of("url", "http://" + server.address());
+
+            assertThat(new Etcd3Backend().look(settings, PATH, Duration.ofNanos(2)))
+                    .isInstanceOf(ReadAnswer.Unreachable.class);
+        }
+    }
+
     private static void fill(Map<String, Object> settings) {
         try (var store = new Etcd3Backend().open(settings, PATH)) {
             store.write(ClusterKey.CONFIG, "{\"ttl\":30,\"note\":\"größer\"}", new Precondition.Anything());

@@ -114,14 +114,14 @@ class UpgradeIT {
                 "max_parallel_workers: 0",
                 "vacuum_defer_cleanup_age: 1");
         for (Node node : members.nodes()) {
-            Path etc = clusters.workspace().path(node + "/etc/postgresql/13/main");
+            Path etc = clusters.workspace().path("host-" + node + "/etc/postgresql/13/main");
             Files.writeString(
                     Files.createDirectories(etc.resolve("conf.d")).resolve("own.conf"),
                     "stats_temp_directory = 'pg_stat_tmp'\nwork_mem = 7MB\n");
             Files.writeString(
                     etc.resolve("postgresql.conf"),
                     "data_directory = '%s'\ninclude_dir = 'conf.d'\n".formatted(node.dataDirectory()));
-            Account.own(clusters.workspace().path(node + "/etc"));
+            Account.own(clusters.workspace().path("host-" + node + "/etc"));
             UpgradedCluster.edit(
                     node,
                     "  pgpass: ",
@@ -161,7 +161,7 @@ class UpgradeIT {
         cluster.assertHealthy(17);
         assertThat(cluster.ask("SHOW config_file")).endsWith("/etc/postgresql/17/main/postgresql.conf");
         for (Node node : members.nodes()) {
-            assertThat(clusters.workspace().path(node + "/etc/postgresql/13/main/postgresql.conf"))
+            assertThat(clusters.workspace().path("host-" + node + "/etc/postgresql/13/main/postgresql.conf"))
                     .doesNotExist();
         }
         assertThat(cluster.ask("SELECT current_setting('work_mem') || current_setting('debug_parallel_query')"))

@@ -38,6 +38,16 @@ final class Backups {
         });
     }
 
+    /** Waits until {@code backup list} shows a backup of the primary's timeline. */
+    static void awaitAutomaticBackup(Life life) {
+        String segment = life.cluster().primary().query("SELECT pg_walfile_name(pg_current_wal_lsn())");
+        int timeline = Integer.parseInt(segment.substring(0, 8), 16);
+        WaitFor.until(
+                "a base backup of timeline " + timeline,
+                WaitFor.PATIENCE,
+                () -> life.regentctl("backup list --format tsv").contains("\t" + timeline + "\t"));
+    }
+
     /** docs/restore.md */
     static void restore(Life life) throws SQLException {
         Cluster cluster = life.cluster();
@@ -49,8 +59,7 @@ final class Backups {
         life.application.stop();
         life.regentctl("restore %s --confirm --force", cluster.name());
         life.application.restartFrom(before);
-        // Without it, a later clone or disaster recovery has to be told which timeline to follow.
-        life.regentctl("backup run");
+        awaitAutomaticBackup(life);
         life.resolveSlotGap();
     }
 

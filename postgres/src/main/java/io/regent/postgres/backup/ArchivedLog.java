@@ -1,10 +1,14 @@
 package io.regent.postgres.backup;
 
+import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.TimelineHistory;
+import io.regent.postgres.wal.WalPosition;
 import io.regent.postgres.wal.WalSegment;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -70,6 +74,16 @@ public final class ArchivedLog {
                         new Timeline(Integer.parseInt(prefix.substring(0, TIMELINE_LENGTH), HEXADECIMAL)),
                         "%s%08X".formatted(prefix, numbers.length() - 1)));
         return last;
+    }
+
+    /** The timelines with archived WAL that the history leaves out, oldest first. */
+    public List<Timeline> branchesBeside(TimelineHistory history, int segmentBytes) {
+        return lastSegments().values().stream()
+                .flatMap(name -> WalSegment.named(name, segmentBytes).stream())
+                .filter(last -> !history.contains(
+                        new WalPosition(last.timeline(), new Lsn((last.number() + 1) * segmentBytes - 1))))
+                .map(WalSegment::timeline)
+                .toList();
     }
 
     public boolean isEmpty() {

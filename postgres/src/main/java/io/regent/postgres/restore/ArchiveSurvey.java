@@ -4,8 +4,6 @@ import io.regent.postgres.backup.ArchivedLog;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
-import io.regent.postgres.wal.WalPosition;
-import java.util.Map;
 import java.util.Optional;
 
 /** What the listing of the WAL archive says about a cluster that cannot be asked any more: its last timeline, and how far that goes. */
@@ -32,11 +30,8 @@ record ArchiveSurvey(ArchivedLog listing) {
      * @param backedUp the timeline of the newest base backup, which settles the question for all before it
      */
     Optional<Timeline> rival(TimelineHistory newest, Timeline backedUp, int segmentBytes) {
-        return listing.lastSegments().tailMap(backedUp).entrySet().stream()
-                .filter(last -> !newest.contains(new WalPosition(
-                        last.getKey(),
-                        new Lsn(start(last.getValue(), segmentBytes).position() + segmentBytes - 1))))
-                .map(Map.Entry::getKey)
+        return listing.branchesBeside(newest, segmentBytes).stream()
+                .filter(branch -> !branch.isBefore(backedUp))
                 .reduce((_, later) -> later);
     }
 

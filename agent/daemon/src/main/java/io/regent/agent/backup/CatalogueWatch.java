@@ -5,6 +5,7 @@ import io.regent.dcs.BackupNote.Archiving;
 import io.regent.dcs.BackupNote.Taken;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.MemberName;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.backup.BackupTool;
@@ -14,6 +15,7 @@ import io.regent.settings.BackupSchedule;
 import io.regent.settings.BackupSettings;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,6 +35,7 @@ final class CatalogueWatch {
     private Optional<Stock> stock = Optional.empty();
     private Optional<Catalogue> told = Optional.empty();
     private Optional<Timeline> askedOf = Optional.empty();
+    private List<MemberName> askedWith = List.of();
     private Optional<Timeline> answeredOf = Optional.empty();
     private Optional<Deadline> next = Optional.empty();
 
@@ -41,14 +44,21 @@ final class CatalogueWatch {
         this.errands = errands;
     }
 
-    /** Takes an answer in, and asks when it is time or the timeline is another one. */
+    /**
+     * Takes an answer in, and asks when it is time, the timeline is another one, or a member has reached it: a former primary archives the rest of
+     * its WAL before it rejoins.
+     */
     void turn(Situation situation, BackupSettings settings, BackupTool tool, Optional<Taken> taken) {
         question.flatMap(Errand::end).ifPresent(end -> learn(end, situation, settings, tool, taken));
         Optional<Timeline> timeline = situation.onPresentTimeline().map(ServerFacts::timeline);
-        boolean isTime = next.map(time -> time.passedAt(situation.now())).orElse(true) || !timeline.equals(askedOf);
+        List<MemberName> members = timeline.map(situation::membersOn).orElse(List.of());
+        boolean isTime = next.map(time -> time.passedAt(situation.now())).orElse(true)
+                || !timeline.equals(askedOf)
+                || !askedWith.containsAll(members);
         Optional<Lsn> before = archivedBefore(situation);
         if (question.isEmpty() && timeline.isPresent() && before.isPresent() && isTime) {
             askedOf = timeline;
+            askedWith = members;
             question = Optional.of(errands.begin(
                     "backup repository check",
                     () -> Stock.ask(tool, log.expected(timeline.get(), before.get()), situation)));

@@ -12,8 +12,10 @@ import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
+import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.StatusSnapshot;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -64,6 +66,14 @@ record Situation(
                 .flatMap(Member::timeline)
                 .filter(facts.timeline()::equals)
                 .isPresent());
+    }
+
+    /** The members that have reached this timeline. */
+    List<MemberName> membersOn(Timeline timeline) {
+        return cluster.members().stream()
+                .filter(member -> member.timeline().equals(Optional.of(timeline)))
+                .map(Member::name)
+                .toList();
     }
 
     /** Whether this is a standby of the leader that has replayed all but so many bytes. */

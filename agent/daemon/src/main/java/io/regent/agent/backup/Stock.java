@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  *
  * @param backups all that it has of the present major version; empty when it cannot tell
  * @param archivedTimeline the newest one in the archive; empty when the tool has not listed that
+ * @param abandoned the last timeline before the present one with archived WAL that the cluster has left behind
  * @param error why it has not, though it could
  * @param newTablespace the OID of one that the newest backup lacks; no restore replays its creation
  */
@@ -37,6 +38,7 @@ record Stock(
         ExpectedLog log,
         Optional<List<Backup>> backups,
         Optional<Long> archivedTimeline,
+        Optional<Timeline> abandoned,
         Optional<String> error,
         Coverage coverage,
         Optional<String> newTablespace) {
@@ -67,9 +69,17 @@ record Stock(
                 log,
                 backups,
                 archive.map(ArchivedLog::newestTimeline),
+                archive.flatMap(files -> abandoned(files, log)),
                 error,
                 coverage,
                 newTablespace(tool, coverage.onHistory(), log));
+    }
+
+    /** A later timeline is another server's, which no backup of this cluster can rule out. */
+    private static Optional<Timeline> abandoned(ArchivedLog archive, ExpectedLog log) {
+        return archive.branchesBeside(log.history(), log.segmentBytes()).stream()
+                .filter(branch -> branch.isBefore(log.history().current()))
+                .reduce((_, later) -> later);
     }
 
     private static Optional<String> newTablespace(BackupTool tool, List<Backup> backups, ExpectedLog log)
@@ -93,9 +103,12 @@ record Stock(
     Optional<BackupKind> due(BackupSchedule schedule, Optional<Taken> taken, Instant now) {
         boolean gapCounts = coverage.gap().filter(Gap::isClosed).isPresent();
         Stream<Instant> listed = (gapCounts ? coverage.complete() : coverage.onHistory())
-                .stream().filter(_ -> newTablespace.isEmpty()).map(Backup::finished);
+                .stream()
+                        .filter(backup -> newTablespace.isEmpty() && settlesBranch(backup.timeline()))
+                        .map(Backup::finished);
         Stream<Instant> told = onHistory(taken)
                 .filter(last -> !gapCounts || coverage.isAfterGap(last.lsn()))
+                .filter(last -> settlesBranch(last.timeline()))
                 .map(Taken::at)
                 .filter(finished -> backups.isEmpty() || finished.plus(BELIEVED).isAfter(now))
                 .stream();
@@ -103,6 +116,11 @@ record Stock(
                 .max(Comparator.naturalOrder())
                 .map(newest -> schedule.due(newest, now))
                 .orElse(Optional.of(BackupKind.FULL));
+    }
+
+    /** Without the DCS, only a backup after the fork tells a recovery which branch of the archive is the cluster's. */
+    private boolean settlesBranch(Timeline ofBackup) {
+        return abandoned.map(branch -> branch.isBefore(ofBackup)).orElse(true);
     }
 
     private Optional<Taken> onHistory(Optional<Taken> taken) {

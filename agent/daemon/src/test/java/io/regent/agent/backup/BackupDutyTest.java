@@ -179,6 +179,42 @@ class BackupDutyTest {
                 .contains("no base backup is in the history of timeline 3");
     }
 
+    @Test
+    void wal_that_a_restore_abandons_makes_one_full_backup_due() {
+        backUpAndArchive(segment(1, 2), segment(1, 3), segment(1, 4), "00000002.history", segment(2, 4));
+
+        cluster.newTimeline(2, "0/40000A0");
+        cluster.untilBackupOn("pg-1");
+        cluster.finishBackup();
+        cluster.clock.advance(Duration.ofHours(2));
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.orders()).map(BackupOrder::kind).containsExactly(BackupKind.FULL);
+    }
+
+    @Test
+    void a_failover_makes_a_backup_due_only_when_the_former_primary_archives_past_the_fork() {
+        backUpAndArchive(segment(1, 2), segment(1, 3), "00000002.history", segment(2, 4));
+        cluster.cutOff("pg-3");
+        cluster.newTimeline(2, "0/40000A0");
+        cluster.pass(A_WHILE);
+        assertThat(cluster.tool.orders()).isEmpty();
+
+        cluster.tool.archived.add(segment(1, 4));
+        cluster.reconnect("pg-3");
+
+        cluster.untilBackupOn("pg-1");
+    }
+
+    @Test
+    void a_later_timeline_of_another_server_makes_no_backup_due() {
+        backUpAndArchive(segment(1, 2), segment(1, 3), segment(1, 4), segment(2, 4));
+
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.orders()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_backup_from_before_a_major_upgrade_does_not_count(boolean toolLists) {
@@ -312,5 +348,16 @@ class BackupDutyTest {
 
         cluster.until(
                 () -> cluster.backups().restoreTests().orElseThrow().failed().isEmpty());
+    }
+
+    /** The backup begins in segment 2. The primary writes segment 5, and standbys replay segment 4. */
+    private void backUpAndArchive(String... files) {
+        cluster.configure("schedule: every 9999d, run_on: leader, check_interval: 1d");
+        cluster.tool.add();
+        cluster.tool.archived.addAll(List.of(files));
+    }
+
+    private static String segment(int timeline, int number) {
+        return "%08X%016X".formatted(timeline, number);
     }
 }

@@ -138,10 +138,15 @@ final class PaperCluster implements LocalLog {
         records.remove(new MemberName(member));
     }
 
+    void reconnect(String member) {
+        cutOff.remove(new MemberName(member));
+    }
+
     /** One that has left the first timeline there. */
     void newTimeline(int number, String at) {
         history = new TimelineHistory(
                 new Timeline(number), List.of(new TimelineHistory.Fork(Timeline.FIRST, Lsn.parse(at), "")));
+        tool.timeline = history.current();
     }
 
     void pass(Duration time) {

@@ -23,6 +23,10 @@ final class PaperTool implements BackupTool {
 
     volatile boolean lists = true;
     volatile boolean answers = true;
+    volatile Timeline timeline = Timeline.FIRST;
+
+    /** The archive cannot be listed while this is empty. */
+    final List<String> archived = new CopyOnWriteArrayList<>();
 
     private final InstantSource clock;
     private final List<Backup> backups = new CopyOnWriteArrayList<>();
@@ -61,7 +65,9 @@ final class PaperTool implements BackupTool {
 
     @Override
     public Optional<ArchivedLog> archive() {
-        return Optional.empty();
+        var listing = new ArchivedLog();
+        archived.forEach(listing::add);
+        return Optional.of(listing).filter(_ -> !archived.isEmpty());
     }
 
     @Override
@@ -82,11 +88,10 @@ final class PaperTool implements BackupTool {
         }
     }
 
-    /** One more backup, of the first timeline. */
     void add() {
         backups.add(new Backup(
                 "backup-" + backups.size(),
-                Timeline.FIRST,
+                timeline,
                 Lsn.parse("0/2000000"),
                 Optional.of(Lsn.parse("0/3000000")),
                 clock.instant(),

@@ -85,6 +85,20 @@ class ConfirmedRestoreScenariosTest {
     }
 
     @Test
+    void a_restore_that_abandons_archived_wal_is_followed_by_a_base_backup() {
+        SimulatedNode restoring = Play.leader(stage);
+        Order restore = restoreToNow(restoring);
+        int archived = world.repository().wal().size();
+        await(() -> world.repository().wal().size() > archived);
+        order(restore, Step.WAITING);
+
+        order(Order.OnRestore.CONFIRM, Step.DONE);
+
+        var restored = ScriptedRestore.wal(restoring).timeline();
+        await(() -> world.repository().backups().getLast().listed().timeline().equals(restored));
+    }
+
+    @Test
     void a_copy_that_runs_as_a_standby_is_promoted() {
         var outcome = copyStartsAsStandby();
 

@@ -4,6 +4,7 @@ import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.session.Refusal;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.backup.ClusterBackups;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.operation.SwitchRecord;
 import io.regent.operation.model.Order;
@@ -51,6 +52,10 @@ final class SwitchDialogue extends OperationDialogue {
             throw new Refusal("%s has not handed over, and is the primary cluster".formatted(name));
         }
         terminal.say("Success: the clusters have changed sides, and %s is the standby cluster".formatted(name));
+        if (!ClusterBackups.of(after).notes().isEmpty()) {
+            terminal.say(
+                    "A standby cluster takes no base backups. If the new primary cluster has none, run there: regentctl backup setup --repository PATH");
+        }
     }
 
     private void requireNoFailure(SwitchRecord state) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param progress of the base backup that it is taking
  * @param failure of its last base backup, until any member has completed one
  * @param taken the last base backup of any member; each passes it on, because not every tool reports it
- * @param archive the primary's WAL archiving
+ * @param archive the leader's WAL archiving
  * @param catalogue what the tool listed when this member asked it, until another member has asked
  * @param restoreObstacle why {@code regentctl restore} refuses a cluster with this member
  * @param restoreTests present where {@code backup.restore_test} is scheduled

@@ -22,7 +22,6 @@ final class Checks {
             Set.of("host-pauses", "watchdog-absent", "postgresql-unsupported");
 
     private final Life life;
-    private final Set<Integer> versionsWithArchiveGap = new TreeSet<>();
 
     Checks(Life life) {
         this.life = life;
@@ -97,11 +96,6 @@ final class Checks {
                 .orFail();
     }
 
-    /** The gap stays for the rest of the life. Each major version has a WAL archive of its own. */
-    void expectArchiveGap() {
-        versionsWithArchiveGap.add(life.cluster().version());
-    }
-
     /** Waits until doctor reports exactly these findings, besides the lasting ones. */
     void doctorReports(String... findings) {
         doctorReports(life.oneOf(life.cluster().running()), findings);
@@ -110,9 +104,6 @@ final class Checks {
     void doctorReports(Host host, String... findings) {
         var expected = new TreeSet<>(List.of(findings));
         int version = life.cluster().version();
-        if (versionsWithArchiveGap.contains(version)) {
-            expected.add("archive-gap");
-        }
         if (version < 17) {
             expected.add("slot-at-risk");
         }

@@ -36,8 +36,7 @@ final class Sites {
         life.regentctl("unlink-cluster --force");
         life.application.useServers(east.hosts());
         west.destroy();
-        // WEST has archived no WAL while it was the primary cluster.
-        life.checks.expectArchiveGap();
+        Backups.awaitAutomaticBackup(life);
         life.subscriber.resynchronize(east);
     }
 }

@@ -61,6 +61,11 @@ public interface BackupTool {
     /** Which segments the archive has; empty when the tool cannot tell. */
     Optional<ArchivedLog> archive() throws BackupFailure, InterruptedException;
 
+    /** Empty unless Regent configures the archive: an operator's own command may refuse a file twice, or share its archive with another site. */
+    default Optional<ReceivedWal> receivedWal() {
+        return Optional.empty();
+    }
+
     /** Takes a backup, for as long as that takes, and tells how far it is. */
     void take(BackupOrder order, ProgressMeter.Run run) throws BackupFailure, InterruptedException;
 }

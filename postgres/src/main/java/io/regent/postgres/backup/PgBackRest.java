@@ -313,6 +313,11 @@ public final class PgBackRest implements RelocatingTool {
         return Optional.of(log);
     }
 
+    @Override
+    public Optional<ReceivedWal> receivedWal() {
+        return managed.map(own -> new PushedWal(new DataDirectory(dataDir), own.command("archive-push")));
+    }
+
     /** From a standby it copies that one's files, and needs the primary among the hosts of its stanza. */
     @Override
     public void take(BackupOrder order, ProgressMeter.Run run) throws BackupFailure, InterruptedException {

@@ -25,6 +25,7 @@ final class BackupDuty {
 
     private final RoleClaim claim;
     private final ArchiveWatch archive;
+    private final BackfillDuty backfill;
     private final CatalogueWatch catalogue;
     private final BackupRuns runs;
     private final RestoreTestDuty tests;
@@ -42,6 +43,7 @@ final class BackupDuty {
         this.restoreObstacle = restoreObstacle;
         this.claim = new RoleClaim(me);
         this.archive = new ArchiveWatch(log, errands);
+        this.backfill = new BackfillDuty(log, errands);
         this.catalogue = new CatalogueWatch(log, errands);
         this.runs = new BackupRuns(clock, errands);
         this.tests = new RestoreTestDuty(tester, errands);
@@ -58,7 +60,8 @@ final class BackupDuty {
             catalogue.distrust();
         }
         boolean offers = offers(situation, settings, ttl);
-        Optional<BackupNote.Archiving> archiving = archive.turn(situation);
+        Optional<BackupNote.Archiving> received = backfill.turn(situation, tool);
+        Optional<BackupNote.Archiving> archiving = archive.turn(situation).or(() -> received);
         Optional<RestoreTests> tested = tests.turn(situation, settings);
         settleRole(situation, note(situation, settings, offers, archiving, tested), ttl);
         request.filter(asked -> !asked.isForUpgrade() && !runs.isFor(asked))
@@ -66,7 +69,9 @@ final class BackupDuty {
                         refusal(situation).ifPresent(reason -> asked.failure().complete(Optional.of(reason))));
         Optional<BackupRequest> open = request.filter(asked -> !asked.failure().isDone());
         if (claim.stands(situation.now()) && !situation.isUpgrading()) {
-            catalogue.turn(situation, settings, tool, runs.taken());
+            if (!backfill.isInFirstPass()) {
+                catalogue.turn(situation, settings, tool, runs.taken());
+            }
             open.filter(asked -> !asked.isForUpgrade() && situation.allowsBackup())
                     .ifPresent(asked -> beginRequested(situation, tool, asked));
             beginWhatIsDue(situation, settings, tool);
@@ -186,11 +191,13 @@ final class BackupDuty {
 
     /** The settings are others, and may mean another repository. */
     void reconfigured() {
+        backfill.reset();
         catalogue.distrust();
     }
 
     /** Ends all work, and waits for the processes of a backup to be gone. */
     void end(Duration atMost) throws InterruptedException {
+        backfill.reset();
         catalogue.distrust();
         runs.cancel();
         runs.await(atMost);

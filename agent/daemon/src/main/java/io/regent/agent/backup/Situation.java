@@ -9,11 +9,13 @@ import io.regent.dcs.MemberRole;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.UpgradeRecord;
+import io.regent.pki.Link;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
 import io.regent.restapi.StatusSnapshot;
+import io.regent.settings.StandbyClusterSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +60,16 @@ record Situation(
     /** The local server, if it is the leader's and accepts writes. */
     Optional<ServerFacts> primary() {
         return server.filter(facts -> facts.role() == Role.PRIMARY && cluster.isLedBy(me));
+    }
+
+    /** The local server, if it is the leader's and replicates a linked cluster. That one has another name, and so never the same archive. */
+    Optional<ServerFacts> linkedStandbyLeader() {
+        boolean followsLink = cluster.config()
+                .flatMap(config -> StandbyClusterSettings.in(config.value()))
+                .flatMap(StandbyClusterSettings::primarySlotName)
+                .filter(Link.SLOT::equals)
+                .isPresent();
+        return server.filter(facts -> followsLink && facts.role() == Role.STANDBY && cluster.isLedBy(me));
     }
 
     /** The local server, if it is on the leader's timeline; only then does it know which backups are of use. */

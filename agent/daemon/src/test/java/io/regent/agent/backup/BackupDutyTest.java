@@ -7,6 +7,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.RestoreTests;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.UpgradeRecord;
+import io.regent.pki.Link;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.backup.BackupOrder;
 import io.regent.postgres.wal.Lsn;
@@ -212,6 +213,72 @@ class BackupDutyTest {
 
         cluster.pass(A_WHILE);
 
+        assertThat(cluster.tool.orders()).isEmpty();
+    }
+
+    @Test
+    void a_linked_standby_leader_archives_the_replayed_wal_of_its_history_once() {
+        backUpAndArchive(segment(1, 2));
+        cluster.becomeStandbyCluster(Link.SLOT);
+        cluster.newTimeline(2, "0/30000A0");
+        cluster.tool.received.addAll(
+                List.of(segment(1, 1), segment(1, 2), segment(1, 3), "00000002.history", segment(2, 4)));
+        cluster.pass(A_WHILE);
+
+        cluster.tool.received.add(segment(2, 3));
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.archived).containsExactly(segment(1, 2), "00000002.history", segment(2, 3));
+    }
+
+    @Test
+    void the_incomplete_end_of_a_timeline_is_not_archived_before_the_next_one_is_observed() {
+        backUpAndArchive(segment(1, 2));
+        cluster.becomeStandbyCluster(Link.SLOT);
+        cluster.tool.received.addAll(List.of(segment(1, 3), segment(2, 3)));
+
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.archived).containsExactly(segment(1, 2));
+    }
+
+    @Test
+    void a_standby_cluster_without_a_link_leaves_the_archive_to_its_source() {
+        backUpAndArchive(segment(1, 2));
+        cluster.becomeStandbyCluster("by_hand");
+        cluster.tool.received.add(segment(1, 3));
+
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.archived).containsExactly(segment(1, 2));
+    }
+
+    @Test
+    void a_standby_leader_reports_that_archiving_fails_until_a_retry_succeeds() {
+        backUpAndArchive(segment(1, 2));
+        cluster.becomeStandbyCluster(Link.SLOT);
+        cluster.tool.received.add(segment(1, 3));
+        cluster.tool.answers = false;
+        cluster.pass(A_WHILE);
+        assertThat(cluster.backups().archive().orElseThrow().stuckSince()).isPresent();
+
+        cluster.tool.answers = true;
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.backups().archive().orElseThrow().stuckSince()).isEmpty();
+        assertThat(cluster.tool.archived).contains(segment(1, 3));
+    }
+
+    @Test
+    void a_new_primary_archives_what_its_predecessor_has_not_so_that_no_gap_is_reported() {
+        backUpAndArchive(segment(1, 2), "00000002.history", segment(2, 4));
+        cluster.tool.received.addAll(List.of(segment(1, 3), segment(1, 4)));
+
+        cluster.newTimeline(2, "0/40000A0");
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.archived).contains(segment(1, 3)).doesNotContain(segment(1, 4));
+        assertThat(cluster.catalogue().orElseThrow().backTo()).isPresent();
         assertThat(cluster.tool.orders()).isEmpty();
     }
 

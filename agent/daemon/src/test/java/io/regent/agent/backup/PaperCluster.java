@@ -67,6 +67,7 @@ final class PaperCluster implements LocalLog {
     private final Map<MemberName, Situation> lastSeen = new HashMap<>();
     private final Set<MemberName> cutOff = new HashSet<>();
     private final List<Thread> work = new ArrayList<>();
+    private Map<String, Object> config = Map.of();
     private BackupSettings settings = settings("schedule: every 9999d");
     private volatile TimelineHistory history = new TimelineHistory(Timeline.FIRST, List.of());
 
@@ -138,6 +139,11 @@ final class PaperCluster implements LocalLog {
         records.remove(new MemberName(member));
     }
 
+    void becomeStandbyCluster(String slot) {
+        leaderRole = "standby_leader";
+        config = Map.of("standby_cluster", Map.of("host", "west", "primary_slot_name", slot));
+    }
+
     void reconnect(String member) {
         cutOff.remove(new MemberName(member));
     }
@@ -190,7 +196,7 @@ final class PaperCluster implements LocalLog {
         }
         return new Cluster(
                 cluster.initialization(),
-                Optional.of(new Versioned<>(new DynamicConfig(Drain.with(Map.of(), drained)), 1)),
+                Optional.of(new Versioned<>(new DynamicConfig(Drain.with(config, drained)), 1)),
                 cluster.leader(),
                 cluster.members(),
                 cluster.status(),
@@ -233,7 +239,7 @@ final class PaperCluster implements LocalLog {
     private Situation situation(MemberName member, Cluster read) {
         Optional<Situation> stale = Optional.ofNullable(lastSeen.get(member)).filter(_ -> cutOff.contains(member));
         int timeline = history.current().number();
-        PostgresState server = member.equals(LEADER) ? Samples.primary(timeline) : Samples.standby(timeline);
+        PostgresState server = member.equals(LEADER) && leaderRole.equals("primary") ? Samples.primary(timeline) : Samples.standby(timeline);
         var situation = new Situation(
                 member,
                 stale.map(Situation::cluster).orElse(read),

@@ -5,6 +5,7 @@ import io.regent.postgres.backup.Backup;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.BackupOrder;
 import io.regent.postgres.backup.BackupTool;
+import io.regent.postgres.backup.ReceivedWal;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
@@ -19,7 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A tool whose backups run until the test ends them. */
-final class PaperTool implements BackupTool {
+final class PaperTool implements BackupTool, ReceivedWal {
 
     volatile boolean lists = true;
     volatile boolean answers = true;
@@ -27,6 +28,9 @@ final class PaperTool implements BackupTool {
 
     /** The archive cannot be listed while this is empty. */
     final List<String> archived = new CopyOnWriteArrayList<>();
+
+    /** The leader's files. */
+    final List<String> received = new CopyOnWriteArrayList<>();
 
     private final InstantSource clock;
     private final List<Backup> backups = new CopyOnWriteArrayList<>();
@@ -68,6 +72,24 @@ final class PaperTool implements BackupTool {
         var listing = new ArchivedLog();
         archived.forEach(listing::add);
         return Optional.of(listing).filter(_ -> !archived.isEmpty());
+    }
+
+    @Override
+    public void archive(String file) throws BackupFailure {
+        if (!answers) {
+            throw new BackupFailure("no answer");
+        }
+        archived.add(file);
+    }
+
+    @Override
+    public Optional<ReceivedWal> receivedWal() {
+        return received.isEmpty() ? Optional.empty() : Optional.of(this);
+    }
+
+    @Override
+    public List<String> files() {
+        return received.stream().sorted().toList();
     }
 
     @Override

@@ -59,12 +59,13 @@ class InitFromBackupIT {
                 .contains("There is no restore point 'unknown'", "All changes to this host were undone.");
         assertThat(a.path("")).doesNotExist();
         String restored =
-                a.init("--restore", fromRepository, "--allow=198.51.100.0/24").orFail();
+                a.init("--restore", fromRepository, "--allow=198.51.100.0/24", "--tls-name=shop.example").orFail();
         execute(a, "INSERT INTO orders VALUES (4)");
         b.join(a, SetupHost.tokens(restored).getFirst()).orFail();
 
         awaitRows(b, "1,2,3,4");
         assertThat(restored).contains("a is the leader of cluster shop");
+        assertThat(b.ctl("show-config").orFail()).contains("shop.example");
         assertThat(a.query("SELECT address FROM pg_hba_file_rules")).contains("192.0.2.0", "198.51.100.0");
         for (String file : List.of("secrets/superuser", "secrets/agent", "state/tls/ca.crt")) {
             assertThat(Files.mismatch(source.path(file), a.path(file))).isNotNegative();

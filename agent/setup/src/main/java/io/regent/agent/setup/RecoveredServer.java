@@ -16,6 +16,7 @@ import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.restore.RestoreTraces;
 import io.regent.postgres.sql.OperatorRole;
 import io.regent.settings.AgentSettings;
+import io.regent.settings.SharedSections;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -159,7 +160,7 @@ record RecoveredServer(
         });
     }
 
-    /** {@code --allow} and {@code --ttl} take precedence over the dynamic configuration of the backup. */
+    /** {@code --allow}, {@code --tls-name} and {@code --ttl} take precedence over the dynamic configuration of the backup. */
     private void applyOptions() throws IOException {
         AgentSettings file =
                 AgentSettings.load(Optional.of(host.layout().file()), Map.of()).value();
@@ -174,7 +175,19 @@ record RecoveredServer(
             }
         }
         AtomicFile.write(
-                saved, Wire.config(new DynamicConfig(config)), new DataDirectory(server.dataDir()).allowsGroup());
+                saved,
+                Wire.config(withTlsNames(new DynamicConfig(config), options.tlsNames)),
+                new DataDirectory(server.dataDir()).allowsGroup());
+    }
+
+    /** The names in the backup stay, because clients still verify them. */
+    static DynamicConfig withTlsNames(DynamicConfig saved, List<String> added) {
+        List<String> all = Stream.concat(SharedSections.of(saved).tlsNames().stream(), added.stream())
+                .distinct()
+                .toList();
+        return added.isEmpty()
+                ? saved
+                : new DynamicConfig(DocumentPatch.set(saved.document(), List.of("regent", "tls_names"), all));
     }
 
     private BackupSource source() {

@@ -38,12 +38,13 @@ public record StoreIdentity(UUID id, Map<String, String> founders, List<UUID> pr
                 Stream.concat(predecessors.stream(), Stream.of(id)).toList());
     }
 
-    /** Whether this DCS, which a peer of the other one belongs to, has taken its place. */
+    /**
+     * Whether this DCS, which a peer of the other one belongs to, has taken its place. Of two that descend from a forgotten one, nothing tells which
+     * has the data to keep, so neither yields.
+     */
     boolean supersedes(StoreIdentity other) {
         return predecessors.contains(other.id)
-                || (predecessors.equals(List.of(FORGOTTEN))
-                        && !id.equals(other.id)
-                        && !other.predecessors.contains(id));
+                || (predecessors.contains(FORGOTTEN) && !other.predecessors.contains(FORGOTTEN));
     }
 
     /** What a member that is added is told of it. */

@@ -50,10 +50,8 @@ replace() {
     esac
     accepts_configuration "$old" || refuse "--replace: the agent was not replaced, because this version rejects its configuration (see regent --validate-config)"
 
-    # A short lease would end before the next agent is there. This has the agent take an ordinary one at once, and two seconds later it has
-    # that, or has lost the short one anyway.
-    systemctl kill --kill-who=main --signal=SIGURG "$service"
-    sleep 2
+    skip_restart_delay /run/systemd/system
+    await_normal_lease
     systemctl kill --kill-who=main --signal=SIGKILL "$service"
     waited=0
     while new=$(shown MainPID) && [ "$new" = "$old" ] || [ "${new:-0}" = 0 ] || [ "$(shown ActiveState)" != active ]; do
@@ -64,6 +62,29 @@ replace() {
     echo "The agent was replaced (old pid $old, new pid $new). Check the member with: regentctl list"
     # a package keeps the files of the old version for as long as it runs
     [ ! -x "$home/../activate" ] || "$home/../activate" --tidy
+}
+
+# skip_restart_delay UNIT_DIRECTORY: until this command ends. RestartSec would use up a quarter of the leader lease, and the new agent may have
+# to start the embedded DCS before it can renew.
+skip_restart_delay() {
+    # a reload would also apply edits of the unit that nothing has checked
+    [ "$(shown NeedDaemonReload)" = no ] || return 0
+    drop_in=$1/$(shown Id).d/zz-replace.conf
+    trap 'rm -f "$drop_in"; systemctl daemon-reload' EXIT
+    trap 'exit 1' INT PIPE TERM
+    # without the delay, an agent that fails at once would reach the start limit, and stay down
+    printf '[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestartSec=100ms\n' | install -D -m 644 /dev/stdin "$drop_in" &&
+        systemctl daemon-reload || refuse "--replace: the agent was not replaced, because systemd could not load $drop_in"
+}
+
+# A short lease would expire before the new agent is there. The signal requests an HA cycle with a normal one, which can take seconds on a busy
+# host. The wait has a limit, because an older agent, or one whose unit is not of Type=notify, confirms nothing.
+await_normal_lease() {
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        systemctl kill --kill-who=main --signal=SIGURG "$service"
+        sleep 1
+        case $(shown StatusText) in witness* | *"ready to be replaced") break ;; esac
+    done
 }
 
 shown() { systemctl show --property="$1" --value "$service"; }

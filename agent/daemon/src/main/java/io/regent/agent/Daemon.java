@@ -83,6 +83,9 @@ final class Daemon {
     /** Goes on while the store is opened and read. */
     private final HeadStart<?> apiClasses = HeadStart.running("restapi classes", RestApiServer::prepare);
 
+    /** Set at the end of an HA cycle, so after its renewal. {@code regent --replace} waits for it in the status line. */
+    private volatile boolean readyToBeReplaced;
+
     private Daemon(LiveSettings settings, Clocks clocks, Hangup hangup, ServiceReport report) {
         this.file = settings.file();
         this.settings = settings;
@@ -181,6 +184,7 @@ final class Daemon {
         return new Agent.Entrance.Open() {
             @Override
             public void turned() {
+                readyToBeReplaced = settings.leaseChoice().isBeingReplaced();
                 report.isUp();
                 memory.keep(settings.cluster().shortLease().isPresent());
                 journal.turned(status.snapshot().dcs());
@@ -252,7 +256,8 @@ final class Daemon {
     private ServiceReport.Condition condition(StatusSnapshot present) {
         long now = clocks.monotonic().nanos();
         return new ServiceReport.Condition(
-                StatusLine.of(present, now), present.heartbeat().isFreshAt(now));
+                StatusLine.of(present, now) + (readyToBeReplaced ? ", ready to be replaced" : ""),
+                present.heartbeat().isFreshAt(now));
     }
 
     private Surroundings surroundings(DynamicConfigFile dynamicFile) {

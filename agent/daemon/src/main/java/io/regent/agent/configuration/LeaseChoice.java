@@ -50,6 +50,11 @@ public final class LeaseChoice {
         replacementRequested = true;
     }
 
+    /** Whether the current HA cycle follows {@link #prepareForReplacement}. For the HA loop only. */
+    public boolean isBeingReplaced() {
+        return beingReplaced;
+    }
+
     /**
      * Updates the choice after a DCS read.
      *
@@ -67,6 +72,7 @@ public final class LeaseChoice {
                 .map(Member::name)
                 .toList();
         boolean ready = notBefore.orElseThrow().passedAt(now);
+        beingReplaced &= !ready;
         watchdog = hasWatchdog;
         allowed = ready && unable.isEmpty();
         logIfChanged(cluster.shortLease().isPresent() ? describe(timing(cluster), ready, unable) : "");

@@ -68,6 +68,20 @@ class LeaseChoiceTest {
     }
 
     @Test
+    void a_replacement_is_confirmed_only_while_the_cycles_use_the_ordinary_lease() {
+        LeaseChoice choice = node.settings.leaseChoice();
+        ttlAfter(Duration.ZERO);
+        choice.prepareForReplacement();
+        assertThat(choice.isBeingReplaced()).isFalse();
+
+        ttlAfter(WARM);
+        assertThat(choice.isBeingReplaced()).isTrue();
+
+        ttlAfter(Duration.ofSeconds(61));
+        assertThat(choice.isBeingReplaced()).isFalse();
+    }
+
+    @Test
     void the_log_tells_why_the_lease_is_as_long_as_it_is() {
         try (var log = new LogLines(LeaseChoice.class, Level.INFO)) {
             ttlAfter(Duration.ZERO);

@@ -34,6 +34,12 @@ record DebianCluster(String version, String name, int port, boolean isRunning, S
 
     /** The clusters on this port that are stopped, or that nobody has used yet. */
     static List<DebianCluster> idleOn(int port, HostLayout layout) {
+        return all(layout).stream()
+                .filter(cluster -> cluster.port == port && (!cluster.isRunning || cluster.isUnused()))
+                .toList();
+    }
+
+    static List<DebianCluster> all(HostLayout layout) {
         if (!layout.isSystemWide()) {
             return List.of();
         }
@@ -46,12 +52,45 @@ record DebianCluster(String version, String name, int port, boolean isRunning, S
                         row.group(4).startsWith("online"),
                         row.group(5),
                         Path.of(row.group(6))))
-                .filter(cluster -> cluster.port == port && (!cluster.isRunning || cluster.isUnused()))
                 .toList();
     }
 
-    /** Frees the port, also after a reboot. */
-    void planRetirement(Plan plan) throws IOException {
+    /**
+     * Whether this idle cluster can vacate the directory. Only a running one is known to be unused, and only in Debian's usual place does the
+     * directory follow the cluster's name.
+     */
+    boolean canVacate(Path directory) {
+        return isRunning && dataDir.equals(directory) && dataDir.equals(Path.of("/var/lib/postgresql", version, name));
+    }
+
+    /** Frees the port, also after a reboot, and the new server's data directory. */
+    void planRetirement(Plan plan, Path newDataDir) throws IOException {
+        if (!canVacate(newDataDir)) {
+            planDisabling(plan, "; its files stay in " + dataDir);
+            return;
+        }
+        planDisabling(plan, "");
+        // If only the files moved, pg_dropcluster or a purge of the package would delete the new server's data.
+        String aside = name + "_unused";
+        plan.add(
+                "Rename that cluster to %s/%s; its files move to %s"
+                        .formatted(version, aside, dataDir.resolveSibling(aside)),
+                undo -> {
+                    undo.add("pg_renamecluster %s %s %s".formatted(version, aside, name), () -> {
+                        if (Files.notExists(Path.of("/etc/postgresql", version, name))) {
+                            rename(aside, name);
+                        }
+                    });
+                    rename(name, aside);
+                });
+    }
+
+    /** As the owner, who controls the paths in the cluster's configuration. */
+    private void rename(String from, String to) {
+        HostCommand.run(new AgentUser(OsUser.find(owner).orElseThrow()).command("pg_renamecluster", version, from, to));
+    }
+
+    private void planDisabling(Plan plan, String remark) throws IOException {
         Path startConf = Path.of("/etc/postgresql", version, name, "start.conf");
         String before = Files.exists(startConf) ? Files.readString(startConf) : "auto\n";
         String after = before.replaceAll("(?m)^[ \\t]*auto\\b", "manual");
@@ -59,18 +98,16 @@ record DebianCluster(String version, String name, int port, boolean isRunning, S
             return;
         }
         String action = isRunning ? "Stop and disable Debian's unused" : "Disable Debian's stopped";
-        plan.add(
-                "%s cluster %s/%s on port %d; its files stay in %s".formatted(action, version, name, port, dataDir),
-                undo -> {
-                    if (isRunning) {
-                        HostCommand.run("pg_ctlcluster", version, name, "stop");
-                        undo.add(
-                                "pg_ctlcluster %s %s start".formatted(version, name),
-                                () -> HostCommand.run("pg_ctlcluster", version, name, "start"));
-                    }
-                    undo.add("set auto in " + startConf, () -> setStartMode(startConf, before));
-                    setStartMode(startConf, after);
-                });
+        plan.add("%s cluster %s/%s on port %d%s".formatted(action, version, name, port, remark), undo -> {
+            if (isRunning) {
+                HostCommand.run("pg_ctlcluster", version, name, "stop");
+                undo.add(
+                        "pg_ctlcluster %s %s start".formatted(version, name),
+                        () -> HostCommand.run("pg_ctlcluster", version, name, "start"));
+            }
+            undo.add("set auto in " + startConf, () -> setStartMode(startConf, before));
+            setStartMode(startConf, after);
+        });
     }
 
     /** A systemd generator reads the file; the reload fails harmlessly without systemd. */

@@ -98,7 +98,7 @@ final class Join {
         Locales.installed().require(needs.locales());
         plan.fact("PostgreSQL", server.text() + "; a standby, from a base backup");
         Optional<Path> forArchive =
-                options.dataDir.isPresent() ? Optional.empty() : fit.archiving().dataDirectory();
+                options.dataDir.isPresent() ? Optional.empty() : fit.archiving().dataDirectory(server.port());
         if (forArchive.isPresent()) {
             server = server.in(forArchive.get());
             plan.fact("Archiving", "the data directory is pgBackRest's pg1-path, " + server.dataDir());

@@ -3,6 +3,7 @@ package io.regent.agent.setup;
 import io.regent.postgres.backup.ArchiveCheck;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Lets a joining host archive WAL after its promotion, or says why it could not. */
@@ -14,20 +15,44 @@ record JoinArchiving(NewHost host, HostNeeds needs) {
 
     /**
      * pgBackRest archives only from its {@code pg1-path}. Where it is not configured yet, its configuration will be a copy of the member's.
-     * Empty if that directory has files, as Debian's own cluster does.
+     * Empty if that directory has files, other than those of a Debian cluster that the setup moves away.
      */
-    Optional<Path> dataDirectory() throws IOException {
+    Optional<Path> dataDirectory(int port) throws IOException {
         if (needs.isGenerated()) {
             return Optional.empty();
         }
         Optional<Path> wanted = ask(check -> check.usesPgBackRest()
                 ? check.pgBackRestPath().or(() -> Optional.of(Path.of(needs.dataDir())))
                 : Optional.empty());
-        return wanted.isPresent()
-                        && OwnedFiles.isEmpty(wanted.get())
-                        && TablespaceLocation.isSafe(wanted.get(), host.user())
-                ? wanted
-                : Optional.empty();
+        if (wanted.isEmpty() || !TablespaceLocation.isSafe(wanted.get(), host.user())) {
+            return Optional.empty();
+        }
+        boolean isFree = OwnedFiles.isEmpty(wanted.get())
+                || isVacated(
+                        wanted.get().normalize(),
+                        DebianCluster.all(host.layout()),
+                        DebianCluster.idleOn(port, host.layout()));
+        return wanted.filter(_ -> isFree);
+    }
+
+    /**
+     * Whether one of Debian's idle clusters is in the directory and makes way.
+     *
+     * @throws SetupFailure if another of its clusters is there
+     */
+    static boolean isVacated(Path directory, List<DebianCluster> all, List<DebianCluster> idle) {
+        if (idle.stream().anyMatch(cluster -> cluster.canVacate(directory))) {
+            return true;
+        }
+        for (DebianCluster cluster : all) {
+            if (cluster.dataDir().equals(directory)) {
+                throw new SetupFailure(
+                        ("pgBackRest archives WAL only from its pg1-path, %s, which holds Debian's cluster %s/%s."
+                                        + " Move that cluster away: pg_renamecluster %2$s %3$s %3$s_old. Or set another pg1-path on this host")
+                                .formatted(directory, cluster.version(), cluster.name()));
+            }
+        }
+        return false;
     }
 
     /** A generated command may need the secrets, so it is checked only once they are written. */

@@ -42,16 +42,19 @@ record LocalServer(ServerBinaries binaries, Path dataDir, int port) {
                     dataDir,
                     "a directory that does not contain " + host.layout().state());
         }
+        List<DebianCluster> idle = DebianCluster.idleOn(port, host.layout());
+        if (host.options().dataDir.isPresent() || idle.stream().noneMatch(cluster -> cluster.canVacate(dataDir))) {
+            requireNoData();
+        }
         requireEmpty(tablespaces);
         for (Path location : tablespaces) {
             TablespaceLocation.requireSafe(location, host.user());
         }
-        List<DebianCluster> idle = DebianCluster.idleOn(port, host.layout());
         if (idle.stream().noneMatch(DebianCluster::isRunning)) {
             host.address().requireFree("--port", port);
         }
         for (DebianCluster cluster : idle) {
-            cluster.planRetirement(plan);
+            cluster.planRetirement(plan, dataDir);
         }
         plan.add(
                 "Create the data directory " + dataDir
@@ -60,6 +63,7 @@ record LocalServer(ServerBinaries binaries, Path dataDir, int port) {
                                 .collect(Collectors.joining()),
                 undo -> {
                     // The question may have been open for a long time.
+                    requireNoData();
                     requireEmpty(tablespaces);
                     var files = new OwnedFiles(host.user(), undo);
                     files.directory(dataDir);
@@ -87,12 +91,15 @@ record LocalServer(ServerBinaries binaries, Path dataDir, int port) {
         }
     }
 
-    private void requireEmpty(List<Path> tablespaces) throws IOException {
+    private void requireNoData() throws IOException {
         if (!OwnedFiles.isEmpty(dataDir)) {
             throw new SetupFailure(
                     "the data directory %s is not empty, and is never overwritten. Move it away, or choose another with --data-dir"
                             .formatted(dataDir));
         }
+    }
+
+    private static void requireEmpty(List<Path> tablespaces) throws IOException {
         for (Path location : tablespaces) {
             if (!OwnedFiles.isEmpty(location)) {
                 throw new SetupFailure(

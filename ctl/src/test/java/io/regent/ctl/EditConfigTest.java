@@ -46,6 +46,18 @@ class EditConfigTest {
     }
 
     @Test
+    void the_first_virtual_ip_comes_with_the_command_that_grants_its_capability() {
+        String vip = "regent.vip={address: 192.0.2.9/24, interface: eth0}";
+
+        assertThat(cli.answering("n").run("edit-config", "demo", "-s", vip).errors())
+                .contains("AmbientCapabilities=CAP_NET_ADMIN", "regent --replace");
+        cli.run("edit-config", "demo", "--force", "-s", vip);
+        assertThat(cli.run("edit-config", "demo", "--force", "-s", "regent.vip.interface=eth1")
+                        .errors())
+                .isEmpty();
+    }
+
+    @Test
     void a_pg_hba_that_locks_the_cluster_out_is_refused_with_a_members_file_and_questioned_without()
             throws IOException {
         String file = Files.writeString(folder.resolve("member.yml"), """

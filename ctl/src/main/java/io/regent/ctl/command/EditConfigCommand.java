@@ -1,5 +1,6 @@
 package io.regent.ctl.command;
 
+import io.regent.cluster.VipCapability;
 import io.regent.ctl.output.UnifiedDiff;
 import io.regent.ctl.output.YamlText;
 import io.regent.ctl.session.CommandContext;
@@ -28,7 +29,9 @@ import io.regent.settings.ConfigReview;
 import io.regent.settings.HbaReview;
 import io.regent.settings.Misplaced;
 import io.regent.settings.PostgresqlSettings;
+import io.regent.settings.SharedSections;
 import io.regent.settings.SynchronousSettings;
+import io.regent.settings.VipSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,6 +159,17 @@ final class EditConfigCommand implements Command {
         if (SurvivalGoal.in(after.document()).isPresent()) {
             warnOfBlockedCommits(after, recorded.read(), commandContext.terminal());
         }
+        if (!hasVip(before) && hasVip(after)) {
+            commandContext
+                    .terminal()
+                    .warn(
+                            "A member whose agent lacks %s cannot hold the virtual IP, and a switchover to it is refused. Grant it as root, one host at a time, the leader last: %s"
+                                    .formatted(VipCapability.NAME, VipCapability.GRANT_NOW));
+        }
+    }
+
+    private static boolean hasVip(DynamicConfig config) {
+        return !SharedSections.of(config).vip().equals(VipSettings.NONE);
     }
 
     /** The roles in the file of another cluster's member say nothing about this one. */

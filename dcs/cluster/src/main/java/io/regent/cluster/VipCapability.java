@@ -9,5 +9,8 @@ public final class VipCapability {
     public static final String GRANT = "printf '[Service]\\nAmbientCapabilities=" + NAME
             + "\\n' | install -D -m 644 /dev/stdin " + DROP_IN + " && systemctl daemon-reload";
 
+    /** The same for an agent that is running. */
+    public static final String GRANT_NOW = GRANT + " && regent --replace";
+
     private VipCapability() {}
 }

@@ -101,7 +101,7 @@ public record MemberFindings(Evidence evidence, Advice advice) {
         return problem.contains(VipCapability.NAME)
                 ? new Remedy(
                         "As root on that host, grant it and replace the agent; one host at a time, the leader last:",
-                        VipCapability.GRANT + " && regent --replace")
+                        VipCapability.GRANT_NOW)
                 : new Remedy(
                         "On that host, check vip.interface, and that the service has CAP_NET_ADMIN:",
                         "ip address && systemctl show regent -p AmbientCapabilities");

@@ -120,12 +120,16 @@ public record AgentSettings(
 
     private static Checked<AgentSettings> from(RevealedConfiguration configuration, Problems problems) {
         configuration.tellOpenFiles(problems);
-        AgentSettings settings = from(new Section("", configuration.document(), problems));
-        return problems.orThrow(settings.with(settings.unsupported, configuration));
+        return problems.orThrow(from(new Section("", configuration.document(), problems), configuration));
+    }
+
+    /** For a document that comes from no file. */
+    static AgentSettings from(Section root) {
+        return from(root, RevealedConfiguration.NONE);
     }
 
     /** Makes sense of a whole configuration; with faults some values are not what was written. */
-    static AgentSettings from(Section root) {
+    static AgentSettings from(Section root, RevealedConfiguration readFrom) {
         Section postgresql = root.section("postgresql");
         var settings = new AgentSettings(
                 new MemberName(name(root, postgresql)),
@@ -147,12 +151,11 @@ public record AgentSettings(
                 PgbouncerSettings.from(root),
                 BackupSettings.from(root).flatMap(backup -> ifComplete(backup, "backup", root)),
                 TlsSettings.from(root),
-                List.of(),
-                RevealedConfiguration.NONE);
+                Unsupported.inFile(root),
+                readFrom);
         checkServer(postgresql);
         settings.vip.check(root, settings);
         ClusterSettings.firstDocument(root).faults().forEach(root.problems()::fault);
-        List<UnsupportedSetting> unsupported = Unsupported.inFile(root, settings);
         for (String key : DYNAMIC_ONLY) {
             if (root.has(key)) {
                 root.problems()
@@ -162,7 +165,7 @@ public record AgentSettings(
             }
         }
         root.reportUnknown();
-        return settings.with(unsupported, settings.configuration);
+        return settings;
     }
 
     /** The dynamic configuration may have the rest of the section. {@link MemberSections} reports what is missing in both. */
@@ -251,29 +254,6 @@ public record AgentSettings(
                 certificates,
                 unsupported,
                 configuration);
-    }
-
-    AgentSettings with(List<UnsupportedSetting> findings, RevealedConfiguration readFrom) {
-        return new AgentSettings(
-                name,
-                site,
-                path,
-                dcs,
-                restapi,
-                postgresql,
-                bootstrap,
-                tags,
-                ctl,
-                log,
-                watchdog,
-                vip,
-                regent,
-                citus,
-                pgbouncer,
-                backup,
-                tls,
-                findings,
-                readFrom);
     }
 
     public AgentSettings {

@@ -38,7 +38,7 @@ public record ExaminedConfiguration(RawConfiguration configuration, AgentSetting
         RevealedConfiguration revealed = RevealedConfiguration.of(rawConfiguration, problems);
         revealed.tellOpenFiles(problems);
         var root = new Section("", revealed.document(), problems);
-        AgentSettings settings = AgentSettings.from(root);
+        AgentSettings settings = AgentSettings.from(root, revealed);
         problems.insist();
         firstDocument(root);
         tags(root.section("tags"));
@@ -46,7 +46,7 @@ public record ExaminedConfiguration(RawConfiguration configuration, AgentSetting
         address(root.section("postgresql"), settings.postgresql().connectAddress());
         address(root.section("restapi"), settings.restapi().connectAddress());
         unsupported(settings, problems);
-        return new ExaminedConfiguration(rawConfiguration, settings.with(settings.unsupported(), revealed), problems);
+        return new ExaminedConfiguration(rawConfiguration, settings, problems);
     }
 
     /** A cluster should not begin with values that every agent has to correct. */

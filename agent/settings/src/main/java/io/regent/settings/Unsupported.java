@@ -22,7 +22,7 @@ final class Unsupported {
     private Unsupported() {}
 
     /** What the file asks for. */
-    static List<UnsupportedSetting> inFile(Section root, AgentSettings settings) {
+    static List<UnsupportedSetting> inFile(Section root) {
         var found = new Unsupported();
         found.inNewStandbyCluster(root.section("bootstrap").section("dcs").section("standby_cluster"));
         found.inThreads(root);

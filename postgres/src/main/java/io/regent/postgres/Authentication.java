@@ -1,7 +1,9 @@
 package io.regent.postgres;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,15 @@ public record Authentication(Credentials superuser, Credentials replication, Opt
             case REPLICATION -> Optional.of(replication);
             case REWIND -> rewind;
         };
+    }
+
+    /** The user names that are configured, by {@link LoginRole#word}. */
+    public Map<String, String> usernames() {
+        var names = new TreeMap<String, String>();
+        for (LoginRole role : LoginRole.values()) {
+            of(role).flatMap(Credentials::username).ifPresent(name -> names.put(role.word(), name));
+        }
+        return names;
     }
 
     /** The role, and behind it all others that log in as the same user and so have the same password; none when it is not configured. */

@@ -7,22 +7,16 @@ import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterModes;
-import io.regent.dcs.DynamicConfig;
-import io.regent.dcs.Precondition;
+import io.regent.dcs.ConfigUpdate;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.operation.SwitchRecord;
-import io.regent.dcs.wire.Wire;
 import io.regent.pki.Link;
 import io.regent.pki.PkiState;
 import java.util.Optional;
 
 /** {@code unlink-cluster}: ends this cluster's side of the link that {@code regent init --standby-of} has made. */
 final class UnlinkClusterCommand implements Command {
-
-    private static final int ATTEMPTS = 5;
 
     @Override
     public String name() {
@@ -48,7 +42,7 @@ final class UnlinkClusterCommand implements Command {
             Cluster cluster = recorded.read();
             Optional<Link> link = PkiState.in(cluster).flatMap(PkiState::link);
             // An interrupted command may have left the slot.
-            if (link.isEmpty() && cleaned(cluster).isEmpty()) {
+            if (link.isEmpty() && !hasLinkSettings(cluster)) {
                 throw new Refusal(
                         "%s has no link with another cluster. To drop the slot of a standby cluster that was set up by hand, use regentctl edit-config"
                                 .formatted(recorded.name()));
@@ -85,27 +79,18 @@ final class UnlinkClusterCommand implements Command {
     }
 
     private static void removeSettings(RecordedCluster recorded) {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Optional<Versioned<DynamicConfig>> cleaned = cleaned(recorded.read());
-            if (cleaned.isEmpty()
-                    || recorded.write(
-                                    ClusterKey.CONFIG,
-                                    Wire.config(cleaned.get().value()),
-                                    new Precondition.Unchanged(cleaned.get().revision()))
-                            instanceof WriteAnswer.Done) {
-                return;
-            }
-        }
-        throw new Refusal("The dynamic configuration keeps changing, so it still has the slot %s. Run the command again"
-                .formatted(Link.SLOT));
+        new ConfigUpdate(recorded::read, recorded::write)
+                .apply(
+                        (_, config) -> Link.removedFrom(config),
+                        () -> new Refusal(
+                                "The dynamic configuration keeps changing, so it still has the slot %s. Run the command again"
+                                        .formatted(Link.SLOT)));
     }
 
-    /** The dynamic configuration without what the link has added; empty if it has none of that. */
-    private static Optional<Versioned<DynamicConfig>> cleaned(Cluster cluster) {
+    private static boolean hasLinkSettings(Cluster cluster) {
         return cluster.config()
-                .filter(config -> !Link.removedFrom(config.value())
-                        .document()
-                        .equals(config.value().document()))
-                .map(config -> new Versioned<>(Link.removedFrom(config.value()), config.revision()));
+                .map(Versioned::value)
+                .filter(config -> !Link.removedFrom(config).document().equals(config.document()))
+                .isPresent();
     }
 }

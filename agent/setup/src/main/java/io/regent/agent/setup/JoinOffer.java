@@ -98,12 +98,11 @@ public record JoinOffer(
     }
 
     private static ClusterProfile profile(AgentSettings file, boolean withSecrets) {
-        var users = new TreeMap<String, String>();
         var secrets = new TreeMap<String, String>();
         Authentication authentication = file.postgresql().authentication();
+        var users = new TreeMap<>(authentication.usernames());
         for (LoginRole role : LoginRole.values()) {
             authentication.of(role).ifPresent(login -> {
-                login.username().ifPresent(user -> users.put(role.word(), user));
                 login.password().ifPresent(password -> secrets.put(role.word(), password));
                 login.nextPassword().ifPresent(password -> secrets.put(role.word() + ClusterProfile.NEXT, password));
             });

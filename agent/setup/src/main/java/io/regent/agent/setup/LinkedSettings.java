@@ -1,35 +1,26 @@
 package io.regent.agent.setup;
 
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ClusterStore;
+import io.regent.dcs.ConfigUpdate;
 import io.regent.dcs.DynamicConfig;
-import io.regent.dcs.Precondition;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.operation.SwitchRecord;
 import io.regent.pki.Link;
 import io.regent.pki.LinkSettings;
 import io.regent.pki.PkiFailure;
 import io.regent.pki.PkiState;
-import io.regent.postgres.Credentials;
-import io.regent.postgres.LoginRole;
 import io.regent.settings.AgentSettings;
-import io.regent.transport.json.Json;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Writes the {@link LinkedConfig}. Each write depends on the reading that it was derived from, so it cannot undo a promotion. */
 public record LinkedSettings(ClusterStore store, Supplier<AgentSettings> settings) implements LinkSettings {
-
-    private static final int ATTEMPTS = 10;
 
     /** An open cluster switch moves the slot and {@code standby_cluster} itself. */
     @Override
@@ -40,7 +31,7 @@ public record LinkedSettings(ClusterStore store, Supplier<AgentSettings> setting
                         SwitchRecord.in(cluster).isOpen()
                                 ? config
                                 : LinkedConfig.withReplication(config, link, otherIsStandby),
-                        users(),
+                        settings.get().postgresql().authentication().usernames(),
                         addresses(link)))
                 .orElse(config));
     }
@@ -51,20 +42,10 @@ public record LinkedSettings(ClusterStore store, Supplier<AgentSettings> setting
     }
 
     private void edit(BiFunction<Cluster, DynamicConfig, DynamicConfig> change) {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Cluster cluster = read(store);
-            Versioned<DynamicConfig> config = config(cluster);
-            DynamicConfig changed = change.apply(cluster, config.value());
-            if (changed.equals(config.value())
-                    || store.write(
-                                    ClusterKey.CONFIG,
-                                    Json.compact(changed.document()),
-                                    new Precondition.Unchanged(config.revision()))
-                            instanceof WriteAnswer.Done) {
-                return;
-            }
-        }
-        throw new PkiFailure("The DCS did not accept a change of the dynamic configuration");
+        new ConfigUpdate(() -> read(store), store::write)
+                .apply(
+                        (cluster, _) -> change.apply(cluster, config(cluster).value()),
+                        () -> new PkiFailure("The DCS did not accept a change of the dynamic configuration"));
     }
 
     static Cluster read(ClusterStore store) {
@@ -78,19 +59,6 @@ public record LinkedSettings(ClusterStore store, Supplier<AgentSettings> setting
         return cluster.config()
                 .filter(config -> config.value().excess().isEmpty())
                 .orElseThrow(() -> new PkiFailure("The DCS has no readable dynamic configuration"));
-    }
-
-    private Map<String, String> users() {
-        var users = new TreeMap<String, String>();
-        for (LoginRole role : LoginRole.values()) {
-            settings.get()
-                    .postgresql()
-                    .authentication()
-                    .of(role)
-                    .flatMap(Credentials::username)
-                    .ifPresent(user -> users.put(role.word(), user));
-        }
-        return users;
     }
 
     private static List<String> addresses(Link link) {

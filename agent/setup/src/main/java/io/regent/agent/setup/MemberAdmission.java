@@ -1,26 +1,20 @@
 package io.regent.agent.setup;
 
 import io.regent.dcs.Cluster;
-import io.regent.dcs.ClusterKey;
+import io.regent.dcs.ConfigUpdate;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
-import io.regent.dcs.Precondition;
 import io.regent.dcs.Versioned;
-import io.regent.dcs.WriteAnswer;
-import io.regent.postgres.Credentials;
-import io.regent.postgres.LoginRole;
 import io.regent.postgres.error.ErrorText;
 import io.regent.settings.AgentSettings;
-import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,7 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class MemberAdmission {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberAdmission.class);
-    private static final int ATTEMPTS = 10;
 
     private MemberAdmission() {}
 
@@ -52,14 +45,7 @@ public final class MemberAdmission {
 
     /** The same for a member whose {@code postgresql.connect_address} has changed. */
     public static void afterAddressChange(DcsStore store, AgentSettings member) {
-        var users = new TreeMap<String, String>();
-        for (LoginRole role : LoginRole.values()) {
-            member.postgresql()
-                    .authentication()
-                    .of(role)
-                    .flatMap(Credentials::username)
-                    .ifPresent(user -> users.put(role.word(), user));
-        }
+        Map<String, String> users = member.postgresql().authentication().usernames();
         var dcs = new DcsClient(member.dcs(), store);
         Cluster cluster = dcs.read();
         try {
@@ -97,23 +83,14 @@ public final class MemberAdmission {
     }
 
     private static void edit(DcsClient dcs, UnaryOperator<Stream<String>> change) {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Cluster cluster = dcs.read();
-            Versioned<DynamicConfig> config = cluster.config().orElseThrow();
-            Map<String, Object> changed = DocumentPatch.set(
-                    config.value().document(),
-                    List.of("postgresql", "pg_hba"),
-                    change.apply(lines(cluster).stream()).toList());
-            if (dcs.store()
-                            .write(
-                                    ClusterKey.CONFIG,
-                                    Json.compact(changed),
-                                    new Precondition.Unchanged(config.revision()))
-                    instanceof WriteAnswer.Done) {
-                return;
-            }
-        }
-        throw new SetupFailure("the DCS did not accept the change of pg_hba. Run on a member: regentctl doctor");
+        new ConfigUpdate(dcs::read, dcs.store()::write)
+                .apply(
+                        (_, config) -> new DynamicConfig(DocumentPatch.set(
+                                config.document(),
+                                List.of("postgresql", "pg_hba"),
+                                change.apply(HbaRules.in(config).stream()).toList())),
+                        () -> new SetupFailure(
+                                "the DCS did not accept the change of pg_hba. Run on a member: regentctl doctor"));
     }
 
     private static List<String> lines(Cluster cluster) {

@@ -3,8 +3,6 @@ package io.regent.agent.setup;
 import io.regent.agent.adoption.Adoption;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
-import io.regent.postgres.Authentication;
-import io.regent.postgres.LoginRole;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.files.AccessFile;
@@ -13,7 +11,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,11 +79,6 @@ public record RestoredAccess(AgentSettings file, Path data) {
     }
 
     private Map<String, String> users() {
-        Authentication roles = file.postgresql().authentication();
-        var users = new HashMap<String, String>();
-        for (LoginRole role : LoginRole.values()) {
-            roles.of(role).flatMap(login -> login.username()).ifPresent(name -> users.put(role.word(), name));
-        }
-        return users;
+        return file.postgresql().authentication().usernames();
     }
 }

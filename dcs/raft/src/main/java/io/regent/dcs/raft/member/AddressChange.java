@@ -1,9 +1,11 @@
 package io.regent.dcs.raft.member;
 
 import io.regent.dcs.HostPort;
+import io.regent.dcs.raft.keys.KeysSnapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A member that starts with another address than the one under which its Raft log was written. Raft knows voters by their addresses, so the
@@ -21,7 +23,7 @@ record AddressChange(HostPort former, StoredLog log) {
     }
 
     Step next(StoreIdentity store, PartnerViews views) throws IOException {
-        if (MemberLifecycle.membershipObstacle(former.text(), store, views).isPresent()) {
+        if (views.membershipObstacle(former.text(), store).isPresent()) {
             return Step.REJOIN;
         }
         boolean isCopy = Optional.ofNullable(views.answers().get(former.text()))
@@ -36,6 +38,19 @@ record AddressChange(HostPort former, StoredLog log) {
                         || heirs.stream().anyMatch(heir -> views.answers().containsKey(heir.text()))
                 ? Step.CONTINUE
                 : Step.WAIT;
+    }
+
+    /** Whom to ask. The list of peers on disk may be older than the Raft log. */
+    List<HostPort> partners(List<HostPort> listed, HostPort self) throws IOException {
+        return Stream.concat(listed.stream(), log.heirsOf(former).stream())
+                .filter(partner -> !partner.equals(self))
+                .distinct()
+                .toList();
+    }
+
+    /** The keys with which the only voter continues. */
+    ParticipantFiles.Copy copyOf(StoreIdentity store) throws IOException {
+        return new ParticipantFiles.Copy(store, KeysSnapshot.write(log.keys()));
     }
 
     String reason() {

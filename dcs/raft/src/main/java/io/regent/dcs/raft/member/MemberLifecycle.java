@@ -32,9 +32,6 @@ public final class MemberLifecycle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLifecycle.class);
 
     private static final Duration WHILE_FOUNDING = Duration.ofMillis(250);
-    /** How long all must agree before they found a store: enough for a member that starts at the same time and names others. */
-    private static final Duration TO_SPEAK_AGAINST = Duration.ofSeconds(2);
-
     private static final Duration WHILE_REPAIRING = Duration.ofSeconds(2);
     private static final Duration WHILE_HELD = Duration.ofMillis(500);
 
@@ -222,12 +219,12 @@ public final class MemberLifecycle implements AutoCloseable {
     private void live() {
         memberDirectory.store().ifPresent(this::resume);
         var checkInterval = new CheckInterval();
-        var founding = new Agreement();
+        var firstStart = new FirstStart(self, files);
         while (!closed) {
             Optional<StoreIdentity> store = memberDirectory.store();
             store.filter(_ -> repair.isUnderWay()).ifPresent(mine -> repair.finish(mine, askPartners()));
             if (store.isEmpty()) {
-                found(founding);
+                found(firstStart);
                 LockSupport.parkNanos(
                         (waitsFor.equals(SPARE) ? checkInterval.afterSuccess() : WHILE_FOUNDING).toNanos());
             } else if (moved.isPresent()) {
@@ -288,8 +285,7 @@ public final class MemberLifecycle implements AutoCloseable {
                         LOG.info(
                                 "raft: the only voter of the embedded DCS continues at its new address {}",
                                 self.text());
-                        String keys = KeysSnapshot.write(change.log().keys());
-                        if (continueWith(new ParticipantFiles.Copy(store, keys)) instanceof RaftReply.Done refusal
+                        if (continueWith(change.copyOf(store)) instanceof RaftReply.Done refusal
                                 && refusal.body().length > 0) {
                             waitFor(refusal.text());
                         }
@@ -343,7 +339,7 @@ public final class MemberLifecycle implements AutoCloseable {
         return true;
     }
 
-    private void found(Agreement agreement) {
+    private void found(FirstStart firstStart) {
         Optional<List<String>> otherHosts = bootstrap();
         if (placement.isAutomatic() && partners.isEmpty() && otherHosts.isEmpty()) {
             // The first host lists no partners, so after the loss of its disk it must not take itself for a new
@@ -353,30 +349,11 @@ public final class MemberLifecycle implements AutoCloseable {
             return;
         }
         PartnerViews views = otherHosts.isPresent() ? ask(knownPeers()) : askPartners();
-        StoreFounding.Step step = StoreFounding.next(self.text(), state(), views);
-        // Hosts that list the same members initialize a DCS together, and must not get a second one.
-        if (otherHosts.isPresent() && (partners.isEmpty() || step instanceof StoreFounding.Step.Wait)) {
-            agreement.end();
-            StoreFounding.obstacleAlone(self.text(), otherHosts.get(), views)
-                    .ifPresentOrElse(this::waitFor, () -> bootstrapAlone(List.of()));
-            return;
-        }
-        switch (step) {
-            case StoreFounding.Step.Join(StoreIdentity storeIdentity) -> join(storeIdentity);
-            case StoreFounding.Step.Found(StoreIdentity storeIdentity) -> {
-                if (agreement.isOld(storeIdentity)) {
-                    join(storeIdentity);
-                } else {
-                    waitFor("all peers are reachable; initializing Raft");
-                }
-            }
-            case StoreFounding.Step.Wait(String reason) -> {
-                agreement.end();
-                boolean exists = files.peers().isPresent()
-                        || views.answers().values().stream()
-                                .anyMatch(partner -> partner.store().isPresent());
-                waitFor(placement.isAutomatic() && exists ? SPARE : reason);
-            }
+        switch (firstStart.next(state(), partners, otherHosts, views)) {
+            case FirstStart.Step.Join(StoreIdentity store) -> join(store);
+            case FirstStart.Step.InitializeAlone _ -> bootstrapAlone(List.of());
+            case FirstStart.Step.StaySpare _ -> waitFor(SPARE);
+            case FirstStart.Step.Wait(String reason) -> waitFor(reason);
         }
     }
 
@@ -387,25 +364,6 @@ public final class MemberLifecycle implements AutoCloseable {
         }
         return begin(() -> memberDirectory.join(
                 new StoreIdentity(UUID.randomUUID(), Map.of(self.text(), memberDirectory.disk()), predecessors)));
-    }
-
-    /** Since when the members would found the same store. */
-    private static final class Agreement {
-
-        private Optional<StoreIdentity> store = Optional.empty();
-        private long since;
-
-        boolean isOld(StoreIdentity agreed) {
-            if (!store.equals(Optional.of(agreed))) {
-                store = Optional.of(agreed);
-                since = System.nanoTime();
-            }
-            return System.nanoTime() - since >= TO_SPEAK_AGAINST.toNanos();
-        }
-
-        void end() {
-            store = Optional.empty();
-        }
     }
 
     /** A store that was founded without somebody goes on, but not as long as its operator believes. */
@@ -447,7 +405,7 @@ public final class MemberLifecycle implements AutoCloseable {
         if (leaveIfSuperseded(storeIdentity, views)) {
             return;
         }
-        Optional<String> obstacle = membershipObstacle(self.text(), storeIdentity, views);
+        Optional<String> obstacle = views.membershipObstacle(self.text(), storeIdentity);
         synchronized (this) {
             Consensus joined = consensus;
             boolean isBeingAdded = joined != null && joined.isNew();
@@ -551,12 +509,7 @@ public final class MemberLifecycle implements AutoCloseable {
             StoredLog log = StoredLog.read(new RatisFiles(memberDirectory.log(), storeIdentity.id()));
             moved = memberDirectory.formerAddress().map(former -> new AddressChange(former, log));
             if (moved.isPresent()) {
-                // the list of peers on disk may be older than the Raft log
-                partners = Stream.concat(
-                                partners.stream(), log.heirsOf(moved.get().former()).stream())
-                        .filter(partner -> !partner.equals(self))
-                        .distinct()
-                        .toList();
+                partners = moved.get().partners(partners, self);
                 waitFor(moved.get().reason());
                 return;
             }
@@ -613,51 +566,5 @@ public final class MemberLifecycle implements AutoCloseable {
                     .log("raft: {}", reason);
         }
         waitsFor = reason;
-    }
-
-    /**
-     * Why a member must not take part: it was removed while it was down. Empty when it may.
-     *
-     * @param self its address
-     * @param storeIdentity to which it belongs
-     */
-    static Optional<String> membershipObstacle(String self, StoreIdentity storeIdentity, PartnerViews partnerViews) {
-        for (Map.Entry<String, RaftMemberState> partner : partnerViews.answers().entrySet()) {
-            Optional<StoreIdentity> theirs = partner.getValue().store();
-            if (theirs.filter(same -> same.id().equals(storeIdentity.id())).isPresent()
-                    && partner.getValue().leadsWithout(partner.getKey(), self)) {
-                return Optional.of("this member was removed: run regentctl raft add %s to make it a voter, or stop it"
-                        .formatted(self));
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** How long a member waits before it looks after itself again: longer after each failure, and as at first when all was well for a while. */
-    static final class CheckInterval {
-
-        private static final Duration SHORTEST = Duration.ofSeconds(5);
-        private static final Duration LONGEST = Duration.ofMinutes(1);
-        /** A disk that is full lets a member begin, and ends it with the next entry. */
-        private static final int STEADY = 12;
-
-        private Duration next = SHORTEST;
-        private int successes;
-
-        /** The pause while all is well. */
-        Duration afterSuccess() {
-            successes++;
-            if (successes >= STEADY) {
-                next = SHORTEST;
-            }
-            return SHORTEST;
-        }
-
-        Duration afterFailure() {
-            successes = 0;
-            Duration pause = next;
-            next = pause.multipliedBy(2).compareTo(LONGEST) < 0 ? pause.multipliedBy(2) : LONGEST;
-            return pause;
-        }
     }
 }

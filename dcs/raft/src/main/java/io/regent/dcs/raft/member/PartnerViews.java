@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -61,6 +62,24 @@ public record PartnerViews(Map<String, RaftMemberState> answers, Map<String, Str
         return answers.values().stream()
                 .flatMap(partner -> partner.store().stream())
                 .anyMatch(theirs -> theirs.supersedes(store));
+    }
+
+    /**
+     * Why a member must not take part: it was removed while it was down. Empty when it may.
+     *
+     * @param self its address
+     * @param storeIdentity to which it belongs
+     */
+    Optional<String> membershipObstacle(String self, StoreIdentity storeIdentity) {
+        for (Map.Entry<String, RaftMemberState> partner : answers.entrySet()) {
+            Optional<StoreIdentity> theirs = partner.getValue().store();
+            if (theirs.filter(same -> same.id().equals(storeIdentity.id())).isPresent()
+                    && partner.getValue().leadsWithout(partner.getKey(), self)) {
+                return Optional.of("this member was removed: run regentctl raft add %s to make it a voter, or stop it"
+                        .formatted(self));
+            }
+        }
+        return Optional.empty();
     }
 
     /** The members that did not reply, each with the cause. */

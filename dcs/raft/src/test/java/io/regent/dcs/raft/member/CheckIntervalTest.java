@@ -2,7 +2,6 @@ package io.regent.dcs.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.dcs.raft.member.MemberLifecycle.CheckInterval;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -53,7 +53,7 @@ class MembershipCheckTest {
     }
 
     private static Optional<String> obstacle(PartnerViews partnerViews) {
-        return MemberLifecycle.membershipObstacle("a:1", STORE, partnerViews);
+        return partnerViews.membershipObstacle("a:1", STORE);
     }
 
     /** What b:1 says. */

@@ -1,0 +1,76 @@
+package io.regent.dcs.raft.member;
+
+import io.regent.dcs.HostPort;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides, round after round, for a new or restored host that belongs to no DCS yet. For one thread. */
+final class FirstStart {
+
+    /** How long all must agree before they found a store: enough for a member that starts at the same time and names others. */
+    private static final Duration TO_SPEAK_AGAINST = Duration.ofSeconds(2);
+
+    private final HostPort self;
+    private final ParticipantFiles files;
+    private Optional<StoreIdentity> agreed = Optional.empty();
+    private long agreedSince;
+
+    /** What the member does in this round. */
+    sealed interface Step {
+
+        record Join(StoreIdentity store) implements Step {}
+
+        record InitializeAlone() implements Step {}
+
+        /** The DCS exists, and adds this member when it needs a voter. */
+        record StaySpare() implements Step {}
+
+        record Wait(String reason) implements Step {}
+    }
+
+    FirstStart(HostPort self, ParticipantFiles files) {
+        this.self = self;
+        this.files = files;
+    }
+
+    /**
+     * Decides one round.
+     *
+     * @param otherHosts those that must have no DCS before this member initializes one alone; empty when it may not do that
+     */
+    Step next(RaftMemberState mine, List<HostPort> partners, Optional<List<String>> otherHosts, PartnerViews views) {
+        StoreFounding.Step step = StoreFounding.next(self.text(), mine, views);
+        // Hosts that list the same members initialize a DCS together, and must not get a second one.
+        if (otherHosts.isPresent() && (partners.isEmpty() || step instanceof StoreFounding.Step.Wait)) {
+            agreed = Optional.empty();
+            return StoreFounding.obstacleAlone(self.text(), otherHosts.get(), views)
+                    .<Step>map(Step.Wait::new)
+                    .orElseGet(Step.InitializeAlone::new);
+        }
+        return switch (step) {
+            case StoreFounding.Step.Join(StoreIdentity store) -> new Step.Join(store);
+            case StoreFounding.Step.Found(StoreIdentity store) -> afterAgreement(store);
+            case StoreFounding.Step.Wait(String reason) -> {
+                agreed = Optional.empty();
+                yield mine.placement().isAutomatic() && dcsExists(views) ? new Step.StaySpare() : new Step.Wait(reason);
+            }
+        };
+    }
+
+    private Step afterAgreement(StoreIdentity store) {
+        if (!agreed.equals(Optional.of(store))) {
+            agreed = Optional.of(store);
+            agreedSince = System.nanoTime();
+        }
+        return System.nanoTime() - agreedSince >= TO_SPEAK_AGAINST.toNanos()
+                ? new Step.Join(store)
+                : new Step.Wait("all peers are reachable; initializing Raft");
+    }
+
+    private boolean dcsExists(PartnerViews views) {
+        return files.peers().isPresent()
+                || views.answers().values().stream()
+                        .anyMatch(partner -> partner.store().isPresent());
+    }
+}

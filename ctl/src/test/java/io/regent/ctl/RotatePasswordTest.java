@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new password for a role of the agents, against members that answer as told. */
 class RotatePasswordTest {
@@ -168,6 +171,30 @@ class RotatePasswordTest {
                         "pg-2 " + FINISH);
     }
 
+    /** The checks are half a second apart, so 22 of them outlast the wait for files that an operator has written. */
+    @ParameterizedTest
+    @ValueSource(strings = {STORE, FINISH})
+    void a_member_may_take_longer_than_ten_seconds_to_use_its_files(String slowStep, @TempDir Path folder)
+            throws IOException {
+        agentsWithFiles();
+        var checksLeft = new AtomicInteger();
+        members.whenAsked(request -> {
+            if (request.equals("pg-3 " + slowStep)) {
+                checksLeft.set(22);
+            } else if (request.equals("pg-3 " + CHECK) && checksLeft.getAndDecrement() == 1) {
+                follow("pg-3 " + slowStep);
+            } else {
+                follow(request);
+            }
+        });
+
+        Outcome outcome = generated(folder).run("rotate-password", "superuser", "demo", "--force");
+
+        assertThat(outcome.code()).as(outcome.errors()).isZero();
+        assertThat(outcome.output()).contains("with the new password. It is in");
+        assertThat(checksLeft.get()).isNotPositive();
+    }
+
     @Test
     void an_interrupted_rotation_continues_with_its_password(@TempDir Path folder) throws IOException {
         String begun = GeneratedPassword.next();
@@ -228,17 +255,19 @@ class RotatePasswordTest {
     private void agentsWithFiles() {
         members.answering(CHECK, 200, SETTLED);
         List.of(STORE, CHANGE, FINISH).forEach(request -> members.answering(request, 200, "done"));
-        members.whenAsked(request -> {
-            String member = request.substring(0, request.indexOf(' '));
-            if (request.endsWith(STORE)) {
-                members.answering(member, CHECK, 200, PREPARED);
-            } else if (request.endsWith(CHANGE)) {
-                members.answering(CHECK, 200, CHANGED);
-            } else if (request.endsWith(FINISH)) {
-                members.answering(member, CHECK, 200, SETTLED);
-            }
-        });
+        members.whenAsked(this::follow);
         List.of("pg-1", "pg-2", "pg-3").forEach(member -> members.andThen(member, CHECK, 200, UNPREPARED));
+    }
+
+    private void follow(String request) {
+        String member = request.substring(0, request.indexOf(' '));
+        if (request.endsWith(STORE)) {
+            members.answering(member, CHECK, 200, PREPARED);
+        } else if (request.endsWith(CHANGE)) {
+            members.answering(CHECK, 200, CHANGED);
+        } else if (request.endsWith(FINISH)) {
+            members.answering(member, CHECK, 200, SETTLED);
+        }
     }
 
     private List<String> changes() {

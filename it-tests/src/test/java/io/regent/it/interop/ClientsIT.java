@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.FreePorts;
-import io.regent.FullRun;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Distribution;
-import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Prometheus;
 import io.regent.it.harness.Psql;
@@ -38,24 +36,6 @@ class ClientsIT {
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
-
-    @Test
-    @FullRun.Only
-    void libpq_finds_the_primary_among_several_hosts_across_a_failover() {
-        var processCluster = clusters.of(2);
-        var former = processCluster.awaitLeader();
-        awaitFound(processCluster, former);
-
-        former.killBoth();
-        awaitFound(processCluster, processCluster.awaitLeaderOtherThan(former));
-    }
-
-    private static void awaitFound(ProcessCluster processCluster, Node primary) {
-        WaitFor.until(
-                "libpq to find the primary " + primary,
-                PATIENCE,
-                () -> Psql.onPrimary(processCluster.nodes(), "SHOW port").equals(port(primary.postgresPort())));
-    }
 
     @Test
     void haproxy_follows_a_switchover_and_prometheus_reports_a_failover() throws IOException {

@@ -58,8 +58,8 @@ class InitFromBackupIT {
         assertThat(a.init("--restore", fromRepository, "--to=name:unknown").output())
                 .contains("There is no restore point 'unknown'", "All changes to this host were undone.");
         assertThat(a.path("")).doesNotExist();
-        String restored =
-                a.init("--restore", fromRepository, "--allow=198.51.100.0/24", "--tls-name=shop.example").orFail();
+        String restored = a.init("--restore", fromRepository, "--allow=198.51.100.0/24", "--tls-name=shop.example")
+                .orFail();
         execute(a, "INSERT INTO orders VALUES (4)");
         b.join(a, SetupHost.tokens(restored).getFirst()).orFail();
 

@@ -239,7 +239,9 @@ final class PaperCluster implements LocalLog {
     private Situation situation(MemberName member, Cluster read) {
         Optional<Situation> stale = Optional.ofNullable(lastSeen.get(member)).filter(_ -> cutOff.contains(member));
         int timeline = history.current().number();
-        PostgresState server = member.equals(LEADER) && leaderRole.equals("primary") ? Samples.primary(timeline) : Samples.standby(timeline);
+        PostgresState server = member.equals(LEADER) && leaderRole.equals("primary")
+                ? Samples.primary(timeline)
+                : Samples.standby(timeline);
         var situation = new Situation(
                 member,
                 stale.map(Situation::cluster).orElse(read),

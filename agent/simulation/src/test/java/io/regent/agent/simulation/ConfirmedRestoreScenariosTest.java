@@ -30,6 +30,11 @@ class ConfirmedRestoreScenariosTest {
         public SynchronousSettings synchronous() {
             return LikeInit.DEFAULT.synchronous();
         }
+
+        @Override
+        public String backupSchedule() {
+            return "every 9999d";
+        }
     };
 
     @AutoClose

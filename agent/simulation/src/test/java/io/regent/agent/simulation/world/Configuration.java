@@ -80,7 +80,7 @@ public final class Configuration {
         file.put("vip", Map.of("address", "10.0.0.100/24", "interface", "eth0"));
         file.put("tags", world.wiring().tags(member).values());
         if (world.wiring().backups()) {
-            file.put("backup", backup());
+            file.put("backup", backup(world.wiring().backupSchedule()));
         }
         if (world.wiring().poolers()) {
             file.put("pgbouncer", Map.of("databases_file", "/simulated/primary.ini"));
@@ -88,9 +88,8 @@ public final class Configuration {
         return file;
     }
 
-    private static Map<String, Object> backup() {
-        return Map.of(
-                "tool", "command", "backup_command", "take-a-backup", "schedule", "every 2min", "check_interval", 60);
+    private static Map<String, Object> backup(String schedule) {
+        return Map.of("tool", "command", "backup_command", "take-a-backup", "schedule", schedule, "check_interval", 60);
     }
 
     private static Map<String, Object> server(World world, String name) {

@@ -60,6 +60,11 @@ public interface Wiring {
         return false;
     }
 
+    /** The value of {@code backup.schedule}. */
+    default String backupSchedule() {
+        return "every 2min";
+    }
+
     /** Whether the backup tool comes to an end; if not, it ignores the agent that tries to end it, too. */
     default boolean backupsEnd() {
         return true;

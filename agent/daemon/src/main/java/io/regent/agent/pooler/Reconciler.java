@@ -208,11 +208,14 @@ final class Reconciler {
             problems.add(unwritable(own, e));
         }
         if (cycle.pauseNoted()) {
+            poolers.values().forEach(Reconciliation::unsettle);
             // the new primary tells the poolers, and needs this agent only if it could not reach it
             wanted.entrySet()
                     .removeIf(entry -> entry.getValue().written().isEmpty()
                             || !reconciliation(entry.getKey()).isReloadOwed());
         }
+        long now = access.clock().nanos();
+        wanted.entrySet().removeIf(entry -> reconciliation(entry.getKey()).isSettled(entry.getValue(), now));
         Map<HostPort, String> differences = differences(own, wanted);
         if (differences.keySet().stream().map(this::reconciliation).anyMatch(Reconciliation::isMisdirected)
                 && mayRunProgram(cycle)) {
@@ -238,8 +241,11 @@ final class Reconciler {
     private Map<HostPort, String> differences(PgbouncerSettings own, Map<HostPort, Wanted> wanted)
             throws InterruptedException {
         try (var consoles = new Consoles(wanted.keySet(), pooler -> access.open(own, pooler))) {
-            return consoles.failures((pooler, processes) ->
-                    reconciliation(pooler).run(processes, Objects.requireNonNull(wanted.get(pooler))));
+            return consoles.failures((pooler, processes) -> reconciliation(pooler)
+                    .run(
+                            processes,
+                            Objects.requireNonNull(wanted.get(pooler)),
+                            access.clock().nanos()));
         }
     }
 

@@ -1,8 +1,10 @@
 package io.regent.agent.pooler;
 
 import io.regent.agent.pooler.PoolerConsole.Row;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.settings.PgbouncerSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,12 @@ final class Reconciliation {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
 
     private static final int FIRST_WITH_KILL_CLIENT = 24;
+
+    /**
+     * Each check is a process, a login and two lines in PgBouncer's log. A kept connection would hold up its shutdown. This is just below the default
+     * {@code loop_wait}, so that only the frequent HA cycles of a short lease skip checks.
+     */
+    static final Duration SETTLED_FOR = Duration.ofSeconds(9);
 
     /**
      * What the pooler should show.
@@ -56,6 +64,7 @@ final class Reconciliation {
     /** What all its processes had when they were last found in order. */
     private Optional<Wanted> confirmed = Optional.empty();
 
+    private Optional<Deadline> settledUntil = Optional.empty();
     private boolean differed;
     private boolean misdirected;
 
@@ -77,22 +86,39 @@ final class Reconciliation {
         return fileChanged.get() || confirmed.isEmpty();
     }
 
+    /** Whether a recent check found nothing wrong, and nothing that it compared with has changed. */
+    boolean isSettled(Wanted wanted, long now) {
+        return !fileChanged.get()
+                && confirmed.equals(Optional.of(wanted))
+                && settledUntil.filter(until -> !until.passedAt(now)).isPresent();
+    }
+
+    void unsettle() {
+        settledUntil = Optional.empty();
+    }
+
     /** Whether RELOAD did not help in the last run: the pooler's configuration names another server. */
     boolean isMisdirected() {
         return misdirected;
     }
 
     /**
-     * One process stands for all while nothing has changed. The kernel picks another in each HA cycle.
+     * One process stands for all while nothing has changed. The kernel picks another for each check.
      *
      * @return what still differs afterwards, as the rest of a sentence that begins with the pooler
      */
-    Optional<String> run(PoolerProcesses processes, Wanted wanted) throws InterruptedException {
+    Optional<String> run(PoolerProcesses processes, Wanted wanted, long now) throws InterruptedException {
         misdirected = false;
+        unsettle();
         PoolerState sample = PoolerState.read(processes.first());
         boolean unchanged = !differed && isConfirmed(wanted) && !fileChanged.get();
         if (unchanged && difference(sample, wanted).isEmpty()) {
-            return logins.problem(processes.first(), sample, wanted);
+            Optional<String> problem = logins.problem(processes.first(), sample, wanted);
+            if (problem.isEmpty()) {
+                confirmed = Optional.of(wanted);
+                settledUntil = Optional.of(Deadline.after(now, SETTLED_FOR));
+            }
+            return problem;
         }
         differed = true;
         if (sample.failure().isPresent()) {

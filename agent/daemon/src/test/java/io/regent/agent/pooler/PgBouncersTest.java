@@ -161,8 +161,18 @@ class PgBouncersTest {
 
     /** Runs HA cycles until the pooler has been checked several times more. */
     private void someCycles(Supplier<View> view) throws IOException {
+        Await.until(() -> !poolers.isChecking());
         long before = Files.size(folder.resolve("checks"));
-        cyclesUntil(view, () -> Files.size(folder.resolve("checks")) > before + 8);
+        Await.until(() -> {
+            skipped = skipped.plus(Reconciliation.SETTLED_FOR);
+            oneCycle(view.get());
+            return Files.size(folder.resolve("checks")) > before + 8;
+        });
+    }
+
+    private void oneCycle(View view) {
+        poolers.settle(view);
+        Await.until(() -> !poolers.isChecking());
     }
 
     /** This member follows node-2, and writes the file of the pooler beside it. */
@@ -543,6 +553,21 @@ class PgBouncersTest {
     }
 
     @Test
+    void frequent_cycles_do_not_log_in_at_a_healthy_pooler_each_time() throws IOException {
+        put("databases", AT_NODE_2);
+        besideStandby("");
+        someCycles(node::view);
+        long checks = Files.size(folder.resolve("checks"));
+        // however slow this machine is, the last check stays recent
+        skipped = skipped.minusHours(1);
+
+        oneCycle(node.view());
+        oneCycle(node.view());
+
+        assertThat(folder.resolve("checks")).hasSize(checks);
+    }
+
+    @Test
     void a_changed_file_is_written_again_and_reloaded() throws IOException {
         put("databases", AT_NODE_2);
         Path file = besideStandby("");
@@ -612,7 +637,7 @@ class PgBouncersTest {
                 .contains("user=bob dbname=unlisted", "sslmode=verify-full sslrootcert=/ca.crt");
 
         put("refusal-bob", "FATAL:  no pg_hba.conf entry for bob");
-        skipped = Duration.ofMinutes(1);
+        skipped = skipped.plusMinutes(1);
 
         cyclesUntil(node::view, () -> poolers.problem().isPresent());
         assertThat(poolers.problem().orElseThrow())

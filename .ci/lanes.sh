@@ -32,6 +32,11 @@ run_lanes() {
     if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then
         lane packages normal  build,dcs -               check_packages
         last+=,packages
+        # Alone on the machine, because the default cluster has a ttl of 5 s.
+        if [[ " $* " == *" -Dregent.test.all=true "* ]]; then
+            lane lives normal "build,simulation,$last" - ./test life --lives 2
+            last+=,lives
+        fi
     fi
     # after all that use the distribution, because it builds that again when a source has changed meanwhile
     if [ "$1" = full ]; then lane demo normal "build,$last" - ./demo --auto; fi

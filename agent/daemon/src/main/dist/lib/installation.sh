@@ -28,6 +28,8 @@ make_caches() {
     find_java regent
     make_cache regentctl regent-ctl
     make_cache regent regent-agent-daemon
+    # A build without PostgreSQL has not trained it.
+    [ ! -e "$home/lib/regent-raft.classes" ] || make_cache regent-raft regent-agent-daemon
 }
 
 # regent --replace [SERVICE]: ends the agent in the one way in which it leaves PostgreSQL alone; the service manager starts the next one, which

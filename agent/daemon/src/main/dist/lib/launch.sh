@@ -60,6 +60,9 @@ find_jar() {
     done
 }
 
+# A launcher sets this to prefer another class cache of its program.
+cache_variant=
+
 # launch PROGRAM JARS MAIN-CLASS FLAGS ARGUMENT...: becomes Java, so that a signal to this process is a signal to the program.
 launch() {
     program=$1 main=$3 flags=$4
@@ -68,7 +71,8 @@ launch() {
     find_java "$program"
     speak_utf8
     # A cache made by another Java is passed over without a word: the program starts all the same, only slower.
-    cache=$home/lib/$program.aot
+    cache=$home/lib/$program$cache_variant.aot
+    [ -r "$cache" ] || cache=$home/lib/$program.aot
     [ -r "$cache" ] || cache=
     # Java does not use one while it lists the classes for another.
     case ${REGENT_JAVA_OPTS:-} in *DumpLoadedClassList*) cache= ;; esac

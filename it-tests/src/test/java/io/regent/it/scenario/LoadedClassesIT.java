@@ -1,5 +1,6 @@
 package io.regent.it.scenario;
 
+import java.util.zip.ZipFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Distribution;
@@ -24,6 +25,28 @@ class LoadedClassesIT {
                                         line -> line.matches(
                                                 "(picocli|com/sun/jmx/mbeanserver|jdk/jfr|org/bouncycastle|org/apache/ratis/server)/.*")))
                 .isEmpty();
+    }
+
+    @Test
+    void the_default_cluster_finds_raft_and_tls_in_its_class_cache() {
+        var help = Shell.run(
+                List.of(Distribution.top().resolve("target/regent/bin/regent").toString(), "init", "--help"),
+                Map.of("REGENT_JAVA_HOME", System.getProperty("java.home"), "REGENT_JAVA_OPTS", "-verbose:class"));
+
+        assertThat(help.output().lines().filter(line -> line.endsWith("source: shared objects file")))
+                .anyMatch(line -> line.contains(" org.apache.ratis.server.impl.RaftServerImpl "))
+                .anyMatch(line -> line.contains(" sun.security.ssl.SSLEngineImpl "));
+    }
+
+    @Test
+    void no_library_registers_a_security_provider() throws IOException {
+        try (var jars = Files.newDirectoryStream(Distribution.top().resolve("target/regent/lib"), "*.jar")) {
+            for (var file : jars) {
+                try (var jar = new ZipFile(file.toFile())) {
+                    assertThat(jar.getEntry("META-INF/services/java.security.Provider")).as(file.toString()).isNull();
+                }
+            }
+        }
     }
 
     @Test

@@ -80,7 +80,12 @@ public record EndOfTurnTasks(
                 leads ? NextRegistry.toWrite(view, facts) : Optional.empty(),
                 FailsafeMembers.toPublish(view),
                 leads ? historyOf(view, facts) : Optional.empty(),
-                view.lease() instanceof Lease.Theirs && replayStandsStill(view, facts));
+                followsPrimary(view) && replayStandsStill(view, facts));
+    }
+
+    /** A standby leader follows the remote primary, whose parameters can exceed its own like those of a leader. */
+    private static boolean followsPrimary(View view) {
+        return view.lease() instanceof Lease.Theirs || (view.lease() instanceof Lease.Mine && view.isStandbyCluster());
     }
 
     /** While the cluster is paused, paused WAL replay is left to the operator. */

@@ -301,6 +301,13 @@ class EndOfTurnTasksTest {
                 .isFalse();
     }
 
+    @Test
+    void a_standby_leader_resumes_its_replay_but_a_standby_about_to_be_promoted_does_not() {
+        assertThat(of(standing(140000).whileLeaseIsMine().inStandbyCluster()).resumesReplay())
+                .isTrue();
+        assertThat(of(standing(140000).whileLeaseIsMine()).resumesReplay()).isFalse();
+    }
+
     @Spec("D-193")
     @Test
     void the_leader_publishes_the_history_of_a_new_timeline() {

@@ -1,6 +1,5 @@
 package io.regent.it.scenario;
 
-import java.util.zip.ZipFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Distribution;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
 /** What a program has loaded in its training, it loads from its class cache at every start and keeps. */
@@ -43,7 +43,9 @@ class LoadedClassesIT {
         try (var jars = Files.newDirectoryStream(Distribution.top().resolve("target/regent/lib"), "*.jar")) {
             for (var file : jars) {
                 try (var jar = new ZipFile(file.toFile())) {
-                    assertThat(jar.getEntry("META-INF/services/java.security.Provider")).as(file.toString()).isNull();
+                    assertThat(jar.getEntry("META-INF/services/java.security.Provider"))
+                            .as(file.toString())
+                            .isNull();
                 }
             }
         }

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  */
 public record ControlledParameters(Map<String, String> values, Map<String, String> onlyInFile, List<String> warnings) {
 
+    public static final int DEFAULT_WAL_SENDERS = 10;
+
     private static final int SEGMENT_MEGABYTES = 16;
     private static final int KEEPS_SIZE = 13;
 
@@ -87,7 +89,7 @@ public record ControlledParameters(Map<String, String> values, Map<String, Strin
             LOCKS,
             Rule.atLeast("max_worker_processes", 8, 2),
             Rule.atLeast("max_prepared_transactions", 0, 0),
-            Rule.atLeast("max_wal_senders", 10, 3),
+            Rule.atLeast("max_wal_senders", DEFAULT_WAL_SENDERS, 3),
             Rule.atLeast("max_replication_slots", 10, 4),
             new Rule("wal_level", "replica", ControlledParameters::isWalLevel, "replica or logical"),
             Rule.bool("track_commit_timestamp", "off"),

@@ -91,7 +91,9 @@ public record MemberStatuses(Map<MemberName, Status> answers, Map<MemberName, Lo
                 .map(answers::get)
                 .map(Status::majorVersion)
                 .filter(version -> version > 0)
-                .orElseThrow(() -> OperationFailure.refused("The leader is unreachable, or its PostgreSQL is not running. Check with regentctl list, then try again"));
+                .orElseThrow(
+                        () -> OperationFailure.refused(
+                                "The leader is unreachable, or its PostgreSQL is not running. Check with regentctl list, then try again"));
     }
 
     /** Why the cluster is not healthy; empty when all expected members are there, one is the leader, and the others stream and have caught up. */

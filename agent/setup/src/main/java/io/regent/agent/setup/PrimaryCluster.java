@@ -6,6 +6,7 @@ import io.regent.pki.EnrollmentClient;
 import io.regent.pki.Link;
 import io.regent.pki.PkiFailure;
 import io.regent.postgres.ArchiveCommand;
+import io.regent.postgres.parameters.ControlledParameters;
 import io.regent.postgres.sql.StandbyRequirements;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -179,6 +180,8 @@ final class PrimaryCluster {
         var parameters = new TreeMap<>(ofPrimary);
         parameters.keySet().removeAll(NOT_COPIED);
         parameters.replaceAll((name, value) -> EMPTIED.contains(name) ? "" : value);
+        // With the higher default of init, a switch would force a restart on every member of the other cluster.
+        parameters.putIfAbsent("max_wal_senders", Integer.toString(ControlledParameters.DEFAULT_WAL_SENDERS));
         // Always, because the base backup may bring another one in postgresql.base.conf.
         parameters.put("archive_command", ArchiveCommand.DISCARD);
         return parameters;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.HostPort;
 import io.regent.pki.Link;
+import io.regent.postgres.parameters.ControlledParameters;
+import io.regent.settings.ClusterSettings;
 import io.regent.settings.DcsSection;
 import io.regent.transport.json.Json;
 import java.io.IOException;
@@ -75,6 +77,18 @@ class LinkedConfigTest {
     }
 
     @Test
+    void a_standby_cluster_raises_no_limit_that_the_primary_cluster_needs_for_following_it() {
+        var initial = ClusterSettings.lenient(InitialCluster.dynamic(5, List.of()))
+                .server()
+                .parameters();
+
+        assertThat(initial.keySet().stream().filter(ControlledParameters.SHARED_MEMORY::contains))
+                .isNotEmpty()
+                .isSubsetOf(PrimaryCluster.parameters(Map.of()).keySet());
+        assertThat(PrimaryCluster.parameters(Map.of("max_wal_senders", "25"))).containsEntry("max_wal_senders", "25");
+    }
+
+    @Test
     void nothing_that_names_the_archive_reaches_the_standby_cluster(@TempDir Path folder) throws IOException {
         assertThat(PrimaryCluster.parameters(Map.of(
                         "max_connections",
@@ -85,7 +99,15 @@ class LinkedConfigTest {
                         "push %p",
                         "archive_library",
                         "push")))
-                .isEqualTo(Map.of("max_connections", "500", "archive_library", "", "archive_command", "/bin/true"));
+                .isEqualTo(Map.of(
+                        "max_connections",
+                        "500",
+                        "max_wal_senders",
+                        "10",
+                        "archive_library",
+                        "",
+                        "archive_command",
+                        "/bin/true"));
 
         Path auto = Files.writeString(folder.resolve("postgresql.auto.conf"), "archive_command = '/bin/true'\n");
         LinkOffer.requireNoArchivingInData(auto);

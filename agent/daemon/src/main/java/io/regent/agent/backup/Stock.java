@@ -103,24 +103,31 @@ record Stock(
     Optional<BackupKind> due(BackupSchedule schedule, Optional<Taken> taken, Instant now) {
         boolean gapCounts = coverage.gap().filter(Gap::isClosed).isPresent();
         Stream<Instant> listed = (gapCounts ? coverage.complete() : coverage.onHistory())
-                .stream()
-                        .filter(backup -> newTablespace.isEmpty() && settlesBranch(backup.timeline()))
-                        .map(Backup::finished);
-        Stream<Instant> told = onHistory(taken)
+                .stream().filter(_ -> newTablespace.isEmpty()).map(Backup::finished);
+        Optional<Taken> told = onHistory(taken)
                 .filter(last -> !gapCounts || coverage.isAfterGap(last.lsn()))
-                .filter(last -> settlesBranch(last.timeline()))
-                .map(Taken::at)
-                .filter(finished -> backups.isEmpty() || finished.plus(BELIEVED).isAfter(now))
-                .stream();
-        return Stream.concat(listed, told)
+                .filter(last -> backups.isEmpty() || last.at().plus(BELIEVED).isAfter(now));
+        return Stream.concat(listed, told.map(Taken::at).stream())
                 .max(Comparator.naturalOrder())
-                .map(newest -> schedule.due(newest, now))
+                .map(newest -> schedule.due(newest, now).or(() -> dueAfterFork(told)))
                 .orElse(Optional.of(BackupKind.FULL));
     }
 
-    /** Without the DCS, only a backup after the fork tells a recovery which branch of the archive is the cluster's. */
-    private boolean settlesBranch(Timeline ofBackup) {
-        return abandoned.map(branch -> branch.isBefore(ofBackup)).orElse(true);
+    /**
+     * Without the DCS, only a backup after the fork tells a recovery which branch of the archive is the cluster's. Most failovers leave such a fork,
+     * and a full backup after each would expire older ones where retention counts them. An abandoned backup is no base for an incremental one.
+     */
+    private Optional<BackupKind> dueAfterFork(Optional<Taken> taken) {
+        Stream<Timeline> backedUp =
+                Stream.concat(coverage.onHistory().stream().map(Backup::timeline), taken.map(Taken::timeline).stream());
+        if (abandoned.isEmpty() || backedUp.anyMatch(abandoned.get()::isBefore)) {
+            return Optional.empty();
+        }
+        boolean hasBase = backups.orElse(List.of()).stream()
+                .max(Comparator.comparing(Backup::finished))
+                .filter(coverage.onHistory()::contains)
+                .isPresent();
+        return Optional.of(hasBase ? BackupKind.INCR : BackupKind.FULL);
     }
 
     private Optional<Taken> onHistory(Optional<Taken> taken) {

@@ -181,7 +181,7 @@ class BackupDutyTest {
     }
 
     @Test
-    void wal_that_a_restore_abandons_makes_one_full_backup_due() {
+    void wal_that_a_restore_abandons_makes_one_incremental_backup_due() {
         backUpAndArchive(segment(1, 2), segment(1, 3), segment(1, 4), "00000002.history", segment(2, 4));
 
         cluster.newTimeline(2, "0/40000A0");
@@ -189,6 +189,19 @@ class BackupDutyTest {
         cluster.finishBackup();
         cluster.clock.advance(Duration.ofHours(2));
         cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.orders()).map(BackupOrder::kind).containsExactly(BackupKind.INCR);
+    }
+
+    @Test
+    void a_restore_that_abandons_the_newest_backup_makes_a_full_one_due() {
+        backUpAndArchive(segment(1, 2), segment(1, 3), segment(1, 4), "00000002.history", segment(2, 4));
+        cluster.clock.advance(Duration.ofHours(1));
+        cluster.tool.timeline = new Timeline(7);
+        cluster.tool.add();
+
+        cluster.newTimeline(2, "0/40000A0");
+        cluster.untilBackupOn("pg-1");
 
         assertThat(cluster.tool.orders()).map(BackupOrder::kind).containsExactly(BackupKind.FULL);
     }

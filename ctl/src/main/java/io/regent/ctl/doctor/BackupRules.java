@@ -34,7 +34,7 @@ final class BackupRules {
                         && backups(seen).isEmpty()
                 ? Optional.of(new DoctorFinding(
                         Check.NO_BACKUP,
-                        "no member has a backup section; replication does not protect against DROP TABLE",
+                        "no member has a backup section; replication does not protect against DROP TABLE. If you have your own backups, set regent.backup.tool instead",
                         new Remedies(seen).run("backup setup", "--repository PATH")))
                 : Optional.empty();
     }

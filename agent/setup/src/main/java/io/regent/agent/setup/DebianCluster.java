@@ -81,7 +81,13 @@ record DebianCluster(String version, String name, int port, boolean isRunning, S
                             rename(aside, name);
                         }
                     });
-                    rename(name, aside);
+                    try {
+                        rename(name, aside);
+                    } catch (SetupFailure e) {
+                        throw new SetupFailure(
+                                "%s. That unused cluster occupies pgBackRest's pg1-path. Remove it: pg_dropcluster --stop %s %s"
+                                        .formatted(e.getMessage(), version, name));
+                    }
                 });
     }
 

@@ -64,7 +64,18 @@ public final class SetupHost implements AutoCloseable {
     }
 
     public Shell.Result init(String... options) {
-        return Shell.run(command(List.of("init"), options), Product.REGENT.environment());
+        return init(Map.of(), options);
+    }
+
+    /** With further variables in its environment. */
+    public Shell.Result init(Map<String, String> variables, String... options) {
+        return Shell.run(command(List.of("init"), options), environmentWith(variables));
+    }
+
+    private static Map<String, String> environmentWith(Map<String, String> variables) {
+        var environment = new HashMap<>(Product.REGENT.environment());
+        environment.putAll(variables);
+        return environment;
     }
 
     public Shell.Result join(SetupHost member, String token, String... options) {
@@ -86,12 +97,10 @@ public final class SetupHost implements AutoCloseable {
 
     /** With further variables in its environment. */
     public Shell.Result ctl(Map<String, String> variables, String... arguments) {
-        var environment = new HashMap<>(Product.REGENT.environment());
-        environment.putAll(variables);
         var command = new ArrayList<>(List.of(
                 Product.REGENT.commandLine().toString(), "-c", configuration().toString()));
         command.addAll(List.of(arguments));
-        return Shell.run(command, environment);
+        return Shell.run(command, environmentWith(variables));
     }
 
     public String newToken() {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -73,6 +74,29 @@ class InitFromBackupIT {
         archiveNow(a);
         a.ctl("backup", "run").orFail();
         assertThat(a.ctl("restore", "shop", "--to=latest", "--check").orFail()).contains("read without a gap");
+    }
+
+    @Test
+    void a_host_with_its_own_pgbackrest_configuration_is_restored_into_pg1_path() throws Exception {
+        source.kill();
+        SetupHost a = host("a");
+        Path data = a.path("pg1");
+        Path conf = clusters.workspace()
+                .write(
+                        "own.conf",
+                        "[global]\nrepo1-path=%s\ncompress-type=zst\n[shop]\npg1-path=%s\n"
+                                .formatted(repository, data));
+        String path = System.getenv("PATH");
+        String programs = SetupHost.binariesWith(
+                clusters.workspace(),
+                "pgbackrest",
+                "PATH='%s' PGBACKREST_CONFIG=%s exec pgbackrest \"$@\"".formatted(path, conf));
+
+        a.init(Map.of("PATH", programs + ":" + path), "--restore").orFail();
+
+        assertThat(a.query("SHOW data_directory")).containsExactly(data.toString());
+        assertThat(a.query(ROWS)).containsExactly("1,2,3");
+        archiveNow(a);
     }
 
     @Test

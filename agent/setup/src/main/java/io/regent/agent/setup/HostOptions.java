@@ -46,7 +46,7 @@ abstract sealed class HostOptions permits InitOptions, JoinOptions {
             names = "--data-dir",
             paramLabel = "DIR",
             description =
-                    "The data directory. Default: ~postgres/regent/CLUSTER; for join, pgBackRest's pg1-path if that is free.")
+                    "The data directory. Default: ~postgres/regent/CLUSTER; for join and --restore, pgBackRest's pg1-path if that is free.")
     Optional<Path> dataDir = Optional.empty();
 
     @Option(

@@ -24,15 +24,17 @@ record JoinArchiving(NewHost host, HostNeeds needs) {
         Optional<Path> wanted = ask(check -> check.usesPgBackRest()
                 ? check.pgBackRestPath().or(() -> Optional.of(Path.of(needs.dataDir())))
                 : Optional.empty());
-        if (wanted.isEmpty() || !TablespaceLocation.isSafe(wanted.get(), host.user())) {
-            return Optional.empty();
-        }
-        boolean isFree = OwnedFiles.isEmpty(wanted.get())
-                || isVacated(
-                        wanted.get().normalize(),
-                        DebianCluster.all(host.layout()),
-                        DebianCluster.idleOn(port, host.layout()));
-        return wanted.filter(_ -> isFree);
+        return wanted.isPresent() && isAvailable(wanted.get(), host, port) ? wanted : Optional.empty();
+    }
+
+    /** Whether a new server on this port can have {@code pg1-path} as its data directory. */
+    static boolean isAvailable(Path directory, NewHost host, int port) throws IOException {
+        return TablespaceLocation.isSafe(directory, host.user())
+                && (OwnedFiles.isEmpty(directory)
+                        || isVacated(
+                                directory.normalize(),
+                                DebianCluster.all(host.layout()),
+                                DebianCluster.idleOn(port, host.layout())));
     }
 
     /**

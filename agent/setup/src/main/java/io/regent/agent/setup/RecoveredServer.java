@@ -64,12 +64,19 @@ record RecoveredServer(
                 scope,
                 HostOptions.POSTGRES_PORT);
         Optional<Path> archived = backups.dataDir().filter(path -> !isClone && !path.equals(server.dataDir()));
-        if (archived.isPresent()) {
+        if (archived.isPresent()
+                && (options.dataDir.isPresent() || !JoinArchiving.isAvailable(archived.get(), host, server.port()))) {
             throw new SetupFailure(
                     "pgbackrest.conf has pg1-path=%1$s, so WAL archiving would fail in %2$s. Set pg1-path=%2$s on every host, or add --data-dir %1$s"
                             .formatted(archived.get(), server.dataDir()));
         }
-        return Optional.of(new RecoveredServer(options, host, request.get(), backups, scope, server));
+        return Optional.of(new RecoveredServer(
+                options,
+                host,
+                request.get(),
+                backups,
+                scope,
+                archived.map(server::in).orElse(server)));
     }
 
     /** With the roles of an adoption: a role {@code replicator} in the backup may be an application's. */

@@ -1,5 +1,6 @@
 package io.regent.agent.configuration;
 
+import io.regent.postgres.directory.GuardedWrite;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.wire.ConfigText;
 import io.regent.dcs.wire.Wire;
@@ -80,6 +81,10 @@ public final class DynamicConfigFile {
 
         @Override
         public synchronized void replace(String text) throws IOException {
+            GuardedWrite.whileExists(directory.resolve("PG_VERSION"), file(), () -> write(text));
+        }
+
+        private void write(String text) throws IOException {
             Path fresh = directory.resolve(name + ".new");
             boolean groupReads = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory))
                     .startsWith("r", 3);

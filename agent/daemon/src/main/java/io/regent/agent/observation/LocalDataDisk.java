@@ -1,5 +1,6 @@
 package io.regent.agent.observation;
 
+import io.regent.postgres.directory.GuardedWrite;
 import io.regent.postgres.VolumeSpace;
 import java.io.File;
 import java.io.IOException;
@@ -28,9 +29,10 @@ public record LocalDataDisk(Supplier<Path> dataDirectory) implements DataDisk {
     public void write() {
         Path data = dataDirectory.get();
         Path log = log();
-        write(data);
+        Path pidFile = data.resolve("postmaster.pid");
+        write(data, pidFile);
         if (!isOnOneDisk(data, log)) {
-            write(log);
+            write(log, pidFile);
         }
     }
 
@@ -73,14 +75,16 @@ public record LocalDataDisk(Supplier<Path> dataDirectory) implements DataDisk {
         }
     }
 
-    private static void write(Path directory) {
-        if (!Files.isDirectory(directory)) {
-            return;
-        }
-        try (var channel =
-                FileChannel.open(directory.resolve(FILE), StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
-            channel.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
-            channel.force(true);
+    /** The caller's knowledge that a server runs is as old as the last HA cycle. */
+    private static void write(Path directory, Path pidFile) {
+        Path file = directory.resolve(FILE);
+        try {
+            GuardedWrite.whileExists(pidFile, file, () -> {
+                try (var channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
+                    channel.write(ByteBuffer.wrap(new byte[] {'\n'}), 0);
+                    channel.force(true);
+                }
+            });
         } catch (IOException e) {
             LOG.debug("The disk probe of {} failed", directory, e);
         }

@@ -1,5 +1,6 @@
 package io.regent.agent.configuration;
 
+import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
@@ -21,6 +22,22 @@ class DynamicConfigFileTest {
 
     @TempDir
     Path data;
+
+    @BeforeEach
+    void initialize() throws IOException {
+        Files.writeString(data.resolve("PG_VERSION"), "17\n");
+    }
+
+    @Test
+    void a_data_directory_that_has_been_emptied_stays_empty() throws IOException {
+        Files.delete(data.resolve("PG_VERSION"));
+        var file = new DynamicConfigFile(data);
+
+        file.save(DOCUMENT);
+
+        assertThat(data).isEmptyDirectory();
+        assertThat(file.isOutdated(DOCUMENT)).isTrue();
+    }
 
     @Test
     void what_was_saved_is_there_after_a_restart() {

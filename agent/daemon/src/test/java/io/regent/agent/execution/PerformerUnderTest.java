@@ -1,5 +1,7 @@
 package io.regent.agent.execution;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import io.regent.agent.fake.FakeNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +18,8 @@ abstract class PerformerUnderTest {
     FakeNode node;
 
     @BeforeEach
-    final void beginPerformer() {
+    final void beginPerformer() throws IOException {
+        Files.writeString(data.resolve("PG_VERSION"), "17\n");
         given = new PerformerFixture(data);
         node = given.node.initialized();
     }

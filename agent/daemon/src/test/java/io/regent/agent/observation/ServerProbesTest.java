@@ -1,5 +1,7 @@
 package io.regent.agent.observation;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Await;
@@ -28,7 +30,15 @@ class ServerProbesTest {
     private final ManualClock clock = new ManualClock();
 
     @Test
-    void a_disk_that_takes_writes_is_not_silent() {
+    void the_probe_leaves_no_file_in_a_data_directory_that_has_been_emptied() {
+        new LocalDataDisk(() -> data).write();
+
+        assertThat(data).isEmptyDirectory();
+    }
+
+    @Test
+    void a_disk_that_takes_writes_is_not_silent() throws IOException {
+        Files.createFile(data.resolve("postmaster.pid"));
         try (var probe = new DiskProbe(new LocalDataDisk(() -> data), clock)) {
             probe.watch(true);
             clock.advance(LONG);

@@ -53,6 +53,16 @@ public record Volumes(Path wanted, Path mounted) {
                 .findFirst();
     }
 
+    /** Whether the directory is on overlayfs. */
+    public boolean isOverlay(Path directory) {
+        Path real = withoutLinks(directory);
+        return entries(mounted).stream()
+                .filter(entry -> real.startsWith(entry.directory()))
+                .reduce((outer, later) -> later.directory().startsWith(outer.directory()) ? later : outer)
+                .filter(entry -> entry.type().equals("overlay"))
+                .isPresent();
+    }
+
     /** Where the path leads, as far as it exists. */
     private static Path withoutLinks(Path path) {
         try {
@@ -63,14 +73,20 @@ public record Volumes(Path wanted, Path mounted) {
         }
     }
 
-    /** A machine without such a table, a container for example, has no volumes that one could wait for. */
+    private record Entry(Path directory, String type) {}
+
     private static List<Path> directories(Path table) {
+        return entries(table).stream().map(Entry::directory).toList();
+    }
+
+    /** A machine without such a table, a container for example, has no volumes that one could wait for. */
+    private static List<Entry> entries(Path table) {
         try (Stream<String> lines = Files.lines(table)) {
             return lines.map(String::strip)
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> line.split("\\s+"))
                     .filter(fields -> fields.length > 1 && fields[1].startsWith("/"))
-                    .map(fields -> Path.of(unescaped(fields[1])).normalize())
+                    .map(fields -> new Entry(Path.of(unescaped(fields[1])).normalize(), fields.length > 2 ? fields[2] : ""))
                     .toList();
         } catch (IOException e) {
             return List.of();

@@ -1,5 +1,8 @@
 package io.regent.postgres.restore;
 
+import java.nio.file.StandardCopyOption;
+import java.nio.file.FileSystemException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.backup.RelocatingTool;
 import io.regent.postgres.control.Volumes;
@@ -22,6 +25,11 @@ public final class LayoutObstacle {
         if (!place.isMountPoint() && !Files.isWritable(parent)) {
             return Optional.of(
                     "The agent has no write permission in %s, the parent of its data directory".formatted(parent));
+        }
+        if (!place.isMountPoint() && isHeldByLowerLayer(data)) {
+            return Optional.of(
+                    "%s is in a lower layer of an overlay file system, such as a container image, and cannot be renamed. Move it to a volume"
+                            .formatted(data));
         }
         Path lostAndFound = data.resolve("lost+found");
         if (Files.exists(lostAndFound) && !Files.isReadable(lostAndFound)) {
@@ -49,6 +57,28 @@ public final class LayoutObstacle {
                 : Optional.of(
                         "%s has tablespaces, which a restore with %s would overwrite. Tablespaces need backup.tool pgbackrest, barman or directory"
                                 .formatted(dataDir, tool.name()));
+    }
+
+    /**
+     * Overlayfs reports one link for a directory that has a lower layer, and renames it only with {@code redirect_dir}. A rename over a directory
+     * that is not empty never succeeds, and its error tells which case this is.
+     */
+    private static boolean isHeldByLowerLayer(Path data) throws IOException {
+        if (!Files.isDirectory(data)
+                || !Files.getAttribute(data, "unix:nlink").equals(1)
+                || !Volumes.OF_THIS_MACHINE.isOverlay(data)) {
+            return false;
+        }
+        Path occupied = Files.createTempDirectory(data.resolveSibling("."), ".regent-rename");
+        Path occupant = Files.createFile(occupied.resolve("occupant"));
+        try {
+            Files.move(data, occupied, StandardCopyOption.ATOMIC_MOVE);
+            throw new IOException("%s was renamed over the non-empty directory %s".formatted(data, occupied));
+        } catch (FileSystemException refusal) {
+            Files.delete(occupant);
+            Files.delete(occupied);
+            return refusal instanceof AtomicMoveNotSupportedException;
+        }
     }
 
     private static Optional<String> ofLink(Path link, Path data) throws IOException {

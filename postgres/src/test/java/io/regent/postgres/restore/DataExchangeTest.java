@@ -229,6 +229,36 @@ class DataExchangeTest {
         }
     }
 
+    @Test
+    void data_in_the_lower_layer_of_an_overlay_are_refused_before_they_are_moved() throws Exception {
+        Path layers = Files.createDirectory(folder.resolve("layers"));
+        Path merged = Files.createDirectory(folder.resolve("merged"));
+        cluster(layers.resolve("lower/pg"), "old", SEALED);
+        mount(
+                "-t",
+                "overlay",
+                "-o",
+                "redirect_dir=off,lowerdir=%s,upperdir=%s,workdir=%s"
+                        .formatted(
+                                layers.resolve("lower"),
+                                Files.createDirectory(layers.resolve("upper")),
+                                Files.createDirectory(layers.resolve("work"))),
+                "overlay",
+                merged.toString());
+        try {
+            var exchange = new DataExchange(SampleSettings.in(merged, Map.of()));
+            assertThat(exchange.obstacle().orElseThrow()).contains("is in a lower layer of an overlay file system");
+            assertThat(FileMoves.entries(merged)).containsExactly(merged.resolve("pg"));
+            assertHolds(merged.resolve("pg"), "old");
+
+            FileMoves.delete(merged.resolve("pg"));
+            cluster(merged.resolve("pg"), "old", SEALED);
+            assertThat(exchange.obstacle()).isEmpty();
+        } finally {
+            unmount(merged);
+        }
+    }
+
     private static void mount(String... arguments) throws InterruptedException {
         assumeTrue(
                 Program.of(Stream.concat(Stream.of("mount"), Stream.of(arguments))

@@ -1,5 +1,6 @@
 package io.regent.agent;
 
+import io.regent.postgres.sql.SaltedPasswords;
 import io.regent.agent.generation.GenerateConfig;
 import io.regent.agent.logging.Logging;
 import io.regent.agent.recovery.HostRecovery;
@@ -206,6 +207,7 @@ public final class Main {
         // Before its first use this class computes large powers of five, which takes as long as to read the settings.
         HeadStart<BigDecimal> _ = HeadStart.of("numbers", () -> BigDecimal.ONE);
         HeadStart<?> _ = HeadStart.running("records", Wire::prepareAll);
+        HeadStart<?> scram = HeadStart.running("scram", SaltedPasswords::install);
         Checked<AgentSettings> read = loadForData(source, environment);
         AgentSettings settings = read.value();
         log(settings.log(), read.warnings());
@@ -215,6 +217,7 @@ public final class Main {
                         RegentVersion.own(),
                         settings.name(),
                         settings.path().scope());
+        scram.await();
         return Daemon.run(source, environment, settings, hangup);
     }
 

@@ -24,8 +24,9 @@ public final class Authorities {
         return factory.getTrustManagers();
     }
 
+    /** It never leaves the memory. PKCS12 would derive a key in 10,000 iterations whenever a private key is put in or taken out. */
     static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         return store;
     }

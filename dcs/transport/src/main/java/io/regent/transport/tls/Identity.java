@@ -26,6 +26,9 @@ public record Identity(List<Certificate> chain, PrivateKey key) {
     private static final PSSParameterSpec PSS =
             new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, PSSParameterSpec.TRAILER_FIELD_BC);
 
+    /** The same files are read for each client and listener, and periodically. */
+    private static volatile Optional<Identity> lastVerified = Optional.empty();
+
     public Identity {
         chain = List.copyOf(chain);
     }
@@ -38,11 +41,12 @@ public record Identity(List<Certificate> chain, PrivateKey key) {
      */
     public static Identity read(PemFile certificate, PemFile key, Optional<String> password) {
         var identity = new Identity(certificate.certificates(), key.key(password));
-        if (!identity.isWhole()) {
+        if (!lastVerified.equals(Optional.of(identity)) && !identity.isWhole()) {
             throw new InvalidTls(
                     key.setting(),
                     "the key in %s does not match the certificate in %s".formatted(key.path(), certificate.path()));
         }
+        lastVerified = Optional.of(identity);
         return identity;
     }
 

@@ -17,7 +17,6 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.xnio.ChannelListeners;
@@ -72,27 +71,6 @@ final class Listeners implements AutoCloseable {
     /** Does the computing of TLS, from the first handshake on. XNIO's own pool would start Java's management to show itself there. */
     private final ExecutorService handshakes;
 
-    /**
-     * When more TLS handshakes come than can be computed, the oldest belong to clients that have given up, and nobody would be served in time
-     * behind them. A connection whose handshake is dropped runs into its timeout.
-     */
-    static final class NewestFirst extends LinkedBlockingDeque<Runnable> {
-
-        private static final long serialVersionUID = 1;
-
-        NewestFirst(int most) {
-            super(most);
-        }
-
-        @Override
-        public boolean offer(Runnable handshake) {
-            while (!offerFirst(handshake)) {
-                pollLast();
-            }
-            return true;
-        }
-    }
-
     /** @param mostConnections that may be open at a time */
     Listeners(HttpHandler handler, int mostConnections) {
         var http = new HttpOpenListener(
@@ -108,7 +86,7 @@ final class Listeners implements AutoCloseable {
                 1,
                 0,
                 TimeUnit.SECONDS,
-                new NewestFirst(mostConnections),
+                new HandshakeQueue(mostConnections, System::nanoTime),
                 Thread.ofPlatform().name("restapi task").daemon().factory());
         this.connectionAcceptor = new ConnectionAcceptor(http, connections, handshakes);
         this.ioThreads = UnmanagedXnio.provider()

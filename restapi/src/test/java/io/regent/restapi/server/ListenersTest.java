@@ -34,18 +34,6 @@ class ListenersTest {
     }
 
     @Test
-    void the_newest_handshake_is_computed_first_and_the_oldest_is_dropped() {
-        var queue = new Listeners.NewestFirst(2);
-        Runnable oldest = () -> {};
-        Runnable older = () -> {};
-        Runnable newest = () -> {};
-
-        assertThat(List.of(oldest, older, newest)).allMatch(queue::offer);
-
-        assertThat(List.copyOf(queue)).containsExactly(newest, older);
-    }
-
-    @Test
     void who_asks_for_the_management_of_java_afterwards_has_it() throws MalformedObjectNameException {
         var beans = ManagementFactory.getPlatformMBeanServer();
 

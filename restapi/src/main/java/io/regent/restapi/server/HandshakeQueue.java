@@ -1,0 +1,53 @@
+package io.regent.restapi.server;
+
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.function.LongSupplier;
+
+/**
+ * TLS handshakes that wait for the thread that computes them. They are served in order, so that no client starves. Under overload the oldest
+ * belong to clients that may have given up, and nobody would be served in time behind them: those wait until nothing else does. A connection whose
+ * handshake is dropped runs into its timeout.
+ */
+final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
+
+    /** Half the time that a member has to answer a failsafe request. */
+    static final Duration IN_ORDER_FOR = Duration.ofSeconds(1);
+
+    private static final long serialVersionUID = 1;
+
+    private final transient LongSupplier nanos;
+
+    private record Waiting(Runnable handshake, long since) implements Runnable {
+        @Override
+        public void run() {
+            handshake.run();
+        }
+    }
+
+    HandshakeQueue(int most, LongSupplier nanos) {
+        super(most);
+        this.nanos = nanos;
+    }
+
+    @Override
+    public boolean offer(Runnable handshake) {
+        var waiting = new Waiting(handshake, nanos.getAsLong());
+        while (!offerLast(waiting)) {
+            pollFirst();
+        }
+        return true;
+    }
+
+    @Override
+    public Runnable take() throws InterruptedException {
+        long now = nanos.getAsLong();
+        for (var oldestFirst = iterator(); oldestFirst.hasNext(); ) {
+            if (oldestFirst.next() instanceof Waiting waiting && now - waiting.since() < IN_ORDER_FOR.toNanos()) {
+                oldestFirst.remove();
+                return waiting;
+            }
+        }
+        return takeLast();
+    }
+}

@@ -153,6 +153,7 @@ public final class CommandContext {
         if (member.isEmpty()) {
             return new Sighting(recorded.readAll(), Optional.empty());
         }
+        recorded.prepare();
         var word = new FutureTask<>(() -> ClusterFromMembers.ask(member.get(), members(Patience.SHORT)));
         Thread.ofPlatform().daemon().start(() -> {
             terminal.pause(HEAD_START);

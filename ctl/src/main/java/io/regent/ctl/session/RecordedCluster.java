@@ -280,6 +280,15 @@ public final class RecordedCluster implements AutoCloseable {
         }
     }
 
+    /** See {@link DcsBackend#prepare}. */
+    void prepare() {
+        try {
+            backend.prepare(settings);
+        } catch (InvalidDcsSettings e) {
+            throw new Refusal(e);
+        }
+    }
+
     /** A new DCS client, which the caller closes. */
     DcsStore open() {
         return backend.open(settings, location());

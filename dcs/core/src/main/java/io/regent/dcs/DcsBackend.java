@@ -50,6 +50,13 @@ public interface DcsBackend {
     }
 
     /**
+     * Loads the classes and keys that a first request needs, so that the caller can tell a slow DCS from its own start.
+     *
+     * @throws InvalidDcsSettings when a setting is missing or cannot be used
+     */
+    default void prepare(Map<String, Object> settings) {}
+
+    /**
      * Reads a cluster for a program that soon ends; a backend that has a way to do so which starts faster than its store takes
      * it. As trustworthy as {@link ClusterStore#read}, but each call stands for itself.
      *

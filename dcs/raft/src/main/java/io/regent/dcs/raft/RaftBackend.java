@@ -26,6 +26,14 @@ public final class RaftBackend implements DcsBackend {
     }
 
     @Override
+    public void prepare(Map<String, Object> settings) {
+        RaftSettings raft = RaftSettings.of(settings);
+        if (raft.tls().isPresent()) {
+            Security _ = Security.of(raft.tls(), raft.password());
+        }
+    }
+
+    @Override
     public DcsStore open(Map<String, Object> settings, ClusterPath path) {
         RaftSettings raft = RaftSettings.of(settings);
         return new RaftStore(

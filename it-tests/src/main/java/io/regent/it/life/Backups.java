@@ -1,5 +1,6 @@
 package io.regent.it.life;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.WaitFor;
@@ -42,6 +43,12 @@ final class Backups {
     static void awaitAutomaticBackup(Life life) {
         String segment = life.cluster().primary().query("SELECT pg_walfile_name(pg_current_wal_lsn())");
         int timeline = Integer.parseInt(segment.substring(0, 8), 16);
+        // Polling with regentctl would take most of a core.
+        Path info = life.lab.shared().resolve("%s/backup/%s/backup.info".formatted(FOLDER, life.cluster().name()));
+        WaitFor.until(
+                "a base backup of timeline %d in the repository".formatted(timeline),
+                WaitFor.PATIENCE,
+                () -> Files.readString(info).contains("\"backup-archive-start\":\"" + segment.substring(0, 8)));
         WaitFor.until(
                 "a base backup of timeline " + timeline,
                 WaitFor.PATIENCE,

@@ -1,5 +1,8 @@
 package io.regent.dcs.raft.member;
 
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import java.lang.reflect.Method;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.raft.keys.CommandText;
@@ -82,6 +85,7 @@ final class Consensus implements AutoCloseable {
         this.recorder = new AcknowledgementRecorder(server, group, ratisSettings.log());
         try {
             server.start();
+            resumeAsNewVoter();
         } catch (IOException | RuntimeException e) {
             // Ratis wraps what it finds wrong with its files in unchecked exceptions
             server.close();
@@ -90,6 +94,26 @@ final class Consensus implements AutoCloseable {
         recorder.record();
         leaseEnds.start();
         commitWatchdog.start();
+    }
+
+    /**
+     * A voter that has stopped half way through its addition has a joint configuration in its log. Ratis then starts it as one that is still
+     * catching up, which grants no vote until a leader calls. The others may already count it, and could never elect that leader.
+     */
+    private void resumeAsNewVoter() throws IOException {
+        RaftServer.Division division = server.getDivision(group);
+        if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
+                || !voters().contains(self)) {
+            return;
+        }
+        try {
+            // What Ratis calls for every other voter. Nothing public does that.
+            Method start = division.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
+            start.setAccessible(true);
+            start.invoke(division, RaftPeerRole.FOLLOWER);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("cannot resume as a voter: " + ErrorText.of(e), e);
+        }
     }
 
     /** Answers another member, or a client. */

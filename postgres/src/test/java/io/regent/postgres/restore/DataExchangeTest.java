@@ -246,6 +246,7 @@ class DataExchangeTest {
                 "overlay",
                 merged.toString());
         try {
+            Files.createFile(merged.resolve("pg/postmaster.opts"));
             var exchange = new DataExchange(SampleSettings.in(merged, Map.of()));
             assertThat(exchange.obstacle().orElseThrow()).contains("is in a lower layer of an overlay file system");
             assertThat(FileMoves.entries(merged)).containsExactly(merged.resolve("pg"));

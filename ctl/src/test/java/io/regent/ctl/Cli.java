@@ -51,8 +51,14 @@ final class Cli {
             MemoryDcs dcs,
             List<ClusterPath> opened,
             WriteAnswer cleared,
-            Optional<Supplier<ReadAnswer>> seen)
+            Optional<Supplier<ReadAnswer>> seen,
+            Runnable loading)
             implements DcsBackend {
+
+        @Override
+        public void prepare(Map<String, Object> settings) {
+            loading.run();
+        }
 
         @Override
         public StoreDescription description() {
@@ -82,6 +88,7 @@ final class Cli {
             new HashMap<>(Map.of("PATRONI_ETCD3_HOST", "127.0.0.1:2379", "HOME", "/nonexistent"));
     private WriteAnswer cleared = new WriteAnswer.Done(0);
     private Optional<Supplier<ReadAnswer>> seen = Optional.empty();
+    private Runnable loading = () -> {};
     private String section = "etcd3";
     private byte[] input = {};
     private String question = "";
@@ -166,6 +173,12 @@ final class Cli {
         return this;
     }
 
+    /** What happens while the DCS client loads its classes and keys. */
+    Cli whileLoading(Runnable loading) {
+        this.loading = loading;
+        return this;
+    }
+
     /** Something is wrong with the program itself. */
     Cli failing() {
         seen = Optional.of(() -> {
@@ -219,7 +232,7 @@ final class Cli {
                 () -> columns,
                 LogLevel.of(environment));
         interrupt = terminal::reportInterrupt;
-        int code = new Main(terminal, environment, List.of(new MemoryBackend(section, dcs, opened, cleared, seen)))
+        int code = new Main(terminal, environment, List.of(new MemoryBackend(section, dcs, opened, cleared, seen, loading)))
                 .run(List.of(arguments));
         return new Outcome(code, output.shown(), errors.shown());
     }

@@ -1,5 +1,6 @@
 package io.regent.ctl;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FreePorts;
@@ -58,6 +59,16 @@ class OutageTest {
                 .run("list", "demo");
 
         assertThat(outcome.code()).as(outcome.errors()).isZero();
+    }
+
+    @Test
+    void the_members_are_not_asked_while_the_dcs_client_is_loading() {
+        var order = new CopyOnWriteArrayList<String>();
+        members.whenAsked(_ -> order.add("asked"));
+
+        outage().whileLoading(() -> order.add("loaded")).run("list");
+
+        assertThat(order).startsWith("loaded", "asked");
     }
 
     @Test

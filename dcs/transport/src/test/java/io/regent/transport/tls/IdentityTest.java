@@ -47,6 +47,14 @@ class IdentityTest {
         assertThatThrownBy(() -> read("server.pem", "renewed.key", "secret")).isInstanceOf(InvalidTls.class);
     }
 
+    @Test
+    void half_a_renewal_is_refused_after_the_former_pair_was_accepted() {
+        read("server.pem", "server.key", "secret");
+
+        assertThatThrownBy(() -> read("server.pem", "renewed.key", "secret")).isInstanceOf(InvalidTls.class);
+        assertThatThrownBy(() -> read("renewed.pem", "server.key", "secret")).isInstanceOf(InvalidTls.class);
+    }
+
     @ParameterizedTest
     @CsvSource({"server.encrypted.key", "server.des3.key", "server.rsa.encrypted.key", "renewed.ec.encrypted.key"})
     void a_wrong_password_is_told_without_saying_it(String key) {

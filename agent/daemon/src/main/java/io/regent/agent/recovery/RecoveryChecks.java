@@ -123,8 +123,15 @@ record RecoveryChecks(AgentSettings file, RecoveryRequest request) {
         }
     }
 
-    /** A cluster under another name must not archive beside its source. A base backup lacks the name when {@code config_dir} is elsewhere. */
+    /**
+     * A cluster under another name must not archive beside its source. A base backup lacks the name when {@code config_dir} is elsewhere.
+     * The stanza's name is accepted too: {@code regent init --restore} must choose a name before it has fetched the backup.
+     */
     void scope(Path copy) throws IOException {
+        if (!request.isClone()
+                && request.source().stanza().equals(Optional.of(file.path().scope()))) {
+            return;
+        }
         Path conf = copy.resolve(file.postgresql().configBaseName() + ".conf");
         Optional<String> source = Files.isRegularFile(conf)
                 ? PostgresqlConf.value(new String(Files.readAllBytes(conf), StandardCharsets.UTF_8), "cluster_name")

@@ -59,7 +59,7 @@ final class ResolveSlotCommand implements Command {
             SlotRegistry after = resolve(recorded, slot, gap);
             terminal.say("The gap of the logical slot %s is resolved.".formatted(slot));
             terminal.say(after.slots().containsKey(slot) ? "The slot exists on the primary, and keeps its LSN." : """
-                            The primary has no such slot. It creates a permanent slot again in its next HA cycle, at the current LSN; any other slot is for its consumer to create.
+                            The primary had no such slot in its last HA cycle. It creates a permanent slot again in the next, at the current LSN; any other slot is for its consumer to create.
                             Take the consumer's new snapshot after the slot exists.""");
         }
     }

@@ -1,5 +1,7 @@
 package io.regent.agent.execution;
 
+import io.regent.postgres.wal.Timeline;
+import java.util.Set;
 import io.regent.agent.decision.members.UpstreamChoice;
 import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.view.DataSource;
@@ -35,6 +37,12 @@ final class UsableSlots {
     private SortedSet<String> doubtful = Collections.emptySortedSet();
     private boolean toldTooOld;
 
+    /** The timeline on which this server was last seen as the primary. */
+    private Optional<Timeline> led = Optional.empty();
+
+    /** The slots of a former primary that has replayed no other primary's WAL. They are the originals, and lack nothing. */
+    private Set<String> originals = Set.of();
+
     UsableSlots(AgentComponents agentComponents) {
         this.postgres = agentComponents.postgres();
         this.slot = agentComponents.slot();
@@ -53,6 +61,9 @@ final class UsableSlots {
     /** Looks at the slots that are not known to be sound; a chore asks the leader about them. */
     synchronized void settle(View view) {
         tellTooOld(view);
+        if (view.isPrimary()) {
+            led = view.timeline();
+        }
         if (!(view.postgres() instanceof Running(ServerFacts facts)) || facts.role() == Role.PRIMARY) {
             doubtful = Collections.emptySortedSet();
             return;
@@ -61,6 +72,7 @@ final class UsableSlots {
                 .filter(ReplicationSlot::isUsable)
                 .map(ReplicationSlot::name)
                 .collect(Collectors.toSet());
+        originals = led.equals(Optional.of(facts.timeline())) ? present : Set.of();
         var wanted = LogicalSlots.kept(view).keySet();
         var kept = new TreeSet<>(sound);
         kept.retainAll(present);
@@ -106,15 +118,18 @@ final class UsableSlots {
         var rest = new TreeSet<>(sound);
         rest.removeAll(slots);
         sound = rest;
+        led = Optional.empty();
     }
 
     /** This standby is about to be the primary. */
     synchronized void warnBeforePromotion() {
-        if (!doubtful.isEmpty()) {
+        var unproven = new TreeSet<>(doubtful);
+        unproven.removeAll(originals);
+        if (!unproven.isEmpty()) {
             LOG.warn(
                     "Logical slots {} may miss changes after this promotion: they were not yet synchronized with the old primary."
                             + " Resynchronize their consumers",
-                    doubtful);
+                    unproven);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.regent.agent.execution;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -127,6 +129,20 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         assertThat(warnings.texts()).noneMatch(line -> line.contains("may miss changes"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void a_former_primary_is_warned_only_after_it_has_followed_another(int timelineAsStandby, boolean warns) {
+        node.postgres.is(Samples.primary(1));
+        given.finish(node.view());
+        node.postgres.is(standby(timelineAsStandby, "app"));
+        given.finish(node.view());
+
+        promote();
+
+        assertThat(warnings.texts().stream().anyMatch(line -> line.contains("[app] may miss changes")))
+                .isEqualTo(warns);
+    }
+
     @Test
     @Spec("CFG-035")
     void a_version_that_cannot_keep_them_is_warned_about_once() {
@@ -160,7 +176,11 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
     }
 
     private static PostgresState standby(String... slots) {
-        ServerFacts facts = ((PostgresState.Running) Samples.standby(1)).facts();
+        return standby(1, slots);
+    }
+
+    private static PostgresState standby(int timeline, String... slots) {
+        ServerFacts facts = ((PostgresState.Running) Samples.standby(timeline)).facts();
         return Samples.withSlots(
                 facts,
                 List.of(slots).stream()

@@ -4,6 +4,7 @@ import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.Drain;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.WriteHold;
+import io.regent.pki.Link;
 import io.regent.settings.PermanentSlot;
 import io.regent.settings.SharedSections;
 import java.util.LinkedHashMap;
@@ -21,7 +22,9 @@ final class RestoredConfig {
 
     /** The saved one without the modes in which no member would be promoted. A clone also loses the slots of its source's consumers. */
     static DynamicConfig of(DynamicConfig saved, boolean isClone) {
-        DynamicConfig copy = isClone ? SharedSections.forAnotherCluster(saved) : SharedSections.forReplacement(saved);
+        // A link is lost with the DCS, and its slot would retain WAL for ever.
+        DynamicConfig copy = Link.removedFrom(
+                isClone ? SharedSections.forAnotherCluster(saved) : SharedSections.forReplacement(saved));
         var config = new LinkedHashMap<>(Drain.with(WriteHold.off(copy.document()), List.of()));
         config.remove("pause");
         config.remove("standby_cluster");

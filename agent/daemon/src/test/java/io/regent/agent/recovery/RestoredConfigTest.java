@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.WriteHold;
+import io.regent.pki.Link;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -40,5 +42,24 @@ class RestoredConfigTest {
         assertThat(RestoredConfig.of(new DynamicConfig(SAVED), true).document())
                 .isEqualTo(Map.of(
                         "ttl", 40, "postgresql", Map.of("use_pg_rewind", true), "regent", Map.of("clone", true)));
+    }
+
+    @Test
+    void a_restored_cluster_neither_retains_wal_for_a_lost_link_nor_admits_its_hosts() {
+        Map<String, Object> physical = Map.of("type", "physical");
+        var saved = new DynamicConfig(Map.of(
+                "slots",
+                Map.of("cdc", physical, Link.SLOT, physical),
+                "postgresql",
+                Map.of(
+                        "pg_hba",
+                        List.of("hostssl all regent 10.1.0.11/32 md5" + Link.HBA_MARK, "local all all peer"))));
+
+        assertThat(RestoredConfig.of(saved, false).document())
+                .isEqualTo(Map.of(
+                        "slots",
+                        Map.of("cdc", physical),
+                        "postgresql",
+                        Map.of("pg_hba", List.of("local all all peer"))));
     }
 }

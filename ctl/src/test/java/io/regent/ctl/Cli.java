@@ -232,7 +232,8 @@ final class Cli {
                 () -> columns,
                 LogLevel.of(environment));
         interrupt = terminal::reportInterrupt;
-        int code = new Main(terminal, environment, List.of(new MemoryBackend(section, dcs, opened, cleared, seen, loading)))
+        int code = new Main(
+                        terminal, environment, List.of(new MemoryBackend(section, dcs, opened, cleared, seen, loading)))
                 .run(List.of(arguments));
         return new Outcome(code, output.shown(), errors.shown());
     }

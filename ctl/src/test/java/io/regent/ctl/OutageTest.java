@@ -1,6 +1,5 @@
 package io.regent.ctl;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FreePorts;
@@ -8,6 +7,7 @@ import io.regent.Spec;
 import io.regent.ctl.Cli.Outcome;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -100,12 +100,18 @@ record SharedFindings(Observations seen) {
     private List<RemedyStep> makeEligible() {
         List<Candidate> standbys = Candidates.of(cluster(), Purpose.FAILOVER).all();
         return standbys.isEmpty()
-                ? List.of(new RemedyStep(
-                        "add a replica on another host, with the same scope and a different name",
-                        "systemctl enable --now regent"))
+                ? List.of(addStandby())
                 : standbys.stream()
                         .map(standby -> makeEligible(standby.member()))
                         .toList();
+    }
+
+    private RemedyStep addStandby() {
+        return seen.store().filter(StoreSettings::hasAutoVoters).isPresent()
+                ? new RemedyStep("for the regent join command of another host, run", program() + " token create")
+                : new RemedyStep(
+                        "add a replica on another host, with the same scope and a different name",
+                        "systemctl enable --now regent");
     }
 
     private RemedyStep makeEligible(Member member) {
@@ -172,6 +178,8 @@ record SharedFindings(Observations seen) {
                         "set them once for all members, as regent.backup, regent.vip, regent.pgbouncer or regent.tls_names",
                         "%s edit-config %s"
                                 .formatted(program(), seen.site().path().scope()));
+            case PGBOUNCER ->
+                new RemedyStep("set up PgBouncer there as on the other members, then", "systemctl restart pgbouncer");
         };
     }
 

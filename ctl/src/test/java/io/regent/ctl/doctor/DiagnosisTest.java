@@ -81,6 +81,11 @@ class DiagnosisTest {
                         "systemctl enable --now regent"),
                 new Ill(
                         Check.NO_CANDIDATE,
+                        ill -> ill.without(PG_2, PG_3).embedded(Map.of("auto_voters", true)),
+                        "failover is impossible if pg-1 fails",
+                        "token create"),
+                new Ill(
+                        Check.NO_CANDIDATE,
                         ill -> ill.without(PG_3).member(PG_2, "tags", Map.of("nofailover", true)),
                         "pg-2: it is tagged as nofailover",
                         "nofailover: false"),

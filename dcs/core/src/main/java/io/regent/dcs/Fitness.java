@@ -25,7 +25,8 @@ public record Fitness(Map<Cause, String> findings) {
         ARCHIVE,
         CERTIFICATE,
         CA,
-        SECTION;
+        SECTION,
+        PGBOUNCER;
 
         /** Its name in the member key and in the metric. */
         public String word() {

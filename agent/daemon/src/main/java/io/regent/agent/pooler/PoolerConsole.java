@@ -23,7 +23,7 @@ final class PoolerConsole implements AutoCloseable {
         default Optional<String> failure(String command) {
             return switch (this) {
                 case Said said -> said.complaint().map(error -> "rejects %s (%s)".formatted(command, error));
-                case Silent(String cause) -> Optional.of("is unavailable (%s)".formatted(cause));
+                case Silent(String cause) -> Optional.of("%s (%s)".formatted(Poolers.UNAVAILABLE, cause));
             };
         }
 

@@ -20,6 +20,9 @@ public interface Poolers extends AutoCloseable {
     /** A member of a cluster without poolers that it knows of. */
     Poolers NONE = new Poolers() {};
 
+    /** In the problem of a pooler whose admin console cannot be reached. */
+    String UNAVAILABLE = "is unavailable";
+
     /** The end of a cycle; called by its thread, returns at once. */
     default void settle(View view) {}
 

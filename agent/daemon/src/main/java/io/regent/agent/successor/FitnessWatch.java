@@ -8,6 +8,7 @@ import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Fitness;
+import io.regent.dcs.Member;
 import io.regent.postgres.Inventory;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.ServerFacts;
@@ -103,7 +104,10 @@ public final class FitnessWatch {
         Fitness judged = leads(now)
                 ? new Fitness(Map.of())
                 : FitnessRules.judge(inventory, ofPrimary, now.volumes(), obstacleToFollowing, fitness)
-                        .with(service.findings());
+                        .with(service.findings())
+                        .with(ServiceRules.poolerFindings(
+                                settings.file(),
+                                cluster.member(now.node().name()).flatMap(Member::pgbouncerProblem)));
         if (!judged.equals(fitness) && !judged.findings().isEmpty()) {
             LOG.warn(
                     "This member is unfit for promotion, and ranks last: {}. See: regentctl doctor",

@@ -1,9 +1,11 @@
 package io.regent.agent.successor;
 
+import io.regent.agent.pooler.Poolers;
 import io.regent.dcs.Fitness.Cause;
 import io.regent.dcs.PrimaryService;
 import io.regent.dcs.SecretMask;
 import io.regent.settings.AgentSettings;
+import io.regent.settings.PgbouncerSettings;
 import io.regent.transport.libpq.ServerCertificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,6 +67,24 @@ record ServiceRules(OwnService own, AgentSettings file) {
             findings.put(Cause.SECTION, "it lacks the primary's settings " + String.join(", ", missing));
         }
         return findings;
+    }
+
+    /**
+     * Clients that reach PgBouncer at the virtual IP use the primary's own pooler. Other problems of a pooler do not count: every member has those
+     * while the primary is lost.
+     *
+     * @param problem that this member has published about its pooler
+     */
+    static Map<Cause, String> poolerFindings(AgentSettings file, Optional<String> problem) {
+        boolean servesVip = file.vip().leader().isPresent()
+                && file.pgbouncer().flatMap(PgbouncerSettings::databasesFile).isPresent();
+        return servesVip
+                        && problem.filter(text -> text.contains(Poolers.UNAVAILABLE))
+                                .isPresent()
+                ? Map.of(
+                        Cause.PGBOUNCER,
+                        "its PgBouncer is unavailable, so clients could not reach it at the virtual IP")
+                : Map.of();
     }
 
     private Optional<String> certificateFault(PrimaryService primary) {

@@ -102,6 +102,25 @@ class ServiceRulesTest {
         assertThat(findings(member(PLAIN), equipped)).isEmpty();
     }
 
+    @Test
+    void a_standby_needs_its_own_pgbouncer_where_clients_may_reach_that_at_the_virtual_ip() {
+        String vip = "vip: {address: 10.0.0.100/24, interface: eth0}\n";
+        String local = "pgbouncer: {databases_file: /var/lib/postgresql/primary.ini}\n";
+        String down = "PgBouncer at 10.0.0.11:6432 is unavailable (Connection refused)";
+
+        assertThat(poolerFindings(vip + local, down)).containsOnlyKeys(Cause.PGBOUNCER);
+        assertThat(poolerFindings(vip + local, "PgBouncer at 10.0.0.11:6432 has no connection to the primary"))
+                .isEmpty();
+        assertThat(poolerFindings(local, down)).isEmpty();
+        assertThat(poolerFindings(vip + "pgbouncer: {hosts: [10.0.0.7]}\n", down))
+                .isEmpty();
+    }
+
+    private Map<Cause, String> poolerFindings(String sections, String problem) {
+        return ServiceRules.poolerFindings(
+                member(PLAIN, "10.0.0.11", sections, NOW).file(), Optional.of(problem));
+    }
+
     private static Map<Cause, String> findings(ServiceRules primary, ServiceRules standby) {
         return standby.findings(primary.published(List.of()));
     }

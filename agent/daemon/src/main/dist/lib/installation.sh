@@ -105,6 +105,8 @@ accepts_configuration() {
         exec setsid -w runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET "$0" --validate-config --ignore-listen-port ${source:+"$source"}' \
         "$home/bin/regent" "${user:-root}" "$source" 2>&1 </dev/null)
     accepted=$?
+    # the check runs without the capability that the unit grants
+    case $(shown AmbientCapabilities) in *cap_net_admin*) said=$(printf '%s\n' "$said" | sed '/needs CAP_NET_ADMIN/d') ;; esac
     [ -z "$said" ] || printf '%s\n' "$said" >&2
     return "$accepted"
 }

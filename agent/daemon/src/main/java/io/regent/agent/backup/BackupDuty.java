@@ -3,6 +3,7 @@ package io.regent.agent.backup;
 import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.BackupNote;
 import io.regent.dcs.Catalogue;
+import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.RestoreTests;
@@ -92,6 +93,9 @@ final class BackupDuty {
         if (situation.isUpgrading()
                 || RestoreRecord.in(situation.cluster()).underWay().isPresent()) {
             return Optional.of("No base backup starts during a restore or a major upgrade. See: regentctl list");
+        }
+        if (ClusterModes.of(situation.cluster()).standbyCluster()) {
+            return Optional.of("A standby cluster takes no base backups. Run this command in the primary cluster");
         }
         if (!situation.hasPrimary()) {
             return Optional.of("No base backup starts while the cluster has no primary. See: regentctl list");

@@ -123,7 +123,7 @@ record HoldingBack(
 
     private String result(Answer answer, boolean ours) {
         return switch (answer) {
-            case Said _ when ours -> "is paused";
+            case Said _ when ours -> "was paused";
             case Said said ->
                 "was not paused by Regent (%s)".formatted(said.complaint().orElse(""));
             case Silent _ ->

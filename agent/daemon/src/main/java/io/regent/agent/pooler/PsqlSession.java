@@ -63,7 +63,7 @@ final class PsqlSession implements PoolerConnector.Session {
             Thread.ofVirtual().name("console of " + where).start(session::listen);
             return session;
         } catch (UnreadableSecret e) {
-            return failed("regent.pgbouncer.password_file: %s %s"
+            return failed("the agent that connects to it cannot read regent.pgbouncer.password_file: %s %s"
                     .formatted(settings.passwordFile().orElseThrow(), e.getMessage()));
         } catch (IOException e) {
             return failed(String.valueOf(e.getMessage()));

@@ -392,6 +392,19 @@ class BackupDutyTest {
     }
 
     @Test
+    void a_standby_cluster_refers_the_operator_to_the_primary_cluster() {
+        cluster.configure("schedule: every 9999d, run_on: leader");
+        cluster.becomeStandbyCluster("link");
+        cluster.pass(A_WHILE);
+
+        var request = BackupRequest.ofOperator(BackupKind.FULL);
+        cluster.request = Optional.of(request);
+        cluster.until(request.failure()::isDone);
+
+        assertThat(request.failure().join().orElseThrow()).contains("Run this command in the primary cluster");
+    }
+
+    @Test
     void a_standby_tests_the_first_backup_and_then_on_schedule_whoever_is_left() {
         cluster.configure("schedule: every 9999d, run_on: leader, restore_test: every 7d");
         cluster.untilBackupOn("pg-1");

@@ -224,7 +224,7 @@ class PgBouncersTest {
         assertThat(told()).containsExactlyInAnyOrder("6432 PAUSE;", "6667 PAUSE;");
         assertThat(node.key("poolers")).contains("{\"paused\":[\"127.0.0.1:6432\"],\"seconds\":40}");
         assertThat(poolers.report().orElseThrow())
-                .contains("PgBouncer at 127.0.0.1:6432 is paused")
+                .contains("PgBouncer at 127.0.0.1:6432 was paused")
                 .contains("127.0.0.1:6667 was not paused by Regent (ERROR:  already suspended/paused)")
                 .contains("127.0.0.1:6666 is unavailable (psql: error: Connection refused)");
     }

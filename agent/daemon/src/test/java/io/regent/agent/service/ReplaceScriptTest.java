@@ -44,6 +44,19 @@ class ReplaceScriptTest {
         assertThat(units).isEmptyDirectory();
     }
 
+    @ParameterizedTest
+    @CsvSource({"cap_net_admin, ''", "'', needs CAP_NET_ADMIN"})
+    void a_missing_capability_is_reported_only_if_the_unit_lacks_it_too(String granted, String printed)
+            throws InterruptedException {
+        String output = run("""
+                shown() { echo '%s'; }
+                xargs() { echo needs CAP_NET_ADMIN; }
+                accepts_configuration $$ 2>&1
+                """.formatted(granted));
+
+        assertThat(output).isEqualTo(printed);
+    }
+
     private String reloads(String needsReload) throws InterruptedException {
         return run("""
                 systemctl() { echo "$1" $(grep -rh RestartSec '%1$s'); }

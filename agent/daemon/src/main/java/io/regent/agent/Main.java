@@ -1,6 +1,5 @@
 package io.regent.agent;
 
-import io.regent.postgres.sql.SaltedPasswords;
 import io.regent.agent.generation.GenerateConfig;
 import io.regent.agent.logging.Logging;
 import io.regent.agent.recovery.HostRecovery;
@@ -15,6 +14,7 @@ import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.RegentVersion;
 import io.regent.dcs.wire.Wire;
 import io.regent.postgres.os.Privileges;
+import io.regent.postgres.sql.SaltedPasswords;
 import io.regent.restapi.server.ListenFailed;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.Checked;

@@ -1,11 +1,11 @@
 package io.regent.it.life;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +44,10 @@ final class Backups {
         String segment = life.cluster().primary().query("SELECT pg_walfile_name(pg_current_wal_lsn())");
         int timeline = Integer.parseInt(segment.substring(0, 8), 16);
         // Polling with regentctl would take most of a core.
-        Path info = life.lab.shared().resolve("%s/backup/%s/backup.info".formatted(FOLDER, life.cluster().name()));
+        Path info = life.lab
+                .shared()
+                .resolve("%s/backup/%s/backup.info"
+                        .formatted(FOLDER, life.cluster().name()));
         WaitFor.until(
                 "a base backup of timeline %d in the repository".formatted(timeline),
                 WaitFor.PATIENCE,

@@ -86,7 +86,8 @@ public record Volumes(Path wanted, Path mounted) {
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> line.split("\\s+"))
                     .filter(fields -> fields.length > 1 && fields[1].startsWith("/"))
-                    .map(fields -> new Entry(Path.of(unescaped(fields[1])).normalize(), fields.length > 2 ? fields[2] : ""))
+                    .map(fields ->
+                            new Entry(Path.of(unescaped(fields[1])).normalize(), fields.length > 2 ? fields[2] : ""))
                     .toList();
         } catch (IOException e) {
             return List.of();

@@ -1,15 +1,15 @@
 package io.regent.postgres.restore;
 
-import java.nio.file.StandardCopyOption;
-import java.nio.file.FileSystemException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import io.regent.postgres.backup.BackupTool;
 import io.regent.postgres.backup.RelocatingTool;
 import io.regent.postgres.control.Volumes;
 import io.regent.postgres.directory.FileMoves;
 import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.stream.Stream;
 

@@ -1,9 +1,9 @@
 package io.regent.agent.configuration;
 
-import io.regent.postgres.directory.GuardedWrite;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.wire.ConfigText;
 import io.regent.dcs.wire.Wire;
+import io.regent.postgres.directory.GuardedWrite;
 import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;

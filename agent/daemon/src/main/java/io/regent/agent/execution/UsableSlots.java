@@ -1,7 +1,5 @@
 package io.regent.agent.execution;
 
-import io.regent.postgres.wal.Timeline;
-import java.util.Set;
 import io.regent.agent.decision.members.UpstreamChoice;
 import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.view.DataSource;
@@ -14,9 +12,11 @@ import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.wal.Timeline;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

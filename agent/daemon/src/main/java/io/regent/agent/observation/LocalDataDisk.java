@@ -1,7 +1,7 @@
 package io.regent.agent.observation;
 
-import io.regent.postgres.directory.GuardedWrite;
 import io.regent.postgres.VolumeSpace;
+import io.regent.postgres.directory.GuardedWrite;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.regent.agent.execution;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import io.regent.agent.fake.FakeNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,7 +1,5 @@
 package io.regent.agent.observation;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Await;
@@ -10,6 +8,8 @@ import io.regent.agent.fake.FakeProcess;
 import io.regent.agent.fake.ManualClock;
 import io.regent.agent.fake.Samples;
 import io.regent.postgres.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

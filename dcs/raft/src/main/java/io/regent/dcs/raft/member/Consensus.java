@@ -1,8 +1,5 @@
 package io.regent.dcs.raft.member;
 
-import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import java.lang.reflect.Method;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.raft.keys.CommandText;
@@ -16,6 +13,7 @@ import io.regent.dcs.raft.link.RequestKind;
 import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +24,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
@@ -35,6 +34,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,8 +102,7 @@ final class Consensus implements AutoCloseable {
      */
     private void resumeAsNewVoter() throws IOException {
         RaftServer.Division division = server.getDivision(group);
-        if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
-                || !voters().contains(self)) {
+        if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING || !voters().contains(self)) {
             return;
         }
         try {

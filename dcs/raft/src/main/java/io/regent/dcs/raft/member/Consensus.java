@@ -85,7 +85,6 @@ final class Consensus implements AutoCloseable {
         this.recorder = new AcknowledgementRecorder(server, group, ratisSettings.log());
         try {
             server.start();
-            resumeAsNewVoter();
         } catch (IOException | RuntimeException e) {
             // Ratis wraps what it finds wrong with its files in unchecked exceptions
             server.close();
@@ -96,25 +95,6 @@ final class Consensus implements AutoCloseable {
         commitWatchdog.start();
     }
 
-    /**
-     * A voter that has stopped half way through its addition has a joint configuration in its log. Ratis then starts it as one that is still
-     * catching up, which grants no vote until a leader calls. The others may already count it, and could never elect that leader.
-     */
-    private void resumeAsNewVoter() throws IOException {
-        RaftServer.Division division = server.getDivision(group);
-        if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING || !voters().contains(self)) {
-            return;
-        }
-        try {
-            // What Ratis calls for every other voter. Nothing public does that.
-            Method start = division.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
-            start.setAccessible(true);
-            start.invoke(division, RaftPeerRole.FOLLOWER);
-        } catch (ReflectiveOperationException e) {
-            throw new IOException("cannot resume as a voter: " + ErrorText.of(e), e);
-        }
-    }
-
     /** Answers another member, or a client. */
     RaftReply answer(RaftRequest raftRequest) {
         if (closed) {
@@ -123,7 +103,7 @@ final class Consensus implements AutoCloseable {
         byte[] body = raftRequest.body();
         try {
             return switch (raftRequest.kind()) {
-                case VOTE -> answerMember(() -> server.requestVote(RequestVoteRequestProto.parseFrom(body)));
+                case VOTE -> answerMember(() -> vote(RequestVoteRequestProto.parseFrom(body)));
                 case APPEND -> append(AppendEntriesRequestProto.parseFrom(body));
                 case SNAPSHOT ->
                     answerMember(() -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(body)));
@@ -139,6 +119,31 @@ final class Consensus implements AutoCloseable {
             };
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new RaftReply.Failed(ErrorText.of(e));
+        }
+    }
+
+    /**
+     * A voter that has restarted half way through its addition or removal has a joint configuration in its log. Ratis starts it as one that is
+     * catching up, which grants no vote until a leader calls. The others may need that vote, and could never elect that leader. It begins to
+     * follow only now, because Ratis ends a follower that is being removed when it hears no leader.
+     */
+    private MessageLite vote(RequestVoteRequestProto request) throws IOException {
+        RaftServer.Division division = server.getDivision(group);
+        if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                && division.getRaftConf().getPeer(server.getId()) != null) {
+            startAsFollower(division);
+        }
+        return server.requestVote(request);
+    }
+
+    /** What Ratis calls for every other voter. Nothing public does that. */
+    private static void startAsFollower(RaftServer.Division division) throws IOException {
+        try {
+            Method start = division.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
+            start.setAccessible(true);
+            start.invoke(division, RaftPeerRole.FOLLOWER);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("cannot resume as a voter: " + ErrorText.of(e), e);
         }
     }
 

@@ -105,6 +105,11 @@ public final class HeldAddresses implements HostAddresses {
     }
 
     @Override
+    public void resetConnections(HostAddress address) {
+        host.resetConnections(address);
+    }
+
+    @Override
     public Optional<String> obstacle(String networkInterface) {
         return host.obstacle(networkInterface);
     }

@@ -41,6 +41,9 @@ public interface HostAddresses {
      */
     void remove(String networkInterface, HostAddress address) throws IOException;
 
+    /** Resets the TCP connections to an address that is about to move. A client that waits for a response, as in a paused PgBouncer, would hang. */
+    default void resetConnections(HostAddress address) {}
+
     /** Why no address could be added to the interface, found out without adding one. Empty when no reason is known. */
     default Optional<String> obstacle(String networkInterface) {
         return Optional.empty();

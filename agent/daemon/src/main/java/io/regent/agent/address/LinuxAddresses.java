@@ -111,7 +111,7 @@ public final class LinuxAddresses implements HostAddresses {
                 .anyMatch(found -> !found.isOurs() && found.prefix() == address.prefix() && found.covers(address));
         int flags = hasRoute ? WITHOUT_ROUTE : 0;
         if (before.stream().anyMatch(found -> found.address().equals(address.address()))) {
-            change(RouteMessage.NEW_ADDRESS, index, address, flags | WITHOUT_DUPLICATE_DETECTION, lifetime);
+            change(NetlinkMessage.NEW_ADDRESS, index, address, flags | WITHOUT_DUPLICATE_DETECTION, lifetime);
         } else {
             putAndAdvertise(networkInterface, index, address, flags, lifetime);
         }
@@ -127,7 +127,7 @@ public final class LinuxAddresses implements HostAddresses {
         if (there.isEmpty()) {
             putAndAnnounce(index, alone, lifetime);
         } else {
-            change(RouteMessage.NEW_ADDRESS, index, alone, 0, lifetime);
+            change(NetlinkMessage.NEW_ADDRESS, index, alone, 0, lifetime);
         }
         for (Found found : there) {
             if (found.isOurs() && found.prefix() != Integer.SIZE) {
@@ -145,8 +145,8 @@ public final class LinuxAddresses implements HostAddresses {
         var fixed =
                 new byte[] {AF_INET, (byte) address.prefix(), 0, 0, MAIN_TABLE, STATIC, LINK_SCOPE, UNICAST, 0, 0, 0, 0
                 };
-        try (var kernel = new RouteSocket()) {
-            kernel.ask(new RouteMessage(RouteMessage.NEW_ROUTE, fixed)
+        try (var kernel = NetlinkSocket.toRouting()) {
+            kernel.ask(NetlinkMessage.change(NetlinkMessage.NEW_ROUTE, fixed)
                     .with(RTA_DST, subnet(address.address(), address.prefix()))
                     .with(RTA_PREFSRC, address.address().getAddress())
                     .with(RTA_PRIORITY, LAST_RESORT)
@@ -163,6 +163,18 @@ public final class LinuxAddresses implements HostAddresses {
         }
     }
 
+    @Override
+    public void resetConnections(HostAddress address) {
+        try {
+            TcpConnections.reset(address.address());
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot reset the connections to virtual IP {}: {}. Clients that wait for a response hang until their timeout",
+                    address,
+                    e.getMessage());
+        }
+    }
+
     /** Earlier versions add an IPv4 address with its prefix. If that has become the primary one, the host's own has to be promoted in its place. */
     private static void remove(String networkInterface, Found found) throws IOException {
         var address = new HostAddress(found.address(), found.prefix());
@@ -170,7 +182,7 @@ public final class LinuxAddresses implements HostAddresses {
         Optional<String> before =
                 address.isIpv6() || found.prefix() == Integer.SIZE ? Optional.empty() : set(promotion, "1");
         try {
-            change(RouteMessage.REMOVE_ADDRESS, found.index(), address, 0, Duration.ZERO);
+            change(NetlinkMessage.REMOVE_ADDRESS, found.index(), address, 0, Duration.ZERO);
         } finally {
             before.ifPresent(value -> set(promotion, value));
         }
@@ -181,9 +193,9 @@ public final class LinuxAddresses implements HostAddresses {
      * leaves it on a route that leads over the address itself. Nobody answers, so the kernel asks three times, a second apart.
      */
     private static void putAndAnnounce(int index, HostAddress address, Duration lifetime) throws IOException {
-        boolean led = leads(RouteMessage.NEW_ROUTE, index, address);
+        boolean led = leads(NetlinkMessage.NEW_ROUTE, index, address);
         try {
-            change(RouteMessage.NEW_ADDRESS, index, address, 0, lifetime);
+            change(NetlinkMessage.NEW_ADDRESS, index, address, 0, lifetime);
             if (led) {
                 forgetNeighbour(index, address);
                 announce(address);
@@ -194,7 +206,7 @@ public final class LinuxAddresses implements HostAddresses {
             }
         } finally {
             if (led) {
-                leads(RouteMessage.REMOVE_ROUTE, index, address);
+                leads(NetlinkMessage.REMOVE_ROUTE, index, address);
             }
         }
     }
@@ -203,8 +215,8 @@ public final class LinuxAddresses implements HostAddresses {
     private static void forgetNeighbour(int index, HostAddress address) {
         var fixed = ByteBuffer.allocate(12).order(ByteOrder.nativeOrder());
         fixed.put(0, AF_INET).putInt(4, index);
-        try (var kernel = new RouteSocket()) {
-            kernel.ask(new RouteMessage(RouteMessage.REMOVE_NEIGHBOUR, fixed.array())
+        try (var kernel = NetlinkSocket.toRouting()) {
+            kernel.ask(NetlinkMessage.change(NetlinkMessage.REMOVE_NEIGHBOUR, fixed.array())
                     .with(NDA_DST, address.address().getAddress()));
         } catch (IOException e) {
             LOG.debug("The ARP cache has no entry for {} to remove", address, e);
@@ -226,8 +238,8 @@ public final class LinuxAddresses implements HostAddresses {
     /** Such a route can be made only while the address is not here. */
     private static boolean leads(short type, int index, HostAddress gateway) {
         var fixed = new byte[] {AF_INET, Integer.SIZE, 0, 0, MAIN_TABLE, STATIC, 0, UNICAST, ON_LINK, 0, 0, 0};
-        try (var kernel = new RouteSocket()) {
-            kernel.ask(new RouteMessage(type, fixed)
+        try (var kernel = NetlinkSocket.toRouting()) {
+            kernel.ask(NetlinkMessage.change(type, fixed)
                     .with(RTA_DST, NOBODY)
                     .with(RTA_GATEWAY, gateway.address().getAddress())
                     .with(RTA_OIF, index));
@@ -254,7 +266,7 @@ public final class LinuxAddresses implements HostAddresses {
         }
         int looks = detection.isEmpty() ? WITHOUT_DUPLICATE_DETECTION : 0;
         try {
-            change(RouteMessage.NEW_ADDRESS, index, address, flags | looks, lifetime);
+            change(NetlinkMessage.NEW_ADDRESS, index, address, flags | looks, lifetime);
             awaitReady(address);
         } finally {
             detection.ifPresent(before -> set(settings.resolve("accept_dad"), before));
@@ -299,20 +311,21 @@ public final class LinuxAddresses implements HostAddresses {
         var fixed = ByteBuffer.allocate(8).order(ByteOrder.nativeOrder());
         fixed.put(address.isIpv6() ? AF_INET6 : AF_INET).put((byte) address.prefix());
         fixed.put((byte) 0).put((byte) 0).putInt(index);
-        var message =
-                new RouteMessage(type, fixed.array()).with(IFA_LOCAL, bytes).with(IFA_ADDRESS, bytes);
-        if (type == RouteMessage.NEW_ADDRESS) {
+        var message = NetlinkMessage.change(type, fixed.array())
+                .with(IFA_LOCAL, bytes)
+                .with(IFA_ADDRESS, bytes);
+        if (type == NetlinkMessage.NEW_ADDRESS) {
             message.with(IFA_FLAGS, flags).with(IFA_CACHEINFO, 0, Math.toIntExact(lifetime.toSeconds()), 0, 0);
         }
-        try (var kernel = new RouteSocket()) {
+        try (var kernel = NetlinkSocket.toRouting()) {
             kernel.ask(message);
         }
     }
 
     private static List<Found> all() throws IOException {
         var found = new ArrayList<Found>();
-        try (var kernel = new RouteSocket()) {
-            for (ByteBuffer body : kernel.ask(new RouteMessage(RouteMessage.LIST_ADDRESSES, new byte[8]))) {
+        try (var kernel = NetlinkSocket.toRouting()) {
+            for (ByteBuffer body : kernel.ask(NetlinkMessage.listing(NetlinkMessage.LIST_ADDRESSES, new byte[8]))) {
                 found.add(read(body));
             }
         }
@@ -337,7 +350,7 @@ public final class LinuxAddresses implements HostAddresses {
             } else if (type == IFA_FLAGS) {
                 flags = body.getInt(at + 4);
             }
-            at += RouteMessage.aligned(length);
+            at += NetlinkMessage.aligned(length);
         }
         return new Found(index, InetAddress.getByAddress(address), prefix, flags);
     }

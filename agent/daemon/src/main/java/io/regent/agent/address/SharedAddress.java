@@ -296,6 +296,10 @@ public final class SharedAddress implements AutoCloseable {
 
     private void extendOrRemove(String networkInterface, HostAddress address, Claim now) throws IOException {
         if (!hasBetterEnd(address, now) && !put(networkInterface, address, now)) {
+            // A late renewal may still bring the address back, and the connections with it.
+            if (now.until().isEmpty()) {
+                host.resetConnections(address);
+            }
             host.remove(networkInterface, address);
             ends.remove(address);
             LOG.info("Removed virtual IP {} from {}", address, networkInterface);

@@ -43,6 +43,8 @@ class LinuxAddressesTest {
                         "ABSENT",
                         "there 10.0.0.9: here",
                         "there fd00::9: here",
+                        "10.0.0.9/24: Connection reset, elsewhere: read 1",
+                        "fd00:0:0:0:0:0:0:9/64: Connection reset, elsewhere: read 1",
                         "this process lacks CAP_NET_ADMIN. Set AmbientCapabilities=CAP_NET_ADMIN in the systemd unit",
                         "supervisor: 10.0.0.1/24 10.0.0.7/24 fd00::1/64 ",
                         "no own address: 10.0.0.9/32 | 10.0.0.0/24 ",

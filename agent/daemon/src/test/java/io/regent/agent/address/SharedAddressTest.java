@@ -81,6 +81,22 @@ class SharedAddressTest {
     }
 
     @Test
+    void its_connections_are_reset_when_the_lease_is_given_up_and_not_for_a_late_renewal() {
+        hold(TTL);
+        address.serves();
+        awaitLifetime(ADDRESS, WHOLE_LEASE);
+        hold(Duration.ofMillis(1_900));
+        awaitGone(ADDRESS);
+        hold(TTL);
+        awaitLifetime(ADDRESS, WHOLE_LEASE);
+        assertThat(host.resets()).isEmpty();
+
+        assertThat(address.lower()).isTrue();
+
+        assertThat(host.resets()).containsExactly(ADDRESS);
+    }
+
+    @Test
     void it_is_not_put_up_without_a_lease() {
         address.serves();
         assertThat(address.lower()).isTrue();

@@ -4,9 +4,11 @@ import io.regent.agent.address.HostAddresses;
 import io.regent.settings.values.HostAddress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The addresses of a host, each with the lifetime that it was last given. */
@@ -16,6 +18,7 @@ public final class FakeAddresses implements HostAddresses {
 
     private final Map<HostAddress, Duration> lifetimes = new ConcurrentHashMap<>();
     private final AtomicLong looks = new AtomicLong();
+    private final List<HostAddress> resets = new CopyOnWriteArrayList<>();
     private volatile boolean stuck;
     private volatile Optional<String> obstacle = Optional.empty();
 
@@ -37,6 +40,18 @@ public final class FakeAddresses implements HostAddresses {
     public void remove(String networkInterface, HostAddress address) throws IOException {
         check();
         lifetimes.remove(address);
+    }
+
+    @Override
+    public void resetConnections(HostAddress address) {
+        if (lifetimes.containsKey(address)) {
+            resets.add(address);
+        }
+    }
+
+    /** The addresses whose connections were reset while they were there. */
+    public List<HostAddress> resets() {
+        return List.copyOf(resets);
     }
 
     @Override

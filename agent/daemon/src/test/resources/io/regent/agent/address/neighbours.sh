@@ -41,6 +41,7 @@ for address in 10.0.0.9 fd00::9; do
         sleep 0.01
     done
 done
+printf '%s\n' 'reset 10.0.0.9/24' 'reset fd00::9/64' | $may "$@" | grep elsewhere
 printf '%s\n' 'put 10.0.0.8/24 60' | setpriv --inh-caps=-all --bounding-set=-all "$@"
 
 folder=$(mktemp -d)

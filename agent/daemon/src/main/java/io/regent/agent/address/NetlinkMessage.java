@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /** A request to the kernel as it is sent (netlink(7), rtnetlink(7)): a header, a fixed part, and attributes. */
-final class RouteMessage {
+final class NetlinkMessage {
 
     static final int HEADER = 16;
 
@@ -25,29 +25,41 @@ final class RouteMessage {
 
     private final ByteBuffer buffer = ByteBuffer.allocate(LONGEST).order(ByteOrder.nativeOrder());
 
-    /** @param fixed what every message of this type begins with */
-    RouteMessage(short type, byte[] fixed) {
-        int flags = REQUEST
-                | switch (type) {
-                    case LIST_ADDRESSES -> LIST;
-                    case NEW_ADDRESS, NEW_ROUTE -> WITH_ANSWER | CREATE_OR_REPLACE;
-                    default -> WITH_ANSWER;
-                };
+    /**
+     * Creates, replaces or removes an address, a route or a neighbor.
+     *
+     * @param fixed what every message of this type begins with
+     */
+    static NetlinkMessage change(short type, byte[] fixed) {
+        return type == NEW_ADDRESS || type == NEW_ROUTE
+                ? new NetlinkMessage(type, WITH_ANSWER | CREATE_OR_REPLACE, fixed)
+                : removal(type, fixed);
+    }
+
+    static NetlinkMessage removal(short type, byte[] fixed) {
+        return new NetlinkMessage(type, WITH_ANSWER, fixed);
+    }
+
+    static NetlinkMessage listing(short type, byte[] fixed) {
+        return new NetlinkMessage(type, LIST, fixed);
+    }
+
+    private NetlinkMessage(short type, int flags, byte[] fixed) {
         buffer.putInt(0)
                 .putShort(type)
-                .putShort((short) flags)
+                .putShort((short) (REQUEST | flags))
                 .putInt(1)
                 .putInt(0)
                 .put(fixed);
     }
 
-    RouteMessage with(int attribute, byte[] value) {
+    NetlinkMessage with(int attribute, byte[] value) {
         buffer.putShort((short) (ATTRIBUTE_HEADER + value.length)).putShort((short) attribute);
         buffer.put(value).position(aligned(buffer.position()));
         return this;
     }
 
-    RouteMessage with(int attribute, int... values) {
+    NetlinkMessage with(int attribute, int... values) {
         ByteBuffer numbers = ByteBuffer.allocate(values.length * Integer.BYTES).order(ByteOrder.nativeOrder());
         for (int value : values) {
             numbers.putInt(value);

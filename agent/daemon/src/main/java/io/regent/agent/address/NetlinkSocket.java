@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A conversation with the kernel about addresses and routes (rtnetlink(7)). The program {@code ip} says the same, after it was read from a
- * disk and started, which takes longer than all the rest.
+ * A conversation with the kernel (netlink(7)). The programs {@code ip} and {@code ss} do the same, but starting them takes longer than all the rest.
  */
-final class RouteSocket implements AutoCloseable {
+final class NetlinkSocket implements AutoCloseable {
 
     private static final int AF_NETLINK = 16;
     private static final int RAW_CLOSED_ON_EXEC = 3 | 0x80000;
     private static final int NETLINK_ROUTE = 0;
+    private static final int NETLINK_SOCK_DIAG = 4;
     private static final short NLMSG_ERROR = 2;
     private static final short NLMSG_DONE = 3;
     private static final int ROOM = 1 << 16;
@@ -56,9 +56,17 @@ final class RouteSocket implements AutoCloseable {
         }
     }
 
-    RouteSocket() throws IOException {
+    static NetlinkSocket toRouting() throws IOException {
+        return new NetlinkSocket(NETLINK_ROUTE);
+    }
+
+    static NetlinkSocket toSocketDiagnostics() throws IOException {
+        return new NetlinkSocket(NETLINK_SOCK_DIAG);
+    }
+
+    private NetlinkSocket(int protocol) throws IOException {
         try {
-            socket = LIBC.socket(AF_NETLINK, RAW_CLOSED_ON_EXEC, NETLINK_ROUTE);
+            socket = LIBC.socket(AF_NETLINK, RAW_CLOSED_ON_EXEC, protocol);
         } catch (LastErrorException e) {
             throw new IOException("cannot open a netlink socket: " + e.getMessage(), e);
         }
@@ -70,7 +78,7 @@ final class RouteSocket implements AutoCloseable {
      * @return what the kernel tells: nothing about a change, a message for each thing that was asked for
      * @throws Refused when the kernel does not do it
      */
-    List<ByteBuffer> ask(RouteMessage message) throws IOException {
+    List<ByteBuffer> ask(NetlinkMessage message) throws IOException {
         try {
             byte[] bytes = message.bytes();
             LIBC.send(socket, bytes, new NativeLong(bytes.length), 0);
@@ -90,11 +98,11 @@ final class RouteSocket implements AutoCloseable {
 
     /** Takes the messages of one datagram; whether others follow. */
     private static boolean read(ByteBuffer datagram, List<ByteBuffer> answers) throws Refused {
-        while (datagram.remaining() >= RouteMessage.HEADER) {
+        while (datagram.remaining() >= NetlinkMessage.HEADER) {
             int start = datagram.position();
             int length = datagram.getInt(start);
             short type = datagram.getShort(start + Integer.BYTES);
-            ByteBuffer body = datagram.slice(start + RouteMessage.HEADER, length - RouteMessage.HEADER)
+            ByteBuffer body = datagram.slice(start + NetlinkMessage.HEADER, length - NetlinkMessage.HEADER)
                     .order(ByteOrder.nativeOrder());
             if (type == NLMSG_DONE) {
                 return false;
@@ -107,7 +115,7 @@ final class RouteSocket implements AutoCloseable {
                 return false;
             }
             answers.add(body);
-            datagram.position(Math.min(datagram.limit(), start + RouteMessage.aligned(length)));
+            datagram.position(Math.min(datagram.limit(), start + NetlinkMessage.aligned(length)));
         }
         return true;
     }

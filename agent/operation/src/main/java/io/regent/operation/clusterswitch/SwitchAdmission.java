@@ -34,7 +34,7 @@ public record SwitchAdmission(Facts facts, String by, Execution execution) {
                                 .isEmpty(),
                         "%s delays its replay. Remove standby_cluster.recovery_min_apply_delay first"
                                 .formatted(facts.name()));
-                yield last.orderedBy(by, execution);
+                yield last.announced().orderedBy(by, execution);
             }
             case Order.TakeOver(var slots) -> SwitchRecord.takeOver(slots).orderedBy(by, execution);
             case Order.OnSwitch decision -> {

@@ -71,8 +71,9 @@ class SwitchAdmissionTest {
                 .hasMessageContaining("is not a standby cluster");
         assertThatThrownBy(() -> with(STANDBY).admit(new Order.AnnounceSwitch("8000000001")))
                 .hasMessageContaining("replicates another cluster");
-        assertThat(with(STANDBY).admit(new Order.AnnounceSwitch("7000000001")).hasWork())
-                .isFalse();
+        SwitchRecord announced = with(STANDBY).admit(new Order.AnnounceSwitch("7000000001"));
+        assertThat(announced.isAnnounced()).isTrue();
+        assertThat(announced.hasWork()).isFalse();
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param urls the REST APIs of the other cluster's members
  * @param section this cluster's future {@code standby_cluster}
  * @param isHandedOver whether the other cluster has taken the writes over, so that this one's poolers lead there while it is a standby cluster
+ * @param isAnnounced whether the other cluster has announced a switch to this one. It stays if that switch is given up.
  */
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
 public record SwitchRecord(
@@ -34,11 +35,12 @@ public record SwitchRecord(
         @JsonProperty("standby_cluster") Map<String, Object> section,
         @JsonProperty("slots") Optional<Map<String, Object>> storedSlots,
         @JsonProperty("handed_over") boolean isHandedOver,
+        @JsonProperty("announced") boolean isAnnounced,
         @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown)
         implements OperationRecord<SwitchRecord> {
 
     private static final SwitchRecord NONE =
-            new SwitchRecord("", List.of(), "", "", "", empty(), Map.of(), empty(), false, Map.of());
+            new SwitchRecord("", List.of(), "", "", "", empty(), Map.of(), empty(), false, false, Map.of());
 
     /** The next step. */
     public enum Phase {
@@ -105,6 +107,10 @@ public record SwitchRecord(
 
     public SwitchRecord handedOver() {
         return with("handed_over", true);
+    }
+
+    public SwitchRecord announced() {
+        return with("announced", true);
     }
 
     public SwitchRecord say(String text) {

@@ -13,6 +13,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.SlotRegistry;
+import io.regent.dcs.operation.SwitchRecord;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
@@ -44,6 +45,12 @@ public final class SlotCopying {
     /** How long another standby is waited for, which may be unable to copy the slot or to start. */
     static final Duration TURN = Duration.ofMinutes(2);
 
+    /**
+     * How long a restart is put off for an announced cluster switch. A standby leader that is not connected when the other cluster is demoted misses
+     * the end of the WAL, and the switch is undone.
+     */
+    static final Duration SWITCH_PATIENCE = Duration.ofMinutes(10);
+
     private SlotCopying() {}
 
     /** The copy or restart that is due on this standby, if any. */
@@ -53,7 +60,7 @@ public final class SlotCopying {
         if (!streams(facts) || view.paused() || view.holdsWrites() || leader.isEmpty() || makesWay(view)) {
             return Decisions.nothing();
         }
-        if (FailoverSlots.frozen(view, facts).stream().anyMatch(name -> hasWaited(name, PATIENCE, view))) {
+        if (FailoverSlots.frozen(view, facts).stream().anyMatch(name -> hasWaited(name, timeToRelease(view), view))) {
             return Decisions.does(new Action.RestartStandby(), Rule.RESTART_FOR_SLOTS);
         }
         SortedSet<String> due = toCopy(view, facts);
@@ -134,6 +141,10 @@ public final class SlotCopying {
                 .or(() -> slot.confirmed().map(lsn -> new UnconfirmedLog(lsn, view.now())))
                 .filter(_ ->
                         slot.confirmed().filter(lsn -> lsn.isAfter(published)).isPresent());
+    }
+
+    private static Duration timeToRelease(View view) {
+        return SwitchRecord.in(view.cluster()).isAnnounced() ? SWITCH_PATIENCE : PATIENCE;
     }
 
     /** The worker may find a slot before the registry lists it, and a leader of Patroni keeps no registry. */

@@ -210,6 +210,16 @@ class FailoverSlotsTest {
     }
 
     @Test
+    void the_restart_that_releases_slots_is_put_off_for_an_announced_cluster_switch() {
+        Views announced =
+                standby(NEW, SYNCED).tagged("replicatefrom", "pg-1").withKey(ClusterKey.SWITCH, "{\"announced\":true}");
+
+        assertThat(rule(pending(announced, SlotCopying.SWITCH_PATIENCE.minusNanos(1))))
+                .isEqualTo(Rule.STANDBY);
+        assertThat(rule(pending(announced, SlotCopying.SWITCH_PATIENCE))).isEqualTo(Rule.RESTART_FOR_SLOTS);
+    }
+
+    @Test
     void a_synchronized_slot_is_replaced_if_it_stays_ahead_of_the_primarys() {
         Views ahead = pending(standby(NEW, SYNCED), SlotCopying.PATIENCE)
                 .remembering(past ->

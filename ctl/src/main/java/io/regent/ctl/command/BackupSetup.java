@@ -16,6 +16,7 @@ import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.RestoreTests;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.operation.model.AbsentMembers;
@@ -99,6 +100,8 @@ final class BackupSetup {
 
     void run() {
         refuseUnsuitableCluster();
+        Optional<RestoreTests.Passed> earlierTest =
+                ClusterBackups.of(cluster).restoreTests().flatMap(RestoreTests::passed);
         terminal.say("Checking pgBackRest and %s on all members".formatted(repository.text()));
         boolean archiveMode = check();
         if (present.isPresent() && isNew()) {
@@ -120,7 +123,7 @@ final class BackupSetup {
                     "%s\nBackups are configured, but not proven to work. Fix the cause, then run: regentctl backup setup %s"
                             .formatted(refusal.getMessage(), recorded.arguments()));
         }
-        terminal.print(BackupText.of(settledStatus(), Instant.now()));
+        terminal.print(BackupText.of(settledStatus(earlierTest), Instant.now()));
         terminal.say("Success: backups are set up, and a base backup has been restored");
     }
 
@@ -231,20 +234,21 @@ final class BackupSetup {
     }
 
     /** The agents publish the results within a few HA cycles. Until then {@code doctor} would report that there is no backup. */
-    private Cluster settledStatus() {
+    private Cluster settledStatus(Optional<RestoreTests.Passed> earlierTest) {
         Cluster now = recorded.read();
-        for (int reading = 1; reading < STATUS_READINGS && !isSettled(now); reading++) {
+        for (int reading = 1; reading < STATUS_READINGS && !isSettled(now, earlierTest); reading++) {
             terminal.pause(BETWEEN_READINGS);
             now = recorded.read();
         }
         return now;
     }
 
-    private boolean isSettled(Cluster now) {
+    private boolean isSettled(Cluster now, Optional<RestoreTests.Passed> earlierTest) {
         ClusterBackups backups = ClusterBackups.of(now);
         return backups.catalogue().flatMap(Catalogue::newest).isPresent()
                 && backups.restoreTests()
-                        .filter(tests -> tests.passed().isEmpty())
+                        .filter(tests ->
+                                tests.passed().isEmpty() || tests.passed().equals(earlierTest))
                         .isEmpty()
                 && new BackupFindings(now, new Advice(recorded.name(), Optional.empty()))
                         .all()

@@ -88,8 +88,9 @@ record GeneratedRotation(
     private List<Member> members() {
         Cluster cluster = own.recorded().read();
         if (new Roles(cluster).isStandbyCluster()) {
-            throw new Refusal("%s is a standby cluster, and replicates its passwords from its primary cluster"
-                    .formatted(own.recorded().name()));
+            throw new Refusal(
+                    "%s is a standby cluster and replicates its passwords: run this command on the source cluster"
+                            .formatted(own.recorded().name()));
         }
         List<String> absent = AbsentMembers.warnings(
                 cluster, "It could not log in afterwards. Start it, or remove it with regentctl member remove.");

@@ -108,7 +108,8 @@ record SharedFindings(Observations seen) {
 
     private RemedyStep addStandby() {
         return seen.store().filter(StoreSettings::hasAutoVoters).isPresent()
-                ? new RemedyStep("for the regent join command of another host, run", program() + " token create")
+                ? new RemedyStep(
+                        "add a host with the regent join command that this prints", program() + " token create")
                 : new RemedyStep(
                         "add a replica on another host, with the same scope and a different name",
                         "systemctl enable --now regent");

@@ -156,6 +156,8 @@ public final class SystemdHost implements AutoCloseable {
                 BOOT,
                 () -> !started.isAlive() || run("systemctl", "show").code() == 0);
         assumeThat(started.isAlive()).as("systemd-nspawn runs here, see " + log).isTrue();
+        // Without a journal file journalctl exits, even with --follow.
+        WaitFor.until("the journal", BOOT, () -> run("journalctl", "--sync").code() == 0);
         launch(inside("journalctl", "--follow", "--lines=all", "--output=short-precise"));
     }
 

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
 
-    /** Half the time that a member has to answer a failsafe request. */
+    /** A client that has waited longer may have given up: health checks have timeouts of a few seconds. */
     static final Duration IN_ORDER_FOR = Duration.ofSeconds(1);
 
     private static final long serialVersionUID = 1;

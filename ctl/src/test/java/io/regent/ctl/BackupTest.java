@@ -109,7 +109,13 @@ class BackupTest {
         members.answering(ROUTE, 200, """
                 {"result": {"backups": [{"name": "1F", "finished": "2027-01-03T01:00:09Z", "timeline": 2, "bytes": 2048}]}}""");
 
-        assertThat(cli.run("backup", "list", "demo").output()).contains("1F", "2027-01-03 01:00:09 UTC", "2 kB");
+        cli.patch("members/pg-1", """
+                "backup": {"claims": true, "catalogue": {"tool": "pgBackRest", "asked_at": "2027-01-02T01:00:00Z",
+                 "newest": "2027-01-02T00:30:00Z", "newest_name": "0F"}}""");
+
+        assertThat(cli.run("backup", "list", "demo").output())
+                .contains("2 kB", "Newest backup: 1F, 2027-01-03 01:00:09 UTC")
+                .doesNotContain("0F");
         assertThat(cli.run("backup", "list", "demo", "-f", "json").output()).contains("2027-01-03T01:00:09Z", "2048");
     }
 }

@@ -8,6 +8,7 @@ import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
+import io.regent.operation.restore.BackupResult;
 import io.regent.postgres.BackupKind;
 import io.regent.postgres.BackupRepository;
 import io.regent.postgres.S3Credentials;
@@ -97,9 +98,10 @@ final class BackupCommand implements Command {
 
     private static void list(Format format, RecordedCluster recorded, CommandContext commandContext) {
         Cluster cluster = recorded.read();
+        List<BackupResult.Entry> backups = new BackupClient(recorded, commandContext).list(cluster);
         commandContext
                 .terminal()
-                .print(BackupText.table(new BackupClient(recorded, commandContext).list(cluster), format)
-                        + (format == Format.PRETTY ? BackupText.of(cluster, Instant.now()) : ""));
+                .print(BackupText.table(backups, format)
+                        + (format == Format.PRETTY ? BackupText.of(cluster, backups, Instant.now()) : ""));
     }
 }

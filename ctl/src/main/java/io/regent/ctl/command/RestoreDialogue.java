@@ -199,8 +199,9 @@ final class RestoreDialogue extends OperationDialogue {
                             .formatted(record.member(), name));
             terminal.print(text.kept(survey(now)));
             terminal.say("Transactions that were prepared at the target are open again: check pg_prepared_xacts.");
-            terminal.say("Take a new base backup. To delete the old data directories later: %s --remove %s"
-                    .formatted(text.command(), record.id()));
+            terminal.say(
+                    "Without a backup schedule, take a new base backup. To delete the old data directories later: %s --remove %s"
+                            .formatted(text.command(), record.id()));
         }
     }
 

@@ -13,6 +13,7 @@ import io.regent.postgres.wal.ByteCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -38,6 +39,11 @@ public final class BackupText {
 
     /** Of one cluster. */
     public static String of(Cluster cluster, Instant now) {
+        return of(cluster, List.of(), now);
+    }
+
+    /** The same below a table of the backups, which may have a newer one than the members have published. */
+    public static String of(Cluster cluster, List<BackupResult.Entry> listed, Instant now) {
         var backups = ClusterBackups.of(cluster);
         if (backups.notes().isEmpty()) {
             return "";
@@ -48,7 +54,7 @@ public final class BackupText {
         Optional<Catalogue> catalogue = backups.catalogue();
         lines.add("Backups: %smanaged by %s"
                 .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "no member" : who));
-        catalogue.ifPresent(known -> lines.addAll(catalogue(known, isStuck, now)));
+        catalogue.ifPresent(known -> lines.addAll(catalogue(known, listed, isStuck, now)));
         backups.restoreTests().ifPresent(tests -> lines.add("Restore test: " + tests(tests, now)));
         ClusterBackups.restoreObstacles(cluster)
                 .forEach(obstacle ->
@@ -98,18 +104,30 @@ public final class BackupText {
                 .orElse("none yet");
     }
 
-    private static List<String> catalogue(Catalogue catalogue, boolean isStuck, Instant now) {
+    private static List<String> catalogue(
+            Catalogue catalogue, List<BackupResult.Entry> listed, boolean isStuck, Instant now) {
         var lines = new ArrayList<String>();
         catalogue
                 .error()
                 .ifPresent(words -> lines.add("The backup tool fails, so the following may be out of date: " + words));
-        String otherwise = catalogue.lack().isPresent() ? "none" : "unknown";
-        lines.add("Newest backup: "
-                + catalogue.newestName().map(name -> name + ", ").orElse("")
-                + catalogue.newest().map(finished -> ago(finished, now)).orElse(otherwise)
-                + (catalogue.tooOld() ? ", too old" : ""));
+        lines.add("Newest backup: " + newest(catalogue, listed, now));
         lines.add("Restore: " + restore(catalogue, isStuck, now));
         return lines;
+    }
+
+    private static String newest(Catalogue catalogue, List<BackupResult.Entry> listed, Instant now) {
+        Optional<BackupResult.Entry> unpublished = listed.stream()
+                .max(Comparator.comparing(BackupResult.Entry::finished))
+                .filter(backup -> !catalogue.newestName().equals(Optional.of(backup.name())))
+                .filter(backup ->
+                        catalogue.newest().map(backup.finished()::isAfter).orElse(true));
+        if (unpublished.isPresent()) {
+            return unpublished.get().name() + ", " + ago(unpublished.get().finished(), now);
+        }
+        String otherwise = catalogue.lack().isPresent() ? "none" : "unknown";
+        return catalogue.newestName().map(name -> name + ", ").orElse("")
+                + catalogue.newest().map(finished -> ago(finished, now)).orElse(otherwise)
+                + (catalogue.tooOld() ? ", too old" : "");
     }
 
     private static String restore(Catalogue catalogue, boolean isStuck, Instant now) {

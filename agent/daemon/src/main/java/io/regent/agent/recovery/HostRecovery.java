@@ -156,7 +156,7 @@ public final class HostRecovery {
         Optional<DynamicConfig> saved = saved(restore);
         out.println(
                 saved.isPresent()
-                        ? "The dynamic configuration is that of the base backup. Repeat later changes with regentctl edit-config"
+                        ? "The dynamic configuration is that of the base backup, and lacks what regentctl edit-config has changed since"
                         : "The base backup has no usable patroni.dynamic.json, so the dynamic configuration is bootstrap.dcs");
         DynamicConfig before = saved.orElseGet(file::firstDocument);
         DynamicConfig config = new RestoredAccess(file, restore.copy())

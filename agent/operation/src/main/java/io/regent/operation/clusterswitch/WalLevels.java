@@ -26,8 +26,9 @@ record WalLevels(Facts facts, int majorVersion, RemoteCluster remote, ClusterSet
             throw OperationFailure.refused("the logical slots %s could not be created in the other cluster: %s"
                     .formatted(String.join(", ", slots), shortfall.get()));
         }
-        return state.with(
-                state.execution().warn("No logical slot can be created in the other cluster: " + shortfall.get()));
+        return state.with(state.execution()
+                .warn("No logical slot is affected now, but none could be created in the other cluster: "
+                        + shortfall.get()));
     }
 
     private Optional<String> shortfall() {

@@ -80,8 +80,17 @@ public record BackupSource(Optional<BackupRepository> repository, Optional<Strin
     private static DynamicConfig with(DynamicConfig config, Map<String, Object> section, String archiveCommand) {
         Map<String, Object> document = DocumentPatch.set(config.document(), List.of("regent", "backup"), section);
         document = DocumentPatch.set(document, parameter("archive_library"), null);
-        document = DocumentPatch.set(document, parameter("archive_mode"), "on");
+        if (!archives(config)) {
+            document = DocumentPatch.set(document, parameter("archive_mode"), "on");
+        }
         return new DynamicConfig(DocumentPatch.set(document, parameter("archive_command"), archiveCommand));
+    }
+
+    /** YAML reads {@code on} as true, which is no reason to report a change. */
+    private static boolean archives(DynamicConfig config) {
+        return config.document().get("postgresql") instanceof Map<?, ?> section
+                && section.get("parameters") instanceof Map<?, ?> parameters
+                && Boolean.TRUE.equals(parameters.get("archive_mode"));
     }
 
     private static List<String> parameter(String name) {

@@ -98,7 +98,8 @@ final class StartupWait {
             member.flatMap(Member::progress).ifPresent(this::countFailedClones);
             return member.filter(found -> isReady(found, cluster)).isPresent()
                     ? Optional.empty()
-                    : Optional.of(member.flatMap(StartupWait::activity).orElse("waiting for the agent to register"));
+                    : Optional.of(member.flatMap(found -> activity(found, cluster))
+                            .orElse("waiting for the agent to register"));
         } catch (SetupFailure e) {
             return Optional.of("waiting for the DCS");
         }
@@ -122,10 +123,13 @@ final class StartupWait {
                         || member.isStreaming());
     }
 
-    private static Optional<String> activity(Member member) {
+    private static Optional<String> activity(Member member, Cluster cluster) {
         // A directory that initdb is still filling is reported as unreadable.
         boolean isInitializing =
                 member.state().filter(state -> state.startsWith("initializing")).isPresent();
+        String promotion = member.isRunning() && cluster.leader().isEmpty()
+                ? "; waiting for the leader lease, which can take ttl seconds"
+                : "";
         return ProgressText.of(member)
                 .or(() -> member.problem().filter(_ -> !isInitializing))
                 .or(member::stuck)
@@ -133,7 +137,7 @@ final class StartupWait {
                         .map(state -> "PostgreSQL: " + state
                                 + member.replayLsn()
                                         .map(lsn -> ", replayed to " + lsn)
-                                        .orElse("")));
+                                        .orElse("") + promotion));
     }
 
     private void pause() {

@@ -35,6 +35,16 @@ class BackupSourceTest {
     }
 
     @Test
+    void archive_mode_keeps_its_spelling_if_it_is_on() {
+        assertThat(repository
+                        .applyTo(config("{\"postgresql\": {\"parameters\": {\"archive_mode\": true}}}"))
+                        .document())
+                .extractingByKey("postgresql")
+                .extracting("parameters.archive_mode")
+                .isEqualTo(true);
+    }
+
+    @Test
     void a_stanza_alone_archives_and_takes_backups_with_the_hosts_configuration() {
         assertThat(BackupSource.parse(Optional.empty(), Optional.of("shop"))
                         .applyTo(OWN)

@@ -113,7 +113,8 @@ public record Linking(PkiKey key, String scope, JoinDocuments documents, LinkSet
         return new LinkStatus(
                 describe(state, cluster),
                 state.hosts().stream().map(EnrolledHost::name).toList(),
-                ClusterModes.of(cluster).standbyCluster());
+                // A new standby cluster has no configuration until its first base backup is complete.
+                cluster.config().isEmpty() || ClusterModes.of(cluster).standbyCluster());
     }
 
     private Link describe(PkiState state, Cluster cluster) {

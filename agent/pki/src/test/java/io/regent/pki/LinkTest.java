@@ -32,6 +32,7 @@ class LinkTest {
         west = new TestHosts(folder.resolve("west"), Instant.now());
         eastLeader = leader(east);
         westLeader = leader(west);
+        east.store.write(ClusterKey.CONFIG, "{}", new Precondition.Anything());
         west.store.write(ClusterKey.CONFIG, "{\"standby_cluster\":{\"host\":\"east\"}}", new Precondition.Anything());
     }
 
@@ -131,6 +132,18 @@ class LinkTest {
 
         assertThat(trusts(east, west)).isFalse();
         assertThat(linkOf(west).failure()).contains("has no link with the calling cluster");
+    }
+
+    @Test
+    void a_standby_cluster_that_is_still_cloning_is_not_taken_for_a_second_primary_cluster() {
+        link(east.token());
+        west.store.delete(ClusterKey.CONFIG, new Precondition.Anything());
+
+        for (int round = 0; round < 3; round++) {
+            eastLeader.reconcile(east.key.cluster());
+        }
+
+        assertThat(linkOf(east).failure()).isEmpty();
     }
 
     @Test

@@ -35,17 +35,17 @@ paths:
   /leader: {$ref: '#/components/pathItems/HealthCheck'}
   /standby-leader: {$ref: '#/components/pathItems/HealthCheck'}
   /standby_leader: {$ref: '#/components/pathItems/HealthCheck'}
-  /replica: {$ref: '#/components/pathItems/HealthCheck'}
-  /read-only: {$ref: '#/components/pathItems/HealthCheck'}
+  /replica: {$ref: '#/components/pathItems/StandbyCheck'}
+  /read-only: {$ref: '#/components/pathItems/StandbyCheck'}
   /health: {$ref: '#/components/pathItems/HealthCheck'}
-  /sync: {$ref: '#/components/pathItems/HealthCheck'}
-  /synchronous: {$ref: '#/components/pathItems/HealthCheck'}
-  /async: {$ref: '#/components/pathItems/HealthCheck'}
-  /asynchronous: {$ref: '#/components/pathItems/HealthCheck'}
-  /quorum: {$ref: '#/components/pathItems/HealthCheck'}
-  /read-only-sync: {$ref: '#/components/pathItems/HealthCheck'}
-  /read-only-synchronous: {$ref: '#/components/pathItems/HealthCheck'}
-  /read-only-quorum: {$ref: '#/components/pathItems/HealthCheck'}
+  /sync: {$ref: '#/components/pathItems/StandbyCheck'}
+  /synchronous: {$ref: '#/components/pathItems/StandbyCheck'}
+  /async: {$ref: '#/components/pathItems/StandbyCheck'}
+  /asynchronous: {$ref: '#/components/pathItems/StandbyCheck'}
+  /quorum: {$ref: '#/components/pathItems/StandbyCheck'}
+  /read-only-sync: {$ref: '#/components/pathItems/StandbyCheck'}
+  /read-only-synchronous: {$ref: '#/components/pathItems/StandbyCheck'}
+  /read-only-quorum: {$ref: '#/components/pathItems/StandbyCheck'}
   /liveness:
     get:
       tags: [health]
@@ -829,9 +829,6 @@ components:
       get:
         tags: [health]
         summary: Whether the member passes the check that its path names
-        parameters:
-          - {name: lag, in: query, description: 'Maximum replication lag of a replica, as a size or as a time like 5s', schema: {type: string}, example: 1MB}
-          - {name: replication_state, in: query, schema: {type: string, enum: [streaming, in archive recovery]}}
         responses:
           '200': {$ref: '#/components/responses/Status'}
           '503': {$ref: '#/components/responses/Status'}
@@ -846,6 +843,31 @@ components:
         summary: The same check without a response body
         responses:
           '200': {description: It passes.}
+          '503': {description: The check fails.}
+    StandbyCheck:
+      get:
+        tags: [health]
+        summary: Whether the member passes the check that its path names
+        parameters:
+          - {name: lag, in: query, description: 'Maximum replication lag of a replica, as a size or as a time like 5s', schema: {type: string}, example: 1MB}
+          - {name: replication_state, in: query, schema: {type: string, enum: [streaming, in archive recovery]}}
+        responses:
+          '200': {$ref: '#/components/responses/Status'}
+          '400': {$ref: '#/components/responses/Refusal'}
+          '503': {$ref: '#/components/responses/Status'}
+      head:
+        tags: [health]
+        summary: The same check without a response body
+        responses:
+          '200': {description: It passes.}
+          '400': {description: The lag limit is invalid.}
+          '503': {description: The check fails.}
+      options:
+        tags: [health]
+        summary: The same check without a response body
+        responses:
+          '200': {description: It passes.}
+          '400': {description: The lag limit is invalid.}
           '503': {description: The check fails.}
     CitusEvent:
       post:

@@ -40,6 +40,14 @@ public enum HealthCheck {
         return path.contains("health") ? HEALTH : exactly(path);
     }
 
+    /** Whether {@code lag} limits this check. */
+    public boolean takesLag() {
+        return switch (this) {
+            case REPLICA, READ_ONLY, SYNC, READ_ONLY_SYNC, ASYNC, QUORUM, READ_ONLY_QUORUM -> true;
+            case PRIMARY, STANDBY_LEADER, LEADER, HEALTH, NONE -> false;
+        };
+    }
+
     private static HealthCheck exactly(String path) {
         return switch (path) {
             case "/sync", "/synchronous" -> SYNC;

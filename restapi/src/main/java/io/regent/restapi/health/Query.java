@@ -2,10 +2,12 @@ package io.regent.restapi.health;
 
 import io.regent.postgres.GucNumber;
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -44,7 +46,21 @@ public record Query(Map<String, String> values) {
 
     /** How many bytes a standby may be behind; empty when that is not said, or in words that mean no size. */
     Optional<Long> lag() {
-        return value("lag").flatMap(text -> GucNumber.whole(Optional.of("B"), text));
+        return value("lag").flatMap(text -> GucNumber.whole(Optional.of("B"), withUsualUnit(text)));
+    }
+
+    /** Patroni ignores a limit such as {@code 16mb}, so load balancers have them. */
+    private static String withUsualUnit(String size) {
+        return size.toUpperCase(Locale.ROOT).replace("KB", "kB");
+    }
+
+    /** The error if {@code lag} is neither a size nor a time. The value stays encoded, because the response is HTML. */
+    public Optional<String> lagError() {
+        return value("lag")
+                .filter(_ -> lag().isEmpty() && timeLag().isEmpty())
+                .map(text ->
+                        "lag: '%.40s' is not allowed, it must be a size such as 16MB (B, kB, MB, GB, TB) or a time such as 5s (ms, s, min, h, d)"
+                                .formatted(URLEncoder.encode(text, StandardCharsets.UTF_8)));
     }
 
     /** How old a standby's data may be; empty unless {@code lag} has a unit of time. */

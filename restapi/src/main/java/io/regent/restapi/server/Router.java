@@ -12,6 +12,7 @@ import io.regent.restapi.access.AccessControl.Caller;
 import io.regent.restapi.access.RoutePolicy;
 import io.regent.restapi.access.SendingPage;
 import io.regent.restapi.client.MemberClient;
+import io.regent.restapi.health.HealthCheck;
 import io.regent.restapi.health.Query;
 import io.regent.restapi.history.ClusterHistory;
 import io.regent.restapi.operations.ApiReply;
@@ -25,6 +26,8 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.SSLSessionInfo;
 import io.undertow.server.handlers.HttpContinueReadHandler;
 import io.undertow.util.Headers;
+import io.undertow.util.Methods;
+import io.undertow.util.StatusCodes;
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.Map;
@@ -171,7 +174,15 @@ final class Router implements HttpHandler, AutoCloseable {
 
     private void checkHealth(HttpServerExchange exchange, String path, IntConsumer answer) {
         Query query = query(exchange);
-        if (query.timeLag().isEmpty()) {
+        Optional<String> error =
+                query.lagError().filter(_ -> HealthCheck.of(path).takesLag());
+        if (error.isPresent()) {
+            if (exchange.getRequestMethod().equals(Methods.GET)) {
+                reply(exchange, new Sentence(StatusCodes.BAD_REQUEST, error.get()));
+            } else {
+                answer.accept(StatusCodes.BAD_REQUEST);
+            }
+        } else if (query.timeLag().isEmpty()) {
             answer.accept(apiResponses.healthCode(path, query));
         } else {
             requestPools

@@ -189,7 +189,7 @@ class HealthTest {
         "lag=1%20MB, 200",
         "lag=0.9MB, 503",
         "lag=1mb, 200",
-        "lag=junk, 200",
+        "lag=1023kb, 503",
         "lag=-1, 503",
         "lag=0x100000, 200",
         "lag=0xFFFFF, 503",

@@ -37,6 +37,7 @@ import io.regent.restapi.ScheduleAnswer;
 import io.regent.restapi.TestNode;
 import io.regent.restapi.TestSettings;
 import io.regent.restapi.client.RestAnswer;
+import io.regent.restapi.health.HealthCheck;
 import io.regent.restapi.server.OpenApi.Operation;
 import io.regent.restapi.server.Router.GetEndpoint;
 import java.nio.file.Path;
@@ -138,6 +139,9 @@ class OpenApiTest {
     }
 
     private static List<String> requests(Operation operation) {
+        if (HealthCheck.of(operation.path()).takesLag()) {
+            return List.of("", "?lag=5sec");
+        }
         return operation.name().equals("GET /decisions")
                 ? List.of("", "?since=1h", "?since=nonsense", "?last")
                 : List.of("");

@@ -60,6 +60,8 @@ class RestApiServerTest {
         "OPTIONS, /, 200 OK",
         "OPTIONS, /primary, 200 OK",
         "OPTIONS, /replica, 503 Service Unavailable",
+        "OPTIONS, /replica?lag=5sec, 400 Bad Request",
+        "OPTIONS, /primary?lag=5sec, 200 OK",
         "HEAD, /leader, 200 OK",
         "HEAD, /replica, 503 Service Unavailable",
         "HEAD, /liveness, 503 Service Unavailable",
@@ -76,6 +78,13 @@ class RestApiServerTest {
         assertThat(client.say(method + " " + path + " HTTP/1.1\r\n\r\n"))
                 .as("as HAProxy asks after `option httpchk OPTIONS /primary HTTP/1.1`")
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void a_lag_limit_that_is_no_size_and_no_time_is_refused() {
+        assertThat(client.get("/read-only?lag=5sec"))
+                .contains(" 400 ", "lag: '5sec' is not allowed, it must be a size");
+        assertThat(client.get("/replica?lag=%3Cb%3E")).contains(" 400 ").doesNotContain("<b>");
     }
 
     @ParameterizedTest

@@ -49,6 +49,18 @@ public record ExaminedConfiguration(RawConfiguration configuration, AgentSetting
         return new ExaminedConfiguration(rawConfiguration, settings, problems);
     }
 
+    /**
+     * Something is missing that an installer may still create, such as a directory. Beside a running server it is a fault: the agent that is about
+     * to be restarted or replaced would not start.
+     */
+    public void neededAtStart(String setting, String problem) {
+        if (Files.exists(settings.postgresql().dataDir().resolve("postmaster.pid"))) {
+            problems.fault(setting, problem);
+        } else {
+            problems.warn(setting, problem + ". The agent does not start until this is corrected");
+        }
+    }
+
     /** A cluster should not begin with values that every agent has to correct. */
     private static void firstDocument(Section root) {
         Problems document = ClusterSettings.firstDocument(root);

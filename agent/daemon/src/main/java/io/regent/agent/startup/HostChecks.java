@@ -39,6 +39,7 @@ public final class HostChecks {
                 .filter(setting -> setting.severity() == Severity.ERROR)
                 .map(setting -> fault(setting.setting(), setting.consequence()))
                 .forEach(faults::add);
+        log(file.log()).ifPresent(faults::add);
         faults.addAll(unusable(file));
         ProgramCheck.fault(file.postgresql(), PROGRAMS, searchPath)
                 .filter(_ -> upgradedBinaries(file.postgresql()).isEmpty())
@@ -73,7 +74,6 @@ public final class HostChecks {
     /** What a file may say by its own rules, and this agent cannot work with. */
     public static List<Fault> unusable(AgentSettings file) {
         var faults = new ArrayList<Fault>();
-        log(file.log()).ifPresent(faults::add);
         watchdog(file.watchdog(), System.getProperty("os.name", "")).ifPresent(faults::add);
         LiveSettings.tlsFault(file.restapi()).ifPresent(faults::add);
         embeddedStore(file).ifPresent(faults::add);

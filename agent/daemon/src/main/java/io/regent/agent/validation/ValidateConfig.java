@@ -115,10 +115,10 @@ public final class ValidateConfig {
     /** What only the agent knows: its own limits, and what the backend of the store can work with. */
     private static void agent(ExaminedConfiguration examinedConfiguration) {
         Problems problems = examinedConfiguration.problems();
-        for (Fault fault : HostChecks.unusable(examinedConfiguration.settings())) {
-            problems.fault(fault.setting(), fault.problem());
-        }
         AgentSettings file = examinedConfiguration.settings();
+        HostChecks.log(file.log())
+                .ifPresent(fault -> examinedConfiguration.neededAtStart(fault.setting(), fault.problem()));
+        HostChecks.unusable(file).forEach(fault -> problems.fault(fault.setting(), fault.problem()));
         DynamicConfig dynamic = file.dcs()
                 .store()
                 .flatMap(store -> store(store.description(), file, problems))

@@ -20,16 +20,18 @@ final class ListenCheck {
 
     private static final int ANY_PORT = 0;
 
+    private final ExaminedConfiguration examined;
     private final Problems problems;
     private final Ports ports;
 
-    private ListenCheck(Problems problems, Ports ports) {
-        this.problems = problems;
+    private ListenCheck(ExaminedConfiguration examined, Ports ports) {
+        this.examined = examined;
+        this.problems = examined.problems();
         this.ports = ports;
     }
 
     static void of(ExaminedConfiguration examinedConfiguration, Ports ports) {
-        var check = new ListenCheck(examinedConfiguration.problems(), ports);
+        var check = new ListenCheck(examinedConfiguration, ports);
         check.address(
                 "postgresql.listen",
                 examinedConfiguration.settings().postgresql().listen());
@@ -72,10 +74,19 @@ final class ListenCheck {
                 listen(address, port);
             }
         } catch (UnknownHostException e) {
-            problems.notAllowed(setting, host, "an address of this host, but the name cannot be resolved");
+            unavailable(setting, host, "an address of this host, but the name cannot be resolved");
         } catch (IOException e) {
             String place = new HostPort(host, port).toString();
-            problems.notAllowed(setting, place, "an address that can be listened on: " + e.getMessage());
+            unavailable(setting, place, "an address that can be listened on: " + e.getMessage());
+        }
+    }
+
+    /** Patroni does not look at an address whose port it ignores, and installers configure some only later. */
+    private void unavailable(String setting, String address, String allowed) {
+        if (ports == Ports.MUST_BE_FREE) {
+            problems.notAllowed(setting, address, allowed);
+        } else {
+            examined.neededAtStart(setting, "'%s' is not allowed, it must be %s".formatted(address, allowed));
         }
     }
 

@@ -188,10 +188,23 @@ class ValidationTest {
         String listen = "'" + address.replace("'", "") + ":" + FreePorts.next() + "'";
         String yaml = validatedHost.yaml().replaceFirst("(?s)(postgresql:\n  listen: )[^\n]*", "$1" + listen);
 
+        assertThat(validatedHost.findings(yaml)).singleElement().asString().contains("error: postgresql.listen: ");
+    }
+
+    @Test
+    void with_the_port_ignored_an_address_may_come_later_unless_postgresql_is_running() throws IOException {
+        Path data = Files.createDirectories(folder.resolve("running"));
+        String yaml = changed("data_dir: .*", "data_dir: '%s'".formatted(data))
+                .replaceFirst("(?s)(postgresql:\n  listen: )[^\n]*", "$1192.0.2.1:5432");
+
         assertThat(validatedHost.findings(yaml, Ports.MAY_BE_IN_USE))
                 .singleElement()
                 .asString()
-                .contains("error: postgresql.listen: ");
+                .contains("warning: postgresql.listen: '192.0.2.1:5432'");
+
+        Files.createFile(data.resolve("postmaster.pid"));
+        assertThat(validatedHost.findings(yaml, Ports.MAY_BE_IN_USE))
+                .anyMatch(line -> line.contains("error: postgresql.listen: "));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.regent.agent.setup.SetupCommand;
 import io.regent.agent.startup.CannotStart;
 import io.regent.agent.startup.HeadStart;
 import io.regent.agent.startup.HostChecks;
+import io.regent.agent.startup.ProcessName;
 import io.regent.agent.validation.ValidateConfig;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.RegentVersion;
@@ -43,8 +44,8 @@ public final class Main {
     /** Written out, because picocli's help does not show which options belong together. */
     private static final String HELP = """
         Usage: regent [CONFIGURATION]
-                   regent init [OPTIONS]
-                   regent join HOST --token TOKEN [OPTIONS]
+               regent init [OPTIONS]
+               regent join HOST --token TOKEN [OPTIONS]
                regent --generate-config [--dsn DSN] [FILE]
                regent --generate-sample-config [FILE]
                regent --validate-config [--ignore-listen-port] [--print] [CONFIGURATION]
@@ -58,8 +59,8 @@ public final class Main {
 
         CONFIGURATION               a YAML file, or a directory of *.yml and *.yaml files; if omitted,
                                     the PATRONI_* environment variables are used
-              init                        create a cluster on this host; see regent init --help
-              join                        add this host to a cluster; see regent join --help
+        init                        create a cluster on this host; see regent init --help
+        join                        add this host to a cluster; see regent join --help
         --generate-config           generate a configuration from the running local PostgreSQL server,
                                     and write it to a new FILE or to standard output
           --dsn DSN                 connection string, such as "host=10.0.0.11 user=postgres"
@@ -177,6 +178,7 @@ public final class Main {
         }
         HeadStart<Hangup> hangup = HeadStart.of("signals", Hangup::heard);
         Logging.atStart();
+        ProcessName.set();
         return agentArguments.has("raft-witness")
                 ? guarded(() -> witness(agentArguments.file(), environment, hangup.await()), err)
                 : guarded(() -> agent(agentArguments.file(), environment, hangup.await()), err);

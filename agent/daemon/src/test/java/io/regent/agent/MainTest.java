@@ -47,6 +47,7 @@ class MainTest {
         assertThat(run("--help")).isZero();
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .startsWith("Usage: regent")
+                .contains("\n       regent init ", "\n       regent join ", "\ninit  ", "\njoin  ")
                 .contains("SIGTERM", "--validate-config", "--ignore-listen-port", "--print")
                 .contains("--generate-config", "--generate-sample-config", "--dsn");
         out.reset();
@@ -252,6 +253,12 @@ class MainTest {
                             folder.resolve("missing.yml").toString()))
                     .isZero();
             assertThat(errors()).contains("missing.yml: does not exist, the environment is used");
+
+            String laterLog = yaml + "log: {dir: '%s'}\n".formatted(folder.resolve("later"));
+            assertThat(run("--validate-config", "-i", written(laterLog)))
+                    .as(errors())
+                    .isZero();
+            assertThat(errors()).contains("warning: log.dir: ");
         } finally {
             store.stop(0);
         }

@@ -177,7 +177,7 @@ class InitAdoptionIT {
         assertThat(host.run("echo $$ >/srv/init.pid; exec " + INIT).output())
                 .contains("regent_2", "interrupted", "All changes to this host were undone");
 
-        host.await("! pgrep -u postgres java");
+        host.await("! pgrep -u postgres -x 'java|regent'");
         assertThat(host.sh(state)).isEqualTo(files);
         assertThat(changed(before, FIRST)).isEmpty();
         host.sh("rm -r /etc/systemd/system/regent.service.d; systemctl daemon-reload");

@@ -64,6 +64,7 @@ class SystemdIT {
         awaitStatus("regent", "leader, timeline 1, no standby streaming");
         assertThat(host.property("regent-witness", "StatusText")).isEqualTo("witness on 127.0.0.1:2223");
         String agent = host.property("regent", "MainPID");
+        assertThat(host.run("pgrep", "--exact", "regent").orFail().lines()).contains(agent);
         String server = postmaster();
 
         host.run("systemctl", "reload", "regent").orFail();

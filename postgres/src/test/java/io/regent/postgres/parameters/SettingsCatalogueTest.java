@@ -39,6 +39,9 @@ class SettingsCatalogueTest {
         additional.keySet().removeAll(listed.keySet());
         var missing = new TreeMap<>(listed);
         missing.keySet().removeAll(described.keySet());
+        if (version == 15 && minor(PostgresVersions.server(version)) < 19) {
+            missing.remove("output_plugin_libraries");
+        }
         listed.keySet().retainAll(described.keySet());
         described.keySet().retainAll(listed.keySet());
 
@@ -60,6 +63,7 @@ class SettingsCatalogueTest {
     @Test
     void a_name_is_found_in_any_case_and_in_its_versions_only() {
         assertThat(SettingsTable.of(15).find("DATESTYLE")).isPresent();
+        assertThat(SettingsTable.of(15).find("output_plugin_libraries")).isPresent();
         assertThat(SettingsTable.of(12).find("wal_keep_segments")).isPresent();
         assertThat(SettingsTable.of(13).find("wal_keep_segments")).isEmpty();
         assertThat(SettingsTable.of(15).homeOf("wal_keep_segments")).contains("9.6 to 12");

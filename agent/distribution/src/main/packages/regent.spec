@@ -34,6 +34,8 @@ License: MIT
 BuildArch: noarch
 Requires: regent >= %{version}
 Provides: patroni = 4.1.0
+Provides: patroni-etcd = 4.1.0
+Provides: patroni-consul = 4.1.0
 Conflicts: patroni
 
 %description patroni-compat

@@ -100,7 +100,7 @@ function writes(cluster) {
   if (cluster.failsafe) return rated('neutral', 'Accepted', 'Failsafe mode is active');
   if (!cluster.dcs.reachable) return rated('neutral', 'Accepted', 'The leader lease is not confirmed');
   return rated('good', 'Accepted', `Automatic failover is ${cluster.pause ? 'paused' : 'on'}`,
-    `Survives the loss of ${count(cluster.tolerated_losses, 'host')}`);
+    cluster.tolerated_losses ? `Survives the loss of ${count(cluster.tolerated_losses, 'host')}` : 'Survives no host failure');
 }
 
 function replication(cluster) {

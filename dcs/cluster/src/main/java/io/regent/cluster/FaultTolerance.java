@@ -51,7 +51,7 @@ public final class FaultTolerance {
     /** The number, with what limits it. */
     public String sentence() {
         String verdict = switch (losses()) {
-            case 0 -> "The cluster survives the loss of 0 hosts";
+            case 0 -> "The cluster survives no host failure";
             case 1 -> "The cluster survives the loss of any 1 host";
             default -> "The cluster survives the loss of any %d hosts".formatted(losses());
         };

@@ -32,7 +32,7 @@ class FaultToleranceTest {
         Keys keys = Keys.withStandbys(standbys).config(config);
 
         assertThat(sentence(keys, quorum(voters, missing, new Absence.Unreachable())))
-                .contains(" %d host".formatted(losses));
+                .contains(losses == 0 ? "survives no host failure" : "any %d host".formatted(losses));
     }
 
     @Test
@@ -55,7 +55,8 @@ class FaultToleranceTest {
                 .member("d", "'xlog_location':1");
 
         assertThat(List.of(refused, Keys.withStandbys(3).synchronous("quorum", "", 0)))
-                .allSatisfy(keys -> assertThat(sentence(keys, five)).contains("0 hosts: 0 standbys can be promoted"));
+                .allSatisfy(keys ->
+                        assertThat(sentence(keys, five)).contains("no host failure: 0 standbys can be promoted"));
     }
 
     @Test
@@ -83,7 +84,8 @@ class FaultToleranceTest {
         assertThat(sentence(strict.member("b", "'unfit':{'library':'postgis is missing'}"), three))
                 .contains("any 1 host");
         assertThat(sentence(strict.member("b", closedPort), three))
-                .contains("0 hosts: 2 standbys can be promoted (strict synchronous mode would block writes on b,");
+                .contains(
+                        "no host failure: 2 standbys can be promoted (strict synchronous mode would block writes on b,");
         assertThat(sentence(strict.synchronous("on", "c", 0), three)).contains("any 1 host: 1 standby can be promoted");
     }
 
@@ -97,7 +99,7 @@ class FaultToleranceTest {
     @Test
     void without_a_successor_the_answer_is_known_whatever_the_voters_do() {
         assertThat(sentence(Keys.withStandbys(0), quorum(3, 1, new Absence.Unknown("timed out"))))
-                .startsWith("The cluster survives the loss of 0 hosts: 0 standbys can be promoted");
+                .startsWith("The cluster survives no host failure: 0 standbys can be promoted");
     }
 
     private static String sentence(Keys keys, Quorum quorum) {

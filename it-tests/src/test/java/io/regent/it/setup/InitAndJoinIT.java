@@ -141,7 +141,7 @@ class InitAndJoinIT {
         List<String> tokens = SetupHost.tokens(created);
         String password = Files.readString(a.path("secrets/superuser")).strip();
         String agentPassword = Files.readString(a.path("secrets/agent")).strip();
-        assertThat(created).contains("survives the loss of 0 hosts").doesNotContain(password, agentPassword);
+        assertThat(created).contains("survives no host failure").doesNotContain(password, agentPassword);
         assertThat(a.init(LONG_TTL).orFail()).contains("Nothing was changed");
 
         Files.writeString(
@@ -158,7 +158,7 @@ class InitAndJoinIT {
                 "the rotation",
                 WaitFor.PATIENCE,
                 () -> a.ctl("rotate-password", "replication", "--force").orFail() != null);
-        assertThat(b.join(a, tokens.getFirst()).orFail()).contains("survives the loss of 0 hosts");
+        assertThat(b.join(a, tokens.getFirst()).orFail()).contains("survives no host failure");
         assertThat(b.join(a, tokens.getFirst()).orFail()).contains("Nothing was changed");
         assertThat(b.configuration()).content().contains("anonymous_read: false", "verify_client: optional", "a.b:");
         assertThat(b.path("secrets/user.1")).hasContent("hush");

@@ -38,7 +38,7 @@ class MemberRemovalIT {
 
         String said = first.ctl("member", "remove", "first", "--force").orFail();
 
-        assertThat(said).contains("will not survive", "certificate of first is revoked", "the loss of 0 hosts");
+        assertThat(said).contains("will not survive", "certificate of first is revoked", "survives no host failure");
         assertKeepsRowsAndWrites(second);
         WaitFor.until(
                 "the agent and PostgreSQL to be gone",

@@ -33,7 +33,7 @@ sealed interface Invocation {
         var program = new Given(Commands.program(), arguments);
         List<String> rest = program.words();
         if (program.has(Syntax.HELP) || rest.isEmpty() || rest.equals(List.of(HELP))) {
-            return new Help(HelpText.of(Commands.program()) + "\n" + HelpText.section("Commands", commands()));
+            return new Help(HelpText.of(Commands.program()) + "\n" + HelpText.sections(commands()));
         }
         if (rest.getFirst().equals(HELP)) {
             return new Help(HelpText.of(Commands.syntax(Commands.named(rest.get(1)))));
@@ -53,9 +53,13 @@ sealed interface Invocation {
                 given.has("-k"));
     }
 
-    private static List<HelpText.Entry> commands() {
-        return Commands.ALL.stream()
-                .map(command -> new HelpText.Entry(command.name(), command.purpose()))
+    private static List<HelpText.Section> commands() {
+        return Commands.GROUPS.stream()
+                .map(group -> new HelpText.Section(
+                        group.title(),
+                        group.commands().stream()
+                                .map(command -> new HelpText.Entry(command.name(), command.purpose()))
+                                .toList()))
                 .toList();
     }
 }

@@ -4,49 +4,76 @@ import io.regent.ctl.command.PauseCommand.Direction;
 import io.regent.ctl.usage.Misuse;
 import io.regent.ctl.usage.Syntax;
 import io.regent.settings.NearestName;
+import java.util.Comparator;
 import java.util.List;
 
-/** All commands, in the order of the help. */
+/** All commands. */
 public final class Commands {
 
-    public static final List<Command> ALL = List.of(
-            new BackupCommand(),
-            new CaCommand(),
-            new ClustersCommand(),
-            new ConfigCommand(),
-            new DemoteClusterCommand(),
-            new DoctorCommand(),
-            new DsnCommand(),
-            new EditConfigCommand(),
-            new ExplainCommand(),
-            new FailoverCommand(),
-            new FlushCommand(),
-            new HistoryCommand(),
-            new ListCommand(),
-            new MemberCommand(),
-            new OperationCommand(),
-            new PauseCommand(Direction.PAUSE),
-            new PromoteClusterCommand(),
-            new QueryCommand(),
-            new RaftCommand(),
-            new ReinitCommand(),
-            new ReloadCommand(),
-            new RemoveCommand(),
-            new ResolveSlotCommand(),
-            new RestartCommand(),
-            new RestoreCommand(),
-            new PauseCommand(Direction.RESUME),
-            new RolloutCommand(),
-            new RotatePasswordCommand(),
-            new ShowConfigCommand(),
-            new SwitchClusterCommand(),
-            new SwitchoverCommand(),
-            new TokenCommand(),
-            new TopologyCommand(),
-            new UnlinkClusterCommand(),
-            new UpgradeCommand(),
-            new VersionCommand(),
-            new WhatIfCommand());
+    /** The commands for one kind of task. */
+    public record Group(String title, List<Command> commands) {
+
+        private Group(String title, Command... commands) {
+            this(title, List.of(commands));
+        }
+    }
+
+    /** In the order of the help. */
+    public static final List<Group> GROUPS = List.of(
+            new Group(
+                    "Inspect",
+                    new ListCommand(),
+                    new TopologyCommand(),
+                    new DoctorCommand(),
+                    new ExplainCommand(),
+                    new HistoryCommand(),
+                    new WhatIfCommand(),
+                    new ClustersCommand(),
+                    new DsnCommand(),
+                    new QueryCommand(),
+                    new VersionCommand()),
+            new Group(
+                    "Change the leader",
+                    new SwitchoverCommand(),
+                    new FailoverCommand(),
+                    new PauseCommand(Direction.PAUSE),
+                    new PauseCommand(Direction.RESUME),
+                    new FlushCommand()),
+            new Group(
+                    "Configure and restart",
+                    new ShowConfigCommand(),
+                    new EditConfigCommand(),
+                    new ConfigCommand(),
+                    new ReloadCommand(),
+                    new RestartCommand(),
+                    new RolloutCommand(),
+                    new UpgradeCommand(),
+                    new OperationCommand()),
+            new Group(
+                    "Back up and repair",
+                    new BackupCommand(),
+                    new RestoreCommand(),
+                    new ReinitCommand(),
+                    new ResolveSlotCommand()),
+            new Group(
+                    "Add and remove members",
+                    new TokenCommand(),
+                    new MemberCommand(),
+                    new RaftCommand(),
+                    new RemoveCommand()),
+            new Group("Rotate secrets", new RotatePasswordCommand(), new CaCommand()),
+            new Group(
+                    "Standby clusters",
+                    new SwitchClusterCommand(),
+                    new PromoteClusterCommand(),
+                    new DemoteClusterCommand(),
+                    new UnlinkClusterCommand()));
+
+    /** By name. */
+    public static final List<Command> ALL = GROUPS.stream()
+            .flatMap(group -> group.commands().stream())
+            .sorted(Comparator.comparing(Command::name))
+            .toList();
 
     /** What the launcher calls the program: on a host that knows Patroni it answers to that name, too. */
     static final String PROGRAM = System.getProperty("regent.program", "regentctl");
@@ -54,7 +81,7 @@ public final class Commands {
     private Commands() {}
 
     /** Whether the program was not called by the name of Patroni's. */
-    static boolean isOwnName() {
+    public static boolean isOwnName() {
         return !PROGRAM.equals("patronictl");
     }
 
@@ -65,7 +92,7 @@ public final class Commands {
                 .text("DCS URL, like etcd3://10.0.0.21:2379/service", "-d", "--dcs-url", "--dcs")
                 .flag("Do not verify the certificates of the members' REST APIs", "-k", "--insecure")
                 .remarks(
-                        "Start with: regentctl -c /etc/regent/regent.yml list",
+                        "Start with: regentctl list",
                         "Without -c, ~/.config/regent/regentctl.yaml or ~/.config/patroni/patronictl.yaml is read, if it"
                                 + " exists, otherwise /etc/regent/regent.yml. PATRONI_* environment variables override the file.")
                 .help();

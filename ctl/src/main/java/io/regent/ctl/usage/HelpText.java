@@ -19,6 +19,9 @@ public final class HelpText {
     /** One term and what it means. */
     public record Entry(String term, String meaning) {}
 
+    /** Entries under a title. */
+    public record Section(String title, List<Entry> entries) {}
+
     /** How a command is called, on one line. */
     static String usage(Syntax syntax) {
         String arguments = syntax.arguments().stream()
@@ -39,7 +42,7 @@ public final class HelpText {
                 .map(option -> new Entry(spellings(option) + Syntax.value(option), option.description()[0]))
                 .toList();
         return usage(syntax) + "\n\n" + wrapped(spec.usageMessage().description()[0], MARGIN) + "\n"
-                + section("Options", options)
+                + sections(List.of(new Section("Options", options)))
                 + Stream.of(spec.usageMessage().footer())
                         .map(remark -> "\n" + wrapped(remark, MARGIN))
                         .collect(Collectors.joining());
@@ -52,21 +55,26 @@ public final class HelpText {
                 .collect(Collectors.joining(", "));
     }
 
-    /** A titled list in two columns. A term that is too wide has a line of its own. */
-    public static String section(String title, List<Entry> entries) {
-        int widest = entries.stream()
+    /** Titled lists that share two columns. A term that is too wide has a line of its own. */
+    public static String sections(List<Section> sections) {
+        int widest = sections.stream()
+                .flatMap(section -> section.entries().stream())
                 .mapToInt(entry -> entry.term().length())
                 .filter(length -> length <= WIDEST_TERM)
                 .max()
                 .orElse(WIDEST_TERM);
+        return sections.stream().map(section -> section(section, widest)).collect(Collectors.joining("\n"));
+    }
+
+    private static String section(Section section, int widest) {
         String indent = MARGIN + " ".repeat(widest) + MARGIN;
-        return entries.stream()
+        return section.entries().stream()
                 .map(entry -> {
                     String term = MARGIN + entry.term();
                     String meaning = wrapped(entry.meaning(), indent);
                     return term + (entry.term().length() > widest ? "\n" + meaning : meaning.substring(term.length()));
                 })
-                .collect(Collectors.joining("", title + ":\n", ""));
+                .collect(Collectors.joining("", section.title() + ":\n", ""));
     }
 
     private static String wrapped(String text, String indent) {

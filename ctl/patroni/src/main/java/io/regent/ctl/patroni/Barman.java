@@ -208,8 +208,8 @@ final class Barman {
 
     private static String help() {
         return HelpText.of(program()) + "\n"
-                + HelpText.section(
-                        "Commands", List.of(recover().entry(), configSwitch().entry()));
+                + HelpText.sections(List.of(new HelpText.Section(
+                        "Commands", List.of(recover().entry(), configSwitch().entry()))));
     }
 
     private static Syntax program() {

@@ -1,6 +1,7 @@
 package io.regent.ctl;
 
 import io.regent.ctl.command.Command;
+import io.regent.ctl.command.Commands;
 import io.regent.ctl.session.Aborted;
 import io.regent.ctl.session.CommandAudit;
 import io.regent.ctl.session.CommandContext;
@@ -145,9 +146,10 @@ public final class Main {
     }
 
     private static Audience audience() {
-        return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
-                ? Audience.PERSON
-                : Audience.PROGRAM;
+        if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()) {
+            return Audience.PERSON;
+        }
+        return Commands.isOwnName() ? Audience.PROGRAM : Audience.PATRONI_SCRIPT;
     }
 
     /** How wide the terminal is. Java does not tell, and {@code stty} does. */

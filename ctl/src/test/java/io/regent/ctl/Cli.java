@@ -95,6 +95,7 @@ final class Cli {
     private Runnable meanwhile = () -> {};
     private boolean isRead = true;
     private int columns;
+    private Audience inPipe = Audience.PROGRAM;
     private volatile Runnable interrupt = () -> {};
 
     /** A cluster as a file of keys and values says. */
@@ -193,6 +194,12 @@ final class Cli {
         return this;
     }
 
+    /** A script calls it as patronictl. */
+    Cli asPatronictl() {
+        inPipe = Audience.PATRONI_SCRIPT;
+        return this;
+    }
+
     /** What the operator answers, a line each; after it the input ends. */
     Cli answering(String... lines) {
         return given((String.join("\n", lines) + (lines.length == 0 ? "" : "\n")).getBytes(StandardCharsets.UTF_8));
@@ -228,7 +235,7 @@ final class Cli {
                 new ByteArrayInputStream(input),
                 new PrintStream(output, false, StandardCharsets.UTF_8),
                 new PrintStream(errors, false, StandardCharsets.UTF_8),
-                () -> columns > 0 ? Audience.PERSON : Audience.PROGRAM,
+                () -> columns > 0 ? Audience.PERSON : inPipe,
                 () -> columns,
                 LogLevel.of(environment));
         interrupt = terminal::reportInterrupt;

@@ -26,7 +26,8 @@ class RegentctlProgramTest {
         assertThat(outcome.code()).isZero();
         assertThat(outcome.output())
                 .startsWith("Usage: regentctl [OPTIONS] COMMAND [ARGS]...")
-                .contains("  list ", "--dcs-url", "--insecure", "--config-file");
+                .contains("  list ", "--dcs-url", "--insecure", "--config-file")
+                .contains("Start with: regentctl list", "\nChange the leader:\n  switchover ");
         assertThat(outcome.errors()).isEmpty();
     }
 
@@ -265,6 +266,29 @@ class RegentctlProgramTest {
 
         Files.writeString(file, "scope: [");
         assertThat(cli.run("-c", file.toString(), "list").code()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"list demo", "list demo -e", "topology demo"})
+    void a_script_that_calls_patronictl_gets_only_the_notes_of_patroni(String arguments) {
+        var cli = Cli.withKeys("synchronous");
+        cli.patch("members/b", "\"vip_problem\":\"no eth7\"");
+        assertThat(cli.run(words(arguments)).output()).contains("no eth7");
+
+        assertThat(cli.asPatronictl().run(words(arguments)).output())
+                .contains(" Maintenance mode: on\n")
+                .doesNotContain("no eth7");
+    }
+
+    @Test
+    void a_script_that_calls_patronictl_gets_no_warning_about_the_configuration(@TempDir Path home) throws IOException {
+        String file = Files.writeString(home.resolve("ctl.yml"), "scope: demo\nctl: {cafile: /ca}\n")
+                .toString();
+        var cli = Cli.withKeys("everything");
+        assertThat(cli.run("-c", file, "list", "-f", "json").errors()).contains("ctl.cafile: is unknown");
+
+        assertThat(cli.asPatronictl().run("-c", file, "list", "-f", "json").errors())
+                .isEmpty();
     }
 
     @Spec("CFG-116")

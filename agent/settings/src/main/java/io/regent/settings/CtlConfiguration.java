@@ -70,7 +70,7 @@ public record CtlConfiguration(
         Section citus = root.section("citus");
         access(root);
         credentials(root, LoginRole.SUPERUSER);
-        return problems.orThrow(new CtlConfiguration(
+        var configuration = new CtlConfiguration(
                 root.text("scope"),
                 root.text("namespace").orElse(AgentSettings.DEFAULT_NAMESPACE),
                 citus.has("group")
@@ -79,7 +79,16 @@ public record CtlConfiguration(
                 DcsSection.optional(root),
                 memberUrl(root.section(RESTAPI)),
                 file,
-                rawConfiguration));
+                rawConfiguration);
+        if (root.section(POSTGRESQL).has("data_dir")) {
+            problems.forgetWarnings(CtlConfiguration::isLoggedByAgent);
+        }
+        return problems.orThrow(configuration);
+    }
+
+    /** The agent warns of its file when it starts or reloads. It reads neither the section {@code ctl} nor the caller's environment. */
+    private static boolean isLoggedByAgent(Fault warning) {
+        return !warning.setting().startsWith(CTL + ".") && !warning.setting().startsWith("PATRONI");
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +52,11 @@ public final class Problems {
     boolean excuseMissing(String path) {
         return faults.removeIf(fault -> (fault.setting() + ".").startsWith(path + ".")
                 && fault.problem().startsWith(MISSING));
+    }
+
+    /** Forgets the warnings that another program gives. */
+    void forgetWarnings(Predicate<Fault> ofAnother) {
+        warnings.removeIf(ofAnother);
     }
 
     /** Anything else that makes the configuration unusable. */

@@ -124,6 +124,20 @@ class CtlConfigurationTest {
                         third -> assertThat(third).contains("Did you mean keyfile?"));
     }
 
+    @Test
+    void the_unknown_keys_of_an_agents_file_are_left_to_the_agent() throws IOException {
+        String own = "etcd3: {host: 'h:1', prot: http}\nctl: {cafile: /ca}\n";
+        Path ofAgent = Files.writeString(home.resolve("agent.yml"), own + "postgresql: {data_dir: /data}");
+
+        assertThat(CtlConfiguration.load(Optional.of(ofAgent), Map.of()).warnings())
+                .singleElement()
+                .asString()
+                .contains("ctl.cafile");
+        assertThat(CtlConfiguration.load(Optional.of(Files.writeString(home.resolve("x.yml"), own)), Map.of())
+                        .warnings())
+                .anyMatch(warning -> warning.contains("etcd3.prot"));
+    }
+
     /** An operator who may not read all that the agent may, and does not wait for a command whose answer nobody needs. */
     @Test
     void a_secret_is_read_when_it_is_needed() throws IOException {

@@ -236,7 +236,7 @@ final class EditConfigCommand implements Command {
 
     /** Coloured and page by page for a person, plain for a program. */
     static void show(List<String> difference, CommandContext commandContext) {
-        if (commandContext.terminal().audience() == Audience.PROGRAM) {
+        if (commandContext.terminal().audience() != Audience.PERSON) {
             difference.forEach(commandContext.terminal()::say);
         } else {
             new EditorAndPager(commandContext)

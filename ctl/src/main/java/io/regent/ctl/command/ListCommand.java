@@ -55,7 +55,9 @@ final class ListCommand implements Command {
             List<Sighting> sightings =
                     clusters.stream().map(commandContext::look).toList();
             Optional<RaftStatus> embedded =
-                    format == Format.PRETTY ? EmbeddedStore.glance(commandContext.config()) : Optional.empty();
+                    format == Format.PRETTY && Selection.notesFor(commandContext.terminal()) == ClusterText.Notes.ALL
+                            ? EmbeddedStore.glance(commandContext.config())
+                            : Optional.empty();
             Optional<Quorum> quorum = embedded.flatMap(RaftStatus::quorum);
             return (timed ? commandContext.terminal().time() + "\n" : "")
                     + sightings.stream()
@@ -86,8 +88,9 @@ final class ListCommand implements Command {
                             sighting.cluster(), extent, site, sighting.silence(), quorum, columns.getAsInt())
                     + backups;
         }
-        String members = ClusterText.list(sighting.cluster(), format, extent, site);
-        if (format == Format.PRETTY) {
+        ClusterText.Notes notes = Selection.notesFor(commandContext.terminal());
+        String members = ClusterText.list(sighting.cluster(), format, extent, site, notes);
+        if (format == Format.PRETTY && notes == ClusterText.Notes.ALL) {
             return members
                     + ClusterText.blockedWrites(sighting.cluster(), sighting.silence())
                     + backups

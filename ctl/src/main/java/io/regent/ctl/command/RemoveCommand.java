@@ -40,7 +40,13 @@ final class RemoveCommand implements Command {
         Format format = arguments.text("--format").flatMap(Format::of).orElse(Format.PRETTY);
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
             Cluster cluster = recorded.read();
-            commandContext.terminal().print(ClusterText.list(recorded.named(cluster), format, Extent.AS_NEEDED));
+            commandContext
+                    .terminal()
+                    .print(ClusterText.list(
+                            recorded.named(cluster),
+                            format,
+                            Extent.AS_NEEDED,
+                            Selection.notesFor(commandContext.terminal())));
             tellOfStrangers(cluster, commandContext.terminal());
             confirm(recorded.name(), cluster, commandContext.terminal());
             recorded.remove(recorded.read());

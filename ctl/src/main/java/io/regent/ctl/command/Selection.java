@@ -132,7 +132,13 @@ record Selection(NamedCluster cluster, String place, RoleFilter role) {
 
     /** Prints the members of a cluster. */
     static void show(NamedCluster cluster, Terminal terminal) {
-        terminal.print(ClusterText.list(cluster, Format.PRETTY, Extent.AS_NEEDED));
+        terminal.print(ClusterText.list(cluster, Format.PRETTY, Extent.AS_NEEDED, notesFor(terminal)));
+    }
+
+    static ClusterText.Notes notesFor(Terminal terminal) {
+        return terminal.audience() == Terminal.Audience.PATRONI_SCRIPT
+                ? ClusterText.Notes.OF_PATRONI
+                : ClusterText.Notes.ALL;
     }
 
     /** The names, as they are told to the operator. */

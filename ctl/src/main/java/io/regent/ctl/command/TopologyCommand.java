@@ -36,7 +36,8 @@ final class TopologyCommand implements Command {
                 commandContext.terminal(),
                 () -> clusters.stream()
                         .map(commandContext::look)
-                        .map(seen -> ClusterText.tree(seen.cluster()) + ClusterText.silence(seen.silence()))
+                        .map(seen -> ClusterText.tree(seen.cluster(), Selection.notesFor(commandContext.terminal()))
+                                + ClusterText.silence(seen.silence()))
                         .collect(Collectors.joining()));
     }
 }

@@ -39,20 +39,30 @@ public final class ClusterText {
     private static final long MEGABYTE = 1 << 20;
     private static final long SEGMENT = 16 * MEGABYTE;
 
+    /** Which notes stand below a table. */
+    public enum Notes {
+        ALL,
+        /** Scripts that were written for Patroni find a member's row by its name, which Regent's notes have too. */
+        OF_PATRONI
+    }
+
     private ClusterText() {}
 
     /** The members, each line ended. */
-    public static String list(NamedCluster shown, Format format, Extent extent) {
-        return list(shown, format, extent, Optional.empty());
+    public static String list(NamedCluster shown, Format format, Extent extent, Notes notes) {
+        return list(shown, format, extent, Optional.empty(), notes);
     }
 
     /** The same with only the rows of one site, if that is given. */
-    public static String list(NamedCluster shown, Format format, Extent extent, Optional<String> site) {
+    public static String list(NamedCluster shown, Format format, Extent extent, Optional<String> site, Notes notes) {
         Sheet sheet = MemberSheet.of(shown, Style.of(format), extent, site);
         return switch (format) {
             case PRETTY ->
                 Table.of(sheet, title(shown))
-                        + below(shown, cluster -> footer(cluster) + (extent == Extent.EXTENDED ? slots(cluster) : ""));
+                        + below(
+                                shown,
+                                cluster -> footer(cluster, notes)
+                                        + (extent == Extent.EXTENDED && notes == Notes.ALL ? slots(cluster) : ""));
             case TSV -> TabSeparated.of(sheet);
             case JSON -> JsonText.of(sheet.withoutEmptyCells()) + "\n";
             case YAML -> YamlText.block(sheet.withoutEmptyCells()) + "\n";
@@ -87,9 +97,9 @@ public final class ClusterText {
     }
 
     /** The members as a tree, each line ended. */
-    public static String tree(NamedCluster shown) {
+    public static String tree(NamedCluster shown, Notes notes) {
         Sheet sheet = MemberSheet.of(shown, Style.TREE, Extent.AS_NEEDED, Optional.empty());
-        return Table.of(sheet, title(shown)) + below(shown, ClusterText::footer);
+        return Table.of(sheet, title(shown)) + below(shown, cluster -> footer(cluster, notes));
     }
 
     /** What stands below members that were asked themselves, because the DCS says nothing. */
@@ -151,8 +161,11 @@ public final class ClusterText {
     }
 
     /** Scripts read this, so it has only what the members and the operations have published, and no advice. */
-    private static String footer(Cluster cluster) {
+    private static String footer(Cluster cluster, Notes notes) {
         String paused = new Roles(cluster).isPaused() ? " Maintenance mode: on\n" : "";
+        if (notes == Notes.OF_PATRONI) {
+            return paused + scheduledIn(cluster);
+        }
         String operations = OperationKind.openIn(cluster).stream()
                 .map(ClusterText::onOneLine)
                 .map(" %s\n"::formatted)
@@ -172,12 +185,14 @@ public final class ClusterText {
 
     /** What is being done, and what is planned. */
     private static String underWay(Cluster cluster) {
-        return restoreCheck(cluster)
-                + progress(cluster)
-                + cluster.failover()
-                        .map(Versioned::value)
-                        .map(ClusterText::scheduled)
-                        .orElse("");
+        return restoreCheck(cluster) + progress(cluster) + scheduledIn(cluster);
+    }
+
+    private static String scheduledIn(Cluster cluster) {
+        return cluster.failover()
+                .map(Versioned::value)
+                .map(ClusterText::scheduled)
+                .orElse("");
     }
 
     /** A restore that has made no copy yet does not affect the cluster, so it is no warning. */

@@ -92,7 +92,9 @@ public record CtlConfig(
                 read = CtlConfiguration.load(
                         SystemConfiguration.in(SystemConfiguration.DIRECTORY).filter(Files::isReadable), environment);
             }
-            read.warnings().forEach(terminal::warn);
+            if (!read.warnings().isEmpty() && terminal.audience() != Terminal.Audience.PATRONI_SCRIPT) {
+                read.warnings().forEach(terminal::warn);
+            }
             return of(read.value(), options);
         } catch (InvalidSettings e) {
             throw new Refusal(e);

@@ -33,7 +33,9 @@ public final class Terminal {
     /** Whether a person looks at the output. */
     public enum Audience {
         PERSON,
-        PROGRAM
+        PROGRAM,
+        /** It has called {@code patronictl}, and may take any other text than Patroni's for a failure. */
+        PATRONI_SCRIPT
     }
 
     private final BufferedReader input;

@@ -30,7 +30,9 @@ final class Backups {
 
     /** Closes the primary's WAL segment, and waits until the repository has it. */
     static void awaitArchiving(Life life) {
-        String segment = life.cluster().primary().query("SELECT pg_walfile_name(pg_switch_wal())");
+        // Right after a base backup there is nothing to switch. From PostgreSQL 17 on, the returned LSN then names the
+        // open segment.
+        String segment = life.cluster().primary().query("SELECT pg_walfile_name(pg_switch_wal() - 1)");
         WaitFor.until("the WAL segment %s in the repository".formatted(segment), WaitFor.PATIENCE, () -> {
             try (var files = Files.walk(life.lab.shared().resolve(FOLDER))) {
                 return files.map(file -> file.getFileName().toString())

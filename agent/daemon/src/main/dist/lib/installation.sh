@@ -102,7 +102,7 @@ accepts_configuration() {
     said=$(cd "/proc/$1/cwd" && xargs -0 -a "/proc/$1/environ" sh -c '
         user=$1 source=$2
         shift 2
-        exec setsid -w runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET "$0" --validate-config --ignore-listen-port ${source:+"$source"}' \
+        exec setsid -w runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET REGENT_STARTS_NEXT=1 "$0" --validate-config --ignore-listen-port ${source:+"$source"}' \
         "$home/bin/regent" "${user:-root}" "$source" 2>&1 </dev/null)
     accepted=$?
     # the check runs without the capability that the unit grants

@@ -17,8 +17,13 @@ import java.util.OptionalLong;
  *
  * @param settings with faults, some values are not what was written: see {@link Problems#isFaulty}
  * @param problems all that is wrong so far
+ * @param startsNext whether an agent is started with it right after this check
  */
-public record ExaminedConfiguration(RawConfiguration configuration, AgentSettings settings, Problems problems) {
+public record ExaminedConfiguration(
+        RawConfiguration configuration, AgentSettings settings, Problems problems, boolean startsNext) {
+
+    /** Set by {@code regent --replace}. */
+    private static final String STARTS_NEXT = "REGENT_STARTS_NEXT";
 
     /**
      * Reads a file or a directory; when it does not exist, the environment.
@@ -46,15 +51,15 @@ public record ExaminedConfiguration(RawConfiguration configuration, AgentSetting
         address(root.section("postgresql"), settings.postgresql().connectAddress());
         address(root.section("restapi"), settings.restapi().connectAddress());
         unsupported(settings, problems);
-        return new ExaminedConfiguration(rawConfiguration, settings, problems);
+        return new ExaminedConfiguration(rawConfiguration, settings, problems, environment.containsKey(STARTS_NEXT));
     }
 
     /**
-     * Something is missing that an installer may still create, such as a directory. Beside a running server it is a fault: the agent that is about
-     * to be restarted or replaced would not start.
+     * Something is missing that an installer may still create, such as a directory. Before a replacement, or beside a running server, no
+     * installer follows, and it is a fault.
      */
     public void neededAtStart(String setting, String problem) {
-        if (Files.exists(settings.postgresql().dataDir().resolve("postmaster.pid"))) {
+        if (startsNext || Files.exists(settings.postgresql().dataDir().resolve("postmaster.pid"))) {
             problems.fault(setting, problem);
         } else {
             problems.warn(setting, problem + ". The agent does not start until this is corrected");

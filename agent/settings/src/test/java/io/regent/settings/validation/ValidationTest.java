@@ -192,7 +192,8 @@ class ValidationTest {
     }
 
     @Test
-    void with_the_port_ignored_an_address_may_come_later_unless_postgresql_is_running() throws IOException {
+    void with_the_port_ignored_an_address_may_come_later_unless_an_agent_is_replaced_or_postgresql_is_running()
+            throws IOException {
         Path data = Files.createDirectories(folder.resolve("running"));
         String yaml = changed("data_dir: .*", "data_dir: '%s'".formatted(data))
                 .replaceFirst("(?s)(postgresql:\n  listen: )[^\n]*", "$1192.0.2.1:5432");
@@ -201,6 +202,10 @@ class ValidationTest {
                 .singleElement()
                 .asString()
                 .contains("warning: postgresql.listen: '192.0.2.1:5432'");
+        assertThat(validatedHost.findings(yaml, Ports.MAY_BE_IN_USE, Map.of("REGENT_STARTS_NEXT", "1")))
+                .singleElement()
+                .asString()
+                .contains("error: postgresql.listen: ");
 
         Files.createFile(data.resolve("postmaster.pid"));
         assertThat(validatedHost.findings(yaml, Ports.MAY_BE_IN_USE))

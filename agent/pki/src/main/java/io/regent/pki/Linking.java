@@ -2,6 +2,7 @@ package io.regent.pki;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
+import io.regent.dcs.MemberRole;
 import io.regent.pki.EnrollmentMessages.AskStatus;
 import io.regent.pki.EnrollmentMessages.LinkStatus;
 import io.regent.pki.EnrollmentMessages.Linked;
@@ -113,8 +114,16 @@ public record Linking(PkiKey key, String scope, JoinDocuments documents, LinkSet
         return new LinkStatus(
                 describe(state, cluster),
                 state.hosts().stream().map(EnrolledHost::name).toList(),
-                // A new standby cluster has no configuration until its first base backup is complete.
-                cluster.config().isEmpty() || ClusterModes.of(cluster).standbyCluster());
+                isStandby(cluster));
+    }
+
+    /** A new standby cluster has no configuration until its first base backup is complete; a primary cluster has none after the loss of its DCS. */
+    private static boolean isStandby(Cluster cluster) {
+        return cluster.config().isPresent()
+                ? ClusterModes.of(cluster).standbyCluster()
+                : cluster.members().stream()
+                        .flatMap(member -> member.role().stream())
+                        .noneMatch(MemberRole.PRIMARY::equals);
     }
 
     private Link describe(PkiState state, Cluster cluster) {

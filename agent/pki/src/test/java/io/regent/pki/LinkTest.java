@@ -137,13 +137,24 @@ class LinkTest {
     @Test
     void a_standby_cluster_that_is_still_cloning_is_not_taken_for_a_second_primary_cluster() {
         link(east.token());
-        west.store.delete(ClusterKey.CONFIG, new Precondition.Anything());
 
+        assertThat(failureWhileWestHasNoConfiguration("uninitialized")).isEmpty();
+    }
+
+    @Test
+    void a_promoted_cluster_that_has_lost_its_configuration_is_a_second_primary_cluster() {
+        link(east.token());
+
+        assertThat(failureWhileWestHasNoConfiguration("primary")).contains("both can accept writes");
+    }
+
+    private String failureWhileWestHasNoConfiguration(String role) {
+        west.store.delete(ClusterKey.CONFIG, new Precondition.Anything());
+        west.store.announce(new MemberName("second"), "{\"role\":\"%s\"}".formatted(role), Duration.ofDays(1));
         for (int round = 0; round < 3; round++) {
             eastLeader.reconcile(east.key.cluster());
         }
-
-        assertThat(linkOf(east).failure()).isEmpty();
+        return linkOf(east).failure();
     }
 
     @Test

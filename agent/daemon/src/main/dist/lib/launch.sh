@@ -92,7 +92,7 @@ launch() {
 # compiled. All of them share a cache, which Java accepts when regent-ctl is the first of the jars.
 launch_tool() {
     flags="-Dregent.program=$1 -Xmx64m -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:-UsePerfData -XX:CompileThresholdScaling=10"
-    # Cryptography is the exception: interpreted, it is the slowest part of a command with TLS.
+    # Cryptography is the exception: a TLS handshake runs its loops many thousand times.
     flags="$flags -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,sun.security.*::*,0.02"
     # Java would wait 300 ms at exit for the threads that poll sockets, which never return from the kernel.
     flags="$flags -XX:UserThreadWaitAttemptsAtExit=0"

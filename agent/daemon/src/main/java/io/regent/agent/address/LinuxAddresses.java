@@ -1,5 +1,8 @@
 package io.regent.agent.address;
 
+import static io.regent.agent.address.NetlinkMessage.AF_INET;
+import static io.regent.agent.address.NetlinkMessage.AF_INET6;
+
 import io.regent.settings.values.HostAddress;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -29,9 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class LinuxAddresses implements HostAddresses {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinuxAddresses.class);
-
-    private static final byte AF_INET = 2;
-    private static final byte AF_INET6 = 10;
 
     private static final int IFA_ADDRESS = 1;
     private static final int IFA_LOCAL = 2;

@@ -8,6 +8,9 @@ final class NetlinkMessage {
 
     static final int HEADER = 16;
 
+    static final byte AF_INET = 2;
+    static final byte AF_INET6 = 10;
+
     static final short NEW_ADDRESS = 20;
     static final short REMOVE_ADDRESS = 21;
     static final short LIST_ADDRESSES = 22;
@@ -31,12 +34,12 @@ final class NetlinkMessage {
      * @param fixed what every message of this type begins with
      */
     static NetlinkMessage change(short type, byte[] fixed) {
-        return type == NEW_ADDRESS || type == NEW_ROUTE
-                ? new NetlinkMessage(type, WITH_ANSWER | CREATE_OR_REPLACE, fixed)
-                : removal(type, fixed);
+        boolean creates = type == NEW_ADDRESS || type == NEW_ROUTE;
+        return new NetlinkMessage(type, creates ? WITH_ANSWER | CREATE_OR_REPLACE : WITH_ANSWER, fixed);
     }
 
-    static NetlinkMessage removal(short type, byte[] fixed) {
+    /** For another protocol than rtnetlink, whose types have other meanings. */
+    static NetlinkMessage command(short type, byte[] fixed) {
         return new NetlinkMessage(type, WITH_ANSWER, fixed);
     }
 

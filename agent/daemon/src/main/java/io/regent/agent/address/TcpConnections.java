@@ -1,5 +1,8 @@
 package io.regent.agent.address;
 
+import static io.regent.agent.address.NetlinkMessage.AF_INET;
+import static io.regent.agent.address.NetlinkMessage.AF_INET6;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -13,8 +16,6 @@ final class TcpConnections {
     private static final short SOCK_DIAG_BY_FAMILY = 20;
     private static final short SOCK_DESTROY = 21;
 
-    private static final byte AF_INET = 2;
-    private static final byte AF_INET6 = 10;
     private static final byte IPPROTO_TCP = 6;
     private static final int ENOENT = 2;
     private static final int ESTALE = 116;
@@ -72,7 +73,7 @@ final class TcpConnections {
         var id = new byte[ID_LENGTH];
         connection.get(ID_AT, id);
         try {
-            kernel.ask(NetlinkMessage.removal(SOCK_DESTROY, request(connection.get(0), id)));
+            kernel.ask(NetlinkMessage.command(SOCK_DESTROY, request(connection.get(0), id)));
         } catch (NetlinkSocket.Refused e) {
             boolean hasEnded = e.error == ENOENT || e.error == ESTALE;
             if (!hasEnded) {

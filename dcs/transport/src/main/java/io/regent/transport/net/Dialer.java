@@ -26,7 +26,7 @@ public final class Dialer {
         return connect(Socket::new, host, port, timeout);
     }
 
-    /** Like {@link #connect}, for a caller that also reads without blocking. An interrupt closes the channel. */
+    /** Like {@link #connect}, for a caller that reads without blocking, or needs an interrupt to close the connection. */
     public static SocketChannel connectChannel(String host, int port, Duration timeout) throws IOException {
         return connect(() -> SocketChannel.open().socket(), host, port, timeout).getChannel();
     }

@@ -26,7 +26,7 @@ public final class MemberConnections implements AutoCloseable {
     }
 
     /**
-     * Asks a member.
+     * Asks a member. An interrupt ends the request at once, on any kind of thread.
      *
      * @throws IOException when it does not answer within the request's patience, or is no member
      */
@@ -42,6 +42,9 @@ public final class MemberConnections implements AutoCloseable {
                 // the member may have been restarted since; a new connection tells
                 if (budget.isSpent()) {
                     throw silent(raftRequest.patience());
+                }
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
                 }
             }
         }
@@ -66,7 +69,8 @@ public final class MemberConnections implements AutoCloseable {
 
     private MemberConnection open(HostPort member, Budget budget) throws IOException {
         Duration patience = budget.left();
-        Socket socket = Dialer.connect(member.host(), member.port(), budget.left());
+        Socket socket = Dialer.connectChannel(member.host(), member.port(), budget.left())
+                .socket();
         open.add(socket);
         try (var _ = connectionTimeouts.closing(socket, budget.left())) {
             if (closed) {

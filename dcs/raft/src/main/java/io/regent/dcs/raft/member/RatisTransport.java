@@ -10,9 +10,6 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -109,21 +106,16 @@ public final class RatisTransport implements RpcType {
             };
         }
 
-        /**
-         * Asks on a virtual thread, which lets go of its connection when it is interrupted. Ratis interrupts the threads of a leader that steps
-         * down, and has it follow the next one only when they have ended.
-         */
+        /** Ratis interrupts the threads of a leader that steps down, and has it follow the next one only when they have ended. */
         private RaftReply ask(HostPort member, RaftRequest raftRequest) throws IOException {
-            var question = new FutureTask<>(() -> links.ask(member, raftRequest));
-            Thread.ofVirtual().name("raft-question").start(question);
             try {
-                return question.get();
-            } catch (InterruptedException e) {
-                question.cancel(true);
-                throw new InterruptedIOException("the request to " + member.text() + " was interrupted");
-            } catch (ExecutionException e) {
-                throw new IOException(
-                        Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+                return links.ask(member, raftRequest);
+            } catch (IOException | RuntimeException e) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedIOException("the request to " + member.text() + " was interrupted");
+                }
+                // Ratis would take a timeout, which is an InterruptedIOException too, for its own interrupt.
+                throw new IOException(e.getMessage(), e);
             }
         }
 

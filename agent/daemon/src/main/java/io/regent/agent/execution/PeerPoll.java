@@ -157,10 +157,14 @@ public final class PeerPoll {
 
     /**
      * Logs the member, so that the agent log shows whose LSN a leader race could not compare. For a primary, a standby that is restarting is nothing
-     * unusual.
+     * unusual; nor is, for a candidate, the former leader that has published the end of its WAL.
      */
     private static PeerAnswer unreached(View view, MemberName name, PeerStatus.Silent silent) {
-        if (!(silent.agentAnswered() && view.isPrimary())) {
+        boolean hasShutDown = view.failover()
+                .filter(request ->
+                        request.endOfLog().isPresent() && request.leader().equals(Optional.of(name)))
+                .isPresent();
+        if (!hasShutDown && !(silent.agentAnswered() && view.isPrimary())) {
             LOG.warn(
                     "Request to the REST API of {} failed: {}. This HA cycle treats that member as unreachable",
                     name,

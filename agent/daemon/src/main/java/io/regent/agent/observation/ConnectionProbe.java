@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Opens a new session now and then, because the one of the cycle goes on when the postmaster hangs. While no answer comes it watches the
@@ -46,6 +47,7 @@ public final class ConnectionProbe implements AutoCloseable {
     private volatile int failures;
     private volatile Optional<Duration> hungFor = Optional.empty();
     private volatile boolean serverRuns;
+    private volatile boolean shutDown;
     private boolean toldOfHang;
     private Optional<PostmasterStandstill> standstill = Optional.empty();
 
@@ -79,6 +81,11 @@ public final class ConnectionProbe implements AutoCloseable {
         if (!running) {
             forgive();
         }
+    }
+
+    /** Whether the server has written its shutdown checkpoint, after which a refused connection is no news. */
+    void hasShutDown(boolean written) {
+        shutDown = written;
     }
 
     /** How many sessions in a row got no answer until now. */
@@ -172,10 +179,11 @@ public final class ConnectionProbe implements AutoCloseable {
         }
         if (serverRuns) {
             failures = failures + 1;
-            LOG.warn(
-                    "PostgreSQL does not respond to new connections (consecutive failed checks: {})."
-                            + " Check the server log and the load on this host",
-                    failures);
+            LOG.atLevel(refused && shutDown ? Level.DEBUG : Level.WARN)
+                    .log(
+                            "PostgreSQL does not respond to new connections (consecutive failed checks: {})."
+                                    + " Check the server log and the load on this host",
+                            failures);
             tell();
         }
         return serverRuns;

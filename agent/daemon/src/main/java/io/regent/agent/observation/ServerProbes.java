@@ -1,5 +1,6 @@
 package io.regent.agent.observation;
 
+import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.ServerHealth;
 import io.regent.postgres.PostgresState;
 
@@ -28,9 +29,10 @@ public record ServerProbes(
     }
 
     /** What they tell of the server that was seen. A server that starts or stops owes nobody an answer. */
-    public ServerHealth vitals(PostgresState seen) {
+    public ServerHealth vitals(PostgresState seen, BackgroundWork work) {
         boolean running = seen instanceof PostgresState.Running || seen instanceof PostgresState.Unresponsive;
         disk.watch(running);
+        connections.hasShutDown(work.hasShutDown());
         connections.watch(running);
         stream.watch(seen);
         logins.watch(seen);

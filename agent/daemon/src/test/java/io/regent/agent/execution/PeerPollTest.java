@@ -9,7 +9,9 @@ import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.LogLines;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
+import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.Precondition;
 import io.regent.restapi.client.ConsentAnswer;
 import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberApi;
@@ -87,6 +89,22 @@ class PeerPollTest {
                 .allMatch(line -> line.startsWith("Request to the REST API of "))
                 .extracting(line -> line.replaceFirst(".* of (\\S+) failed: .*", "$1"))
                 .containsExactlyElementsOf(hanging);
+    }
+
+    @Test
+    void a_leader_that_has_shut_down_for_a_switchover_is_not_warned_of() {
+        node.member("node-20", "{\"api_url\":\"http://node-20/patroni\"}");
+        node.member("node-21", "{\"api_url\":\"http://node-21/patroni\"}");
+        node.store.write(
+                ClusterKey.FAILOVER,
+                "{\"leader\":\"node-20\",\"member\":\"node-1\",\"end_of_log\":{\"timeline\":3,\"position\":50331688}}",
+                new Precondition.Anything());
+        var client = new Members(2);
+
+        new PeerPoll(node.clock, node.agentComponents.keeper(), () -> client)
+                .ask(List.of(new MemberName("node-20"), new MemberName("node-21")), node.view());
+
+        assertThat(log.texts()).singleElement().asString().contains("node-21");
     }
 
     /** No member is given up before all have been asked. {@code MemberClientTest} covers the timeouts of real connections. */

@@ -2,7 +2,9 @@ package io.regent.agent.observation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.regent.agent.clock.MachineClock;
+import io.regent.agent.fake.LogLines;
 import io.regent.postgres.ServerProcess.Activity;
 import io.regent.postgres.ServerProcess.Activity.State;
 import io.regent.postgres.ServerProcess.Identity;
@@ -57,6 +59,20 @@ class ConnectionProbeTest {
     @Test
     void so_is_one_of_which_the_kernel_tells_nothing() {
         isOnlyCounted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,1", "true,0"})
+    void a_refused_session_is_a_warning_unless_the_server_has_shut_down(boolean shutDown, int warnings) {
+        time.session = Duration.ZERO;
+        var probe = probe(3);
+        probe.hasShutDown(shutDown);
+
+        try (var log = new LogLines(ConnectionProbe.class, Level.WARN)) {
+            probe.look();
+
+            assertThat(log.texts()).hasSize(warnings);
+        }
     }
 
     @Test

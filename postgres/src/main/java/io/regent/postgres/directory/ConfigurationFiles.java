@@ -55,6 +55,7 @@ public record ConfigurationFiles(
     private static final String IDENT = "pg_ident.conf";
     private static final String HOSTS = "pg_hosts.conf";
     private static final String STANDBY_SLOTS = "synchronized_standby_slots";
+    private static final String TARGET_TIMELINE = "recovery_target_timeline";
     private static final int KNOWS_HOSTS = 19;
     private static final List<String> NEUTRAL_TARGETS = List.of(
             "recovery_target",
@@ -104,7 +105,24 @@ public record ConfigurationFiles(
     }
 
     /**
-     * The same, and leaves alone what {@code postgresql.auto.conf} says of recovery.
+     * The same for a primary that may have been started as a standby. The parameters of its recovery target stay until the next start: they need a
+     * restart, so without them PostgreSQL would log at each reload that the file contains errors.
+     *
+     * @throws IOException when one cannot be written; the text names it
+     */
+    public void writeForRunningPrimary(ControlledParameters controlled) throws IOException {
+        write(controlled, written(TARGET_TIMELINE).isPresent() ? noTarget() : Map.of());
+    }
+
+    private static Map<String, String> noTarget() {
+        var target = new LinkedHashMap<String, String>();
+        target.put(TARGET_TIMELINE, "latest");
+        NEUTRAL_TARGETS.forEach(name -> target.put(name, ""));
+        return target;
+    }
+
+    /**
+     * Writes them for a primary, and leaves alone what {@code postgresql.auto.conf} says of recovery.
      *
      * @throws IOException when one cannot be written; the text names it
      */
@@ -118,9 +136,7 @@ public record ConfigurationFiles(
      * @throws IOException when one cannot be written; the text names it
      */
     public void writeForStandby(ControlledParameters controlled, Optional<Upstream> upstream) throws IOException {
-        var recovery = new LinkedHashMap<String, String>();
-        recovery.put("recovery_target_timeline", "latest");
-        NEUTRAL_TARGETS.forEach(name -> recovery.put(name, ""));
+        var recovery = new LinkedHashMap<>(noTarget());
         recovery.put("primary_conninfo", "");
         recovery.put("primary_slot_name", "");
         settings.remote()

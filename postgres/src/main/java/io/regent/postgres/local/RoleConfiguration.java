@@ -140,7 +140,7 @@ final class RoleConfiguration {
             PreparedSettings standby = prepared(settings, standbyRole(settings, upstream));
             standby.files().writeForStandby(forStandby(standby), upstream);
         } else {
-            now.files().writeForPrimary(now.controlled());
+            now.files().writeForRunningPrimary(now.controlled());
         }
         return process.adopt(data).isPresent() ? now.control().reload() : new Outcome.Done();
     }

@@ -104,6 +104,21 @@ class ConfigurationFilesTest {
     }
 
     @Test
+    void a_promoted_server_keeps_its_recovery_target_until_it_is_started_as_a_primary() throws IOException {
+        files().writeForStandby(controlled(), Optional.empty());
+
+        files().writeForRunningPrimary(controlled());
+        assertThat(data.resolve("postgresql.conf"))
+                .content()
+                .contains("recovery_target_lsn = ''")
+                .doesNotContain("primary_conninfo");
+
+        files().writeForPrimary(controlled());
+        files().writeForRunningPrimary(controlled());
+        assertThat(data.resolve("postgresql.conf")).content().doesNotContain("recovery_target");
+    }
+
+    @Test
     void a_standby_is_told_whom_to_follow_and_nothing_else_says_so() throws IOException {
         Files.writeString(
                 data.resolve("postgresql.auto.conf"),

@@ -292,7 +292,7 @@ public final class LocalPostgres implements Postgres {
             }
             standbys.want(names);
             return process.isAlive()
-                    ? standbys.bringIntoForce(settings, () -> roleConfiguration.writeAndReload(settings))
+                    ? standbys.bringIntoForce(settings, process, () -> roleConfiguration.writeAndReload(settings))
                     : roleConfiguration.writeAndReload(settings);
         });
     }

@@ -8,6 +8,7 @@ import io.regent.postgres.SyncNames;
 import io.regent.postgres.directory.ConfigurationFiles;
 import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.server.ConditionWait;
+import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.sql.Queries;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -26,7 +27,7 @@ final class SyncStandbys {
      * The server's own processes take a reload one after the other, and none of them says when. A process that sends the log may
      * release a commit by the old names until then.
      */
-    private static final Duration SETTLING = Duration.ofMillis(200);
+    static final Duration SETTLING = Duration.ofMillis(200);
 
     private static final int KNOWS_ANY = 10;
 
@@ -75,7 +76,7 @@ final class SyncStandbys {
      * Reloads a running server and waits until it uses the names. A server that nobody writes to gets something to
      * replicate, so that the standbys' positions pass the point of the change.
      */
-    Outcome bringIntoForce(PostgresSettings settings, Cancellable.Work reload)
+    Outcome bringIntoForce(PostgresSettings settings, LinuxServerProcess process, Cancellable.Work reload)
             throws IOException, SQLException, InterruptedException, PreparedSettings.Unusable {
         OffsetDateTime before = Queries.commitsWaitFor(settings).loaded();
         Outcome reloaded = reload.run();
@@ -97,11 +98,23 @@ final class SyncStandbys {
                                     now.names(),
                                     wanted.orElseThrow().text()));
         }
-        Thread.sleep(SETTLING);
+        settle(now, process);
         if (!now.standby() && !(inForce instanceof SyncNames.Nobody)) {
             Queries.writeSomething(settings);
         }
         return new Outcome.Done();
+    }
+
+    /**
+     * A standby releases no commits, so only its checkpointer counts, which tells all sessions whether to wait. Between two checkpoints it reads the
+     * configuration as soon as it is signaled, and has done so when it sleeps again. That spares a promotion the rest of the pause.
+     */
+    private static void settle(Queries.CommitsWait server, LinuxServerProcess process) throws InterruptedException {
+        Optional<Long> checkpointer = server.idleCheckpointer().filter(_ -> server.standby());
+        ConditionWait settling = ConditionWait.of(SETTLING);
+        while (checkpointer.filter(process::isIdle).isEmpty() && !settling.isOver()) {
+            settling.pause();
+        }
     }
 
     private static Optional<String> users(PostgresSettings settings, String name) {

@@ -130,6 +130,12 @@ public final class LinuxServerProcess implements ServerProcess {
         return postmaster().flatMap(ProcessTable::activity);
     }
 
+    /** Whether that child of the postmaster has nothing to do now. A signal ends this state at once. */
+    public boolean isIdle(long child) {
+        Optional<Long> parent = ProcessTable.find(child).map(ProcessTable.Entry::parent);
+        return parent.isPresent() && parent.equals(postmaster().map(Identity::pid)) && ProcessTable.awaitsEvent(child);
+    }
+
     @Override
     public void awaitEnd(Duration limit) throws InterruptedException {
         Optional<Identity> known = postmaster();

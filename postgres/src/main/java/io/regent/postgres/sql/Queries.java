@@ -122,8 +122,9 @@ public final class Queries {
      *
      * @param loaded when the server last read its configuration
      * @param standby whether the server is in recovery
+     * @param idleCheckpointer its PID, if it was between two checkpoints after the postmaster had signaled it of that reload
      */
-    public record CommitsWait(String names, OffsetDateTime loaded, boolean standby) {}
+    public record CommitsWait(String names, OffsetDateTime loaded, boolean standby, Optional<Long> idleCheckpointer) {}
 
     /**
      * Asks in a new session, which uses the configuration as the postmaster has it. A kept session reloads it before its next query.
@@ -134,10 +135,17 @@ public final class Queries {
         try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
                 var statement = sqlSession.createStatement();
                 var row = statement.executeQuery("""
-                    SELECT current_setting('synchronous_standby_names'), pg_conf_load_time(), pg_is_in_recovery()
+                    SELECT current_setting('synchronous_standby_names'), pg_conf_load_time(), pg_is_in_recovery(),
+                           (SELECT checkpointer.pid::bigint FROM pg_stat_activity checkpointer, pg_stat_activity own
+                             WHERE checkpointer.wait_event = 'CheckpointerMain'
+                               AND own.pid = pg_backend_pid() AND own.backend_start > pg_conf_load_time())
                     """)) {
             row.next();
-            return new CommitsWait(row.getString(1), row.getObject(2, OffsetDateTime.class), row.getBoolean(3));
+            return new CommitsWait(
+                    row.getString(1),
+                    row.getObject(2, OffsetDateTime.class),
+                    row.getBoolean(3),
+                    Optional.ofNullable(row.getObject(4, Long.class)));
         }
     }
 

@@ -5,6 +5,7 @@ import static io.regent.postgres.local.Watching.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Standstill;
 import io.regent.postgres.BootstrapPlan;
 import io.regent.postgres.ClonePlan;
 import io.regent.postgres.CommitLevel;
@@ -305,8 +306,36 @@ final class TwoServers {
         await(b, running -> running.pendingRestart().isEmpty());
     }
 
+    /** Until the checkpointer has read the new names, the commits after a promotion would not wait. */
+    private void giveTheStandbysCheckpointerItsTime() throws IOException, InterruptedException {
+        var process = (LinuxServerProcess) b.process();
+        until(() -> idleCheckpointerOfB().filter(process::isIdle).isPresent());
+        long checkpointer = idleCheckpointerOfB().orElseThrow();
+        Processes.signal("STOP", List.of(Long.toString(checkpointer)));
+        try {
+            Standstill.await(checkpointer);
+            assertThat(process.isIdle(checkpointer)).isFalse();
+
+            long began = System.nanoTime();
+            done(b.commitsWaitFor(Optional.empty()));
+
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(SyncStandbys.SETTLING);
+        } finally {
+            Processes.signal("CONT", List.of(Long.toString(checkpointer)));
+        }
+    }
+
+    private Optional<Long> idleCheckpointerOfB() {
+        try {
+            return Queries.commitsWaitFor(settingsOfB).idleCheckpointer();
+        } catch (SQLException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     /** A query holds up the standby's replay, and must not hold up its promotion. */
-    private void switchOverWithoutRewind() throws SQLException {
+    private void switchOverWithoutRewind() throws SQLException, IOException, InterruptedException {
+        giveTheStandbysCheckpointerItsTime();
         SqlSession query = BlockedStandby.query(b, settingsOfB, settingsOfA);
         var told = new ArrayList<ShutdownCheckpoint>();
         done(a.stop(StopMode.FAST, LIMIT, told::add));
@@ -323,6 +352,8 @@ final class TwoServers {
                 .isInstanceOfAny(Divergence.NotKnown.class, Divergence.Follows.class);
         done(b.checkpoint());
         await(b, running -> running.timeline().number() == 2);
+        done(b.commitsWaitFor(Optional.empty()));
+        run(settingsOfB, "SELECT 1 / (count(*) = 0)::int FROM pg_file_settings WHERE error IS NOT NULL");
         assertThat(b.history().flatMap(history -> history.leftAt(told.getFirst().timeline())))
                 .contains(told.getFirst().end());
 

@@ -16,11 +16,11 @@ final class BareBench {
 
     private BareBench() {}
 
-    static List<Figure> measure() {
+    static List<Figure> measure(Setup setup) {
         System.err.println("by hand");
         var figures = new ArrayList<Figure>();
         try (var workspace = new Workspace(LOGS)) {
-            var servers = new BareServers(workspace);
+            var servers = new BareServers(workspace, setup);
             try (var writer = new LibpqWriter(servers.ports(), Sql.PASSWORD)) {
                 figures.add(
                         Figure.millis(ProductBench.SWITCHOVER, TIMES.switchovers(), () -> switchOver(servers, writer)));
@@ -38,7 +38,7 @@ final class BareBench {
             }
         }
         try (var workspace = new Workspace(LOGS.resolve("disk"), ProductBench.DISK)) {
-            var servers = new BareServers(workspace);
+            var servers = new BareServers(workspace, setup);
             try (var writer = new LibpqWriter(servers.ports(), Sql.PASSWORD)) {
                 figures.add(
                         Figure.millis(ProductBench.ON_DISK, TIMES.switchovers(), () -> switchOver(servers, writer)));

@@ -1,6 +1,7 @@
 package io.regent.it.bench;
 
 import io.regent.FreePorts;
+import io.regent.it.harness.DefaultCluster;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.Shell;
@@ -30,7 +31,7 @@ final class BareServers {
     private int primary;
 
     /** Makes the servers; returns when both standbys stream. */
-    BareServers(Workspace workspace) {
+    BareServers(Workspace workspace, Setup setup) {
         this.workspace = workspace;
         Path password = workspace.write("password", Sql.PASSWORD);
         run("initdb", "-D", data(0), "-U", Sql.USER, "--auth=scram-sha-256", "--pwfile=" + password, "-k", "-N");
@@ -39,8 +40,15 @@ final class BareServers {
                 "wal_log_hints=on",
                 "max_connections=50",
                 "shared_buffers=16MB",
+                "wal_keep_size=128MB",
+                "wal_retrieve_retry_interval=20ms",
                 "unix_socket_directories=''",
                 "port=" + ports.getFirst());
+        if (setup == Setup.DEFAULT) {
+            DefaultCluster.serverParameters(workspace)
+                    .forEach((name, value) -> set(0, "%s='%s'".formatted(name, value)));
+            set(0, "synchronous_standby_names='ANY 1 (*)'");
+        }
         start(0);
         for (int standby = 1; standby < ports.size(); standby++) {
             run(
@@ -74,7 +82,7 @@ final class BareServers {
         return ports.get(primary);
     }
 
-    /** A checkpoint, a fast stop, which ends when the standbys have everything, and a promotion. */
+    /** A checkpoint, a fast stop, which ends when the standbys have everything, a promotion, and the other standby's new upstream. */
     void switchOver() {
         query("CHECKPOINT");
         Pid postmaster = postmaster();
@@ -82,6 +90,10 @@ final class BareServers {
         WaitFor.until("the end of the primary", PATIENCE, () -> !postmaster.alive());
         primary = (primary + 1) % ports.size();
         run("pg_ctl", "promote", "-W", "-D", data(primary));
+        // With quorum commit, no commit ends before a standby follows.
+        int third = (primary + 1) % ports.size();
+        follow(third);
+        run("pg_ctl", "reload", "-D", data(third));
     }
 
     /** The primary's postmaster and its children. */
@@ -109,12 +121,9 @@ final class BareServers {
                 lines(data(primary).resolve("postmaster.pid")).findFirst().orElseThrow()));
     }
 
-    /** Has the others follow the new primary. */
+    /** Has the former primary follow the new one. */
     void rejoin() {
-        int third = (primary + 1) % ports.size();
         int former = (primary + 2) % ports.size();
-        follow(third);
-        run("pg_ctl", "reload", "-D", data(third));
         follow(former);
         start(former);
         awaitStreaming();

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/** Entry point of {@code ./bench}: a table on standard output, the same as JSON in {@code target/bench.json}. */
+/** Entry point of {@code ./bench}: tables on standard output, the same as JSON in {@code target/bench.json}. */
 public final class Bench {
 
     private static final String REPMGR = "REPMGR";
@@ -30,20 +30,60 @@ public final class Bench {
     private static final String UPGRADE = "UPGRADE";
     private static final String IDLE = "IDLE";
     private static final String SCALE = "SCALE";
+    private static final String SOAK = "SOAK";
+    private static final String LARGE = "LARGE";
+    private static final List<String> ON_BOTH_SETUPS =
+            List.of(Product.REGENT.name(), Product.PATRONI.name(), BY_HAND, REQUESTS);
 
     private Bench() {}
 
     public static void main(String[] arguments) throws IOException {
         Subreaper.begin();
-        var results = measured(arguments);
-        print(results);
+        List<String> words = List.of(arguments);
+        String[] parts = words.stream()
+                .filter(word -> Stream.of(Setup.values()).map(Setup::name).noneMatch(word::equals))
+                .toArray(String[]::new);
+        var tables = new LinkedHashMap<Setup, Map<String, List<Figure>>>();
+        for (Setup setup : setups(words, parts)) {
+            tables.put(setup, measured(parts, setup));
+        }
+        tables.forEach((setup, results) -> {
+            if (tables.size() > 1) {
+                System.out.printf("%n%s%n", setup.title());
+            }
+            print(results);
+        });
         var file = Distribution.top().resolve("target/bench.json");
         Files.writeString(
-                file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(results));
+                file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(tables));
         System.out.println("\nas JSON: " + file);
     }
 
-    private static Map<String, List<Figure>> measured(String[] arguments) throws IOException {
+    /** Those that are named. Otherwise both, unless a part brings its own cluster. */
+    private static List<Setup> setups(List<String> words, String[] parts) {
+        List<Setup> named = Stream.of(Setup.values())
+                .filter(setup -> words.contains(setup.name()))
+                .toList();
+        if (words.contains(SOAK) || words.contains(LARGE)) {
+            return named.isEmpty() ? List.of(Setup.DEFAULT) : named;
+        }
+        if (ON_BOTH_SETUPS.containsAll(List.of(parts))) {
+            return named.isEmpty() ? List.of(Setup.values()) : named;
+        }
+        if (named.contains(Setup.DEFAULT)) {
+            throw new IllegalArgumentException("DEFAULT: %s is not allowed, it must be SOAK, LARGE or some of %s"
+                    .formatted(String.join(" ", parts), ON_BOTH_SETUPS));
+        }
+        return List.of(Setup.ETCD);
+    }
+
+    private static Map<String, List<Figure>> measured(String[] arguments, Setup setup) throws IOException {
+        if (List.of(arguments).indexOf(SOAK) == 0) {
+            return SoakBench.measure(List.of(arguments).subList(1, arguments.length), setup);
+        }
+        if (List.of(arguments).contains(LARGE)) {
+            return LargeBench.measure(setup);
+        }
         if (List.of(arguments).contains(IDLE)) {
             return IdleBench.measure(
                     Arrays.stream(arguments).filter(name -> !name.equals(IDLE)).toList());
@@ -61,18 +101,26 @@ public final class Bench {
         if (List.of(arguments).contains(REQUESTS)) {
             for (var product :
                     Stream.of(Product.values()).filter(Product::installed).toList()) {
-                try (var bench = new ProductBench(product)) {
+                try (var bench = new ProductBench(product, setup)) {
                     bench.measureRequests();
                     results.put(product.name(), bench.figures());
                 }
             }
             return results;
         }
-        products(arguments, results);
+        products(arguments, setup, results);
         if (isWanted(BY_HAND, arguments)) {
-            var figures = new ArrayList<>(BareBench.measure());
-            figures.add(LostHostBench.endOfLease(3));
-            results.put(BY_HAND, figures);
+            results.put(BY_HAND, BareBench.measure(setup));
+        }
+        if (setup == Setup.ETCD) {
+            onEtcd(arguments, results);
+        }
+        return results;
+    }
+
+    private static void onEtcd(String[] arguments, Map<String, List<Figure>> results) throws IOException {
+        if (isWanted(BY_HAND, arguments)) {
+            results.merge(BY_HAND, List.of(LostHostBench.endOfLease(3)), Bench::joined);
         }
         if (isWanted(LOST_HOST, arguments)) {
             var figures = new ArrayList<>(results.getOrDefault(Product.REGENT.name(), List.of()));
@@ -96,7 +144,6 @@ public final class Bench {
         if (RepmgrPair.installed() && List.of(arguments).contains(REPMGR)) {
             results.put(REPMGR, RepmgrBench.measure());
         }
-        return results;
     }
 
     private static List<Figure> joined(List<Figure> first, List<Figure> second) {
@@ -104,10 +151,11 @@ public final class Bench {
     }
 
     /** Regent's steps are the last before those by hand, which they are compared with on a machine whose load changes. */
-    private static void products(String[] arguments, Map<String, List<Figure>> results) throws IOException {
+    private static void products(String[] arguments, Setup setup, Map<String, List<Figure>> results)
+            throws IOException {
         List<ProductBench> benches = Stream.of(Product.values())
                 .filter(product -> product.installed() && isWanted(product.name(), arguments))
-                .map(ProductBench::new)
+                .map(product -> new ProductBench(product, setup))
                 .toList();
         try {
             sideBySide(benches, ProductBench::measureIdle);

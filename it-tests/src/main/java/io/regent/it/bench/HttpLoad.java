@@ -1,6 +1,8 @@
 package io.regent.it.bench;
 
+import io.regent.it.harness.Node;
 import io.regent.it.harness.Shell;
+import java.net.URI;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,13 +19,13 @@ final class HttpLoad {
 
     private final String url;
 
-    HttpLoad(int port, String endpoint) {
-        this.url = "http://127.0.0.1:%d%s".formatted(port, endpoint);
+    HttpLoad(Node node, String endpoint) {
+        this.url = "%s://127.0.0.1:%d%s".formatted(URI.create(node.url("")).getScheme(), node.restPort(), endpoint);
     }
 
     /** How the clients use their connections. */
     enum Connections {
-        /** One for each request, as load balancers do. */
+        /** One for each request, as load balancers do. With TLS, each has a full handshake. */
         NEW,
         /** They ask to keep theirs, and open another one if it is closed all the same. */
         KEPT
@@ -37,7 +39,7 @@ final class HttpLoad {
      * @param p99Millis 99 of 100 answers took no longer, from the call to connect to the last byte; not a number without answers
      * @param failures requests without an answer or without the status 200
      */
-    record Result(long answers, double perSecond, double p99Millis, long failures) {}
+    record Result(long answers, double perSecond, double p99Millis, double longestMillis, long failures) {}
 
     void warmUp(int clients, Connections connections) {
         ask(clients, connections, WARM_UP);
@@ -58,6 +60,7 @@ final class HttpLoad {
                 (long) number(report, "Complete requests: +", 0),
                 number(report, "Requests per second: +", 0),
                 number(report, " 99% +", Double.NaN),
+                number(report, " 100% +", Double.NaN),
                 (long) (number(report, "Failed requests: +", 0) + number(report, "Non-2xx responses: +", 0)));
     }
 

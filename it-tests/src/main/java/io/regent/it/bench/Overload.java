@@ -1,27 +1,30 @@
 package io.regent.it.bench;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.it.harness.Child;
+import io.regent.it.harness.DefaultCluster;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
+import io.regent.it.harness.Rest;
 import io.regent.it.harness.SettingsOfCluster;
+import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,18 +35,29 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         exitCodeOnExecutionException = 2,
         description =
-                "Three members and etcd, and pgbench with clients that write and clients that compute. The primary must be the same"
-                        + " process at the end.",
+                "The default cluster on disk, and pgbench with clients that write and clients that compute. The primary must be the same"
+                        + " process at the end, and each regentctl list and doctor must be correct.",
         footer = "%nExit code: 0 when it is, 1 when not, 2 when it could not run.")
 public final class Overload implements Callable<Integer> {
 
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(1);
 
+    /** Of each command in a minute. */
+    private static final int RUNS = 2;
+
+    /** No finding, a notice, a warning. */
+    private static final Set<Integer> NOT_CRITICAL = Set.of(0, 3, 4);
+
+    private static final Pattern FALSE_ALARM = Pattern.compile("internal error|unreachable|timed out|does not respond");
+
     @Option(names = "--minutes", paramLabel = "N", description = "of load (${DEFAULT-VALUE})")
     private int minutes = 60;
 
     @Option(names = "--ttl", paramLabel = "SECONDS", description = "of the cluster (${DEFAULT-VALUE})")
-    private int ttl = 3;
+    private int ttl = 5;
+
+    @Option(names = "--etcd", description = "etcd and Patroni's defaults instead of the default cluster")
+    private boolean etcd;
 
     @Option(
             names = "--computing",
@@ -73,10 +87,11 @@ public final class Overload implements Callable<Integer> {
             return 2;
         }
         Subreaper.begin();
-        try (var workspace = new Workspace(Distribution.top().resolve("target/overload"))) {
-            var cluster = ProcessCluster.start(
-                    workspace, new SettingsOfCluster(ttl, 10, 10), Collections.nCopies(3, Product.REGENT));
-            cluster.awaitSettled();
+        try (var workspace = new Workspace(Distribution.top().resolve("target/overload"), ProductBench.DISK)) {
+            var cluster = etcd
+                    ? ProcessCluster.start(
+                            workspace, new SettingsOfCluster(ttl, 10, 10), Collections.nCopies(3, Product.REGENT))
+                    : DefaultCluster.start(workspace, "--ttl", Integer.toString(ttl));
             Node leader = cluster.awaitLeader();
             Pgbench.fill(leader.postgresPort());
             WaitFor.until(
@@ -84,7 +99,7 @@ public final class Overload implements Callable<Integer> {
                     Duration.ofMinutes(1),
                     () -> ttl >= 20 || leader.logText().contains("Leader lease ttl is " + ttl + " s"));
             Path sum = workspace.write("sum.sql", "SELECT sum(sqrt(n)) FROM generate_series(1, 50000) n;\n");
-            try (var _ = pgbench(workspace, leader, "writing", "-c", "4", "-R", "50");
+            try (var _ = pgbench(workspace, leader, "writing", "-c", "4");
                     var _ = pgbench(workspace, leader, "computing", "-c", "" + computing, "-f", sum.toString())) {
                 return holds(cluster, leader) ? 0 : 1;
             }
@@ -107,8 +122,13 @@ public final class Overload implements Callable<Integer> {
 
     private boolean holds(ProcessCluster cluster, Node leader) throws IOException {
         var server = leader.postmaster();
+        int wrong = 0;
         for (int minute = 1; minute <= minutes; minute++) {
-            LockSupport.parkNanos(BETWEEN_REPORTS.toNanos());
+            long end = System.nanoTime() + BETWEEN_REPORTS.toNanos();
+            for (int run = 0; run < RUNS; run++) {
+                wrong += wrongReports(cluster, leader);
+            }
+            LockSupport.parkNanos(end - System.nanoTime());
             System.out.printf(
                     "minute %d: load %.0f; longest delay of a turn, in ms:",
                     minute, ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
@@ -121,17 +141,41 @@ public final class Overload implements Callable<Integer> {
                 return false;
             }
         }
-        System.out.printf("ttl %d held for %d minutes%n", ttl, minutes);
-        return true;
+        System.out.printf(
+                "ttl %d held for %d minutes; %d of %d reports were wrong%n", ttl, minutes, wrong, 2 * RUNS * minutes);
+        return wrong == 0;
+    }
+
+    /** Prints what is wrong with a {@code list} and a {@code doctor}. The standbys may lag, but nothing is down. */
+    private static int wrongReports(ProcessCluster cluster, Node leader) {
+        Shell.Result list = cluster.ctl("list");
+        Shell.Result doctor = cluster.ctl("doctor");
+        boolean listed = list.code() == 0
+                && list.output().lines().anyMatch(row -> row.contains(leader.name()) && row.contains("Leader"))
+                && list.output()
+                                .lines()
+                                .filter(row -> row.contains("| streaming"))
+                                .count()
+                        == 2;
+        return unless(listed && !FALSE_ALARM.matcher(list.output()).find(), list)
+                + unless(
+                        NOT_CRITICAL.contains(doctor.code())
+                                && !FALSE_ALARM.matcher(doctor.output()).find(),
+                        doctor);
+    }
+
+    private static int unless(boolean correct, Shell.Result report) {
+        if (!correct) {
+            System.out.printf("exit code %d:%n%s%n", report.code(), report.output());
+        }
+        return correct ? 0 : 1;
     }
 
     private static long longestDelay(Node node) throws IOException {
-        try (var answer = URI.create(node.url("/patroni")).toURL().openStream()) {
-            return new ObjectMapper()
-                    .readTree(answer)
-                    .path("renewal_delay")
-                    .path("longest_ms")
-                    .asLong();
-        }
+        return Rest.get(node.url("/patroni"))
+                .json()
+                .path("renewal_delay")
+                .path("longest_ms")
+                .asLong();
     }
 }

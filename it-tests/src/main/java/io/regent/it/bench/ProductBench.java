@@ -5,7 +5,6 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
-import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.Workspace;
 import java.io.IOException;
@@ -26,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
 /**
- * All measurements of one product, on a cluster of three with the settings that a cluster has by default. Those that only wait may be made side by
+ * All measurements of one product, on a cluster of three. Those that only wait may be made side by
  * side with another product's.
  */
 final class ProductBench implements AutoCloseable {
@@ -44,6 +43,9 @@ final class ProductBench implements AutoCloseable {
     private static final int LISTS = 5;
     private static final Duration IDLE = Duration.ofMinutes(1);
 
+    /** Java compiles for some minutes after a start. */
+    private static final Duration WARM_UP = Duration.ofMinutes(Long.getLong("regent.bench.warm-up", 10));
+
     /** Who asks more often takes one of the processors from the start that is measured. */
     private static final Duration POLL = Duration.ofMillis(10);
 
@@ -51,14 +53,16 @@ final class ProductBench implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(45);
 
     private final Product product;
+    private final Setup setup;
     private final Repetitions times;
     private final Workspace workspace;
     private final ProcessCluster inMemory;
     private final List<Figure> figures = new ArrayList<>();
 
     /** Starts the cluster. */
-    ProductBench(Product product) {
+    ProductBench(Product product, Setup setup) {
         this.product = product;
+        this.setup = setup;
         this.times = Repetitions.of(product);
         this.workspace = new Workspace(logs());
         this.inMemory = started(workspace);
@@ -84,7 +88,8 @@ final class ProductBench implements AutoCloseable {
 
     /** What wants the processors for itself. */
     void measureSteps() throws IOException {
-        list(inMemory);
+        commandLine(inMemory);
+        figures.addAll(RequestBench.healthChecks(inMemory));
         try (var writer = writer(inMemory)) {
             switchovers(inMemory, writer, SWITCHOVER);
             kills(inMemory, writer);
@@ -105,7 +110,8 @@ final class ProductBench implements AutoCloseable {
     /** Only waits, for the end of a lease and the like. */
     void measureTimeouts() {
         try (var writer = writer(inMemory)) {
-            failovers(writer, "agent and server killed", 1, Node::killBoth);
+            failovers(
+                    writer, "agent and server killed", setup == Setup.DEFAULT ? times.failovers() : 1, Node::killBoth);
         }
         progress("a postmaster hangs");
         figure(
@@ -125,36 +131,56 @@ final class ProductBench implements AutoCloseable {
     }
 
     private Path logs() {
-        return Distribution.top().resolve("target/bench/" + product.name().toLowerCase(Locale.ROOT));
+        return Distribution.top().resolve("target/bench/" + name());
+    }
+
+    private String name() {
+        return (setup + "-" + product).toLowerCase(Locale.ROOT);
     }
 
     private ProcessCluster started(Workspace where) {
         progress("a new cluster");
-        return ProcessCluster.start(where, SettingsOfCluster.DEFAULTS, Collections.nCopies(3, product));
+        return setup.start(where, product);
     }
 
     private void idle(ProcessCluster processCluster) throws IOException {
         progress("idle");
-        var pid = processCluster.awaitLeader().agentPid();
-        double before = ProcessCost.processorSeconds(pid);
+        LockSupport.parkNanos(WARM_UP.toNanos());
+        Pid leader = processCluster.awaitLeader().agentPid();
+        Pid standby = processCluster.replicas().getFirst().agentPid();
+        double leaderBefore = ProcessCost.processorSeconds(leader);
+        double standbyBefore = ProcessCost.processorSeconds(standby);
         LockSupport.parkNanos(IDLE.toNanos());
-        double used = ProcessCost.processorSeconds(pid) - before;
+        figure("leader's agent, idle: processor", "s/h", perHour(ProcessCost.processorSeconds(leader) - leaderBefore));
         figure(
-                "leader's agent, idle: processor",
+                "standby's agent, idle: processor",
                 "s/h",
-                used * Duration.ofHours(1).toSeconds() / IDLE.toSeconds());
-        figure("leader's agent, idle: resident memory", "MB", ProcessCost.megabytes(pid, "Rss"));
-        figure("leader's agent, idle: proportional memory", "MB", ProcessCost.megabytes(pid, "Pss"));
+                perHour(ProcessCost.processorSeconds(standby) - standbyBefore));
+        figure("leader's agent, idle: resident memory", "MB", ProcessCost.megabytes(leader, "Rss"));
+        figure("leader's agent, idle: proportional memory", "MB", ProcessCost.megabytes(leader, "Pss"));
     }
 
-    private void list(ProcessCluster processCluster) {
+    private static double perHour(double secondsWhileIdle) {
+        return secondsWhileIdle * Duration.ofHours(1).toSeconds() / IDLE.toSeconds();
+    }
+
+    private void commandLine(ProcessCluster processCluster) {
         progress("command line");
         processCluster.awaitSettled();
-        figure("command line: list", "ms", median(LISTS, () -> {
-            long start = System.nanoTime();
-            processCluster.ctl("list").orFail();
-            return millisSince(start);
-        }));
+        figure(
+                "command line: list",
+                "ms",
+                median(LISTS, () -> millis(() -> processCluster.ctl("list").orFail())));
+        if (product == Product.REGENT) {
+            // It reports that there are no backups, so it does not exit with 0.
+            figure("command line: doctor", "ms", median(LISTS, () -> millis(() -> processCluster.ctl("doctor"))));
+        }
+    }
+
+    static double millis(Runnable command) {
+        long start = System.nanoTime();
+        command.run();
+        return millisSince(start);
     }
 
     private void requests(ProcessCluster processCluster) throws IOException {
@@ -309,8 +335,7 @@ final class ProductBench implements AutoCloseable {
     }
 
     private void progress(String what) {
-        System.err.println(LocalTime.now(ZoneId.systemDefault()).withNano(0) + " "
-                + product.name().toLowerCase(Locale.ROOT) + ": " + what);
+        System.err.println(LocalTime.now(ZoneId.systemDefault()).withNano(0) + " " + name() + ": " + what);
     }
 
     private static double millisSince(long start) {

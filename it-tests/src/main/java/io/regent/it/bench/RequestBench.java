@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** How many health checks and requests for metrics the leader's agent answers, how soon, and what they cost it. */
 final class RequestBench {
 
+    private static final int FEW = 8;
     private static final int SOME = 64;
     private static final int MANY = 256;
     private static final int SILENT = 1_000;
@@ -27,7 +28,7 @@ final class RequestBench {
     private RequestBench(Node leader, String endpoint) {
         this.leader = leader;
         this.endpoint = endpoint;
-        this.load = new HttpLoad(leader.restPort(), endpoint);
+        this.load = new HttpLoad(leader, endpoint);
     }
 
     static List<Figure> measure(ProcessCluster processCluster) throws IOException {
@@ -40,6 +41,13 @@ final class RequestBench {
         }
         health.besideSilentClients();
         return Stream.concat(health.figures.stream(), metrics.figures.stream()).toList();
+    }
+
+    /** Only what load balancers send. */
+    static List<Figure> healthChecks(ProcessCluster processCluster) throws IOException {
+        var health = new RequestBench(processCluster.awaitLeader(), "/primary");
+        health.measure(Connections.NEW, FEW, SOME);
+        return health.figures;
     }
 
     private void measure(Connections connections, int... crowds) throws IOException {
@@ -59,6 +67,7 @@ final class RequestBench {
         double used = ProcessCost.processorSeconds(leader.agentPid()) - before;
         figure(name, "rate", "1/s", result.perSecond());
         figure(name, "p99", "ms", result.p99Millis());
+        figure(name, "longest", "ms", result.longestMillis());
         figure(name, "failures", "", (double) result.failures());
         figure(name, "processor time", "us", used * MICROS_PER_SECOND / result.answers());
     }

@@ -1,6 +1,7 @@
 package io.regent.it.bench;
 
 import io.regent.it.harness.Node;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +12,9 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Where the time of a switchover went, read from the logs of the agents and their servers. */
 final class SwitchoverSteps {
@@ -34,29 +37,40 @@ final class SwitchoverSteps {
         steps.until("sessions ended", server(former), "LOG:  shutting down");
         steps.until(
                 "shutdown checkpoint, last log to the candidate", server(candidate), "terminated by primary server");
-        steps.until("lease released", former.log(), "released the leader lease");
+        steps.until("lease released", List.of(former.log()), "released the leader lease");
         steps.until("lease taken, server told to promote", server(candidate), "received promote request");
         steps.until("promotion", server(candidate), "ready to accept connections");
-        steps.step("client connected anew", gap.ended());
+        steps.step("first commit", gap.ended());
         return steps.steps;
     }
 
-    /** Where an agent has the server log until the server has a log of its own. */
-    private static Path server(Node node) {
-        return node.dataDirectory().resolve("postgresql.startup.log");
+    /** Where an agent has the server log, and the files of the logging collector. */
+    private static List<Path> server(Node node) {
+        File[] collected = node.dataDirectory().resolve("log").toFile().listFiles();
+        return Stream.concat(
+                        Stream.of(node.dataDirectory().resolve("postgresql.startup.log")),
+                        Stream.ofNullable(collected).flatMap(Stream::of).map(File::toPath))
+                .toList();
     }
 
     /** A line that is missing leaves the time to the next step. */
-    private void until(String name, Path log, String words) {
-        try (var lines = Files.lines(log)) {
-            Instant end = lines.filter(line -> line.contains(words))
-                    .map(line -> LocalDateTime.parse(
-                                    line.substring(0, TIME_LENGTH).replace(',', '.'), TIME)
-                            .toInstant(ZoneOffset.UTC))
-                    .filter(time -> !time.isBefore(gap.began().minusMillis(1)))
-                    .findFirst()
-                    .orElse(reached);
-            step(name, end);
+    private void until(String name, List<Path> logs, String words) {
+        step(
+                name,
+                logs.stream()
+                        .flatMap(SwitchoverSteps::lines)
+                        .filter(line -> line.contains(words))
+                        .map(line -> LocalDateTime.parse(
+                                        line.substring(0, TIME_LENGTH).replace(',', '.'), TIME)
+                                .toInstant(ZoneOffset.UTC))
+                        .filter(time -> !time.isBefore(gap.began().minusMillis(1)))
+                        .findFirst()
+                        .orElse(reached));
+    }
+
+    private static Stream<String> lines(Path log) {
+        try {
+            return Files.readAllLines(log).stream();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

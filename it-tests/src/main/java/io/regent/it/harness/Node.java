@@ -30,22 +30,41 @@ public final class Node implements AutoCloseable {
     private final Workspace workspace;
     private final String scope;
     private final String name;
-    private final int restPort = FreePorts.next();
+    private final String api;
+    private final int restPort;
     private final Path configuration;
+    private final Path dataDirectory;
     private Product product;
-    private String store;
-    private int postgresPort = FreePorts.next();
+    private String store = "";
+    private int postgresPort;
     private @Nullable Child agent;
 
     Node(Workspace workspace, Product product, String scope, String name, String store, SettingsOfCluster settings) {
+        this(workspace, product, scope, name, written(workspace, scope, name, store, settings));
+        this.store = store;
+    }
+
+    /** A member whose configuration exists. */
+    Node(Workspace workspace, Product product, String scope, String name, NodeLayout layout) {
         this.workspace = workspace;
         this.product = product;
         this.scope = scope;
         this.name = name;
-        this.store = store;
-        configuration = workspace.write(
+        this.api = layout.api();
+        this.restPort = layout.restPort();
+        this.postgresPort = layout.postgresPort();
+        this.configuration = layout.configuration();
+        this.dataDirectory = layout.dataDirectory();
+    }
+
+    private static NodeLayout written(
+            Workspace workspace, String scope, String name, String store, SettingsOfCluster settings) {
+        int restPort = FreePorts.next();
+        int port = FreePorts.next();
+        Path file = workspace.write(
                 name + ".yml",
-                NodeConfiguration.yaml(scope, name, store, restPort, postgresPort, workspace.path("."), settings));
+                NodeConfiguration.yaml(scope, name, store, restPort, port, workspace.path("."), settings));
+        return new NodeLayout("http://127.0.0.1:" + restPort, restPort, port, file, workspace.path(name));
     }
 
     public String name() {
@@ -71,7 +90,7 @@ public final class Node implements AutoCloseable {
 
     /** The URL of one endpoint of the agent, for example {@code /primary}. */
     public String url(String endpoint) {
-        return "http://127.0.0.1:" + restPort + endpoint;
+        return api + endpoint;
     }
 
     /** The YAML file of the agent, which the command line reads as well. */
@@ -80,7 +99,7 @@ public final class Node implements AutoCloseable {
     }
 
     public Path dataDirectory() {
-        return workspace.path(name);
+        return dataDirectory;
     }
 
     public Path log() {

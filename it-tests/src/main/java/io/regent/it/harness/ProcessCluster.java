@@ -33,6 +33,11 @@ public final class ProcessCluster {
         this.nodes = List.copyOf(nodes);
     }
 
+    /** Members whose configurations exist; none is started. */
+    static ProcessCluster of(String scope, List<Node> nodes) {
+        return new ProcessCluster(scope, Optional.empty(), nodes);
+    }
+
     /** Prepares members named pg-1, pg-2, …, one for each product; none is started. */
     public static ProcessCluster prepare(Workspace workspace, SettingsOfCluster settings, List<Product> products) {
         return prepare(workspace, EtcdOfCluster.start(workspace), "demo", "pg", settings, products);

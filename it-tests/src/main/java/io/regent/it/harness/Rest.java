@@ -3,6 +3,7 @@ package io.regent.it.harness;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -10,9 +11,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
-/** Plain HTTP requests to the agents. */
+/** Requests to the agents. Each test cluster has its own CA, so certificates are not verified. A URL may hold a login. */
 public final class Rest {
 
     /** How long somebody is asked for a sign of life who may be frozen. */
@@ -24,6 +30,7 @@ public final class Rest {
     private static final HttpClient CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(SIGN_OF_LIFE)
+            .sslContext(unverified())
             .build();
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -88,11 +95,25 @@ public final class Rest {
     }
 
     private static Answer send(HttpRequest.Builder request) throws IOException {
+        String login = request.build().uri().getUserInfo();
+        if (login != null) {
+            request.header(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
+        }
         try {
             var answer = CLIENT.send(request.build(), BodyHandlers.ofString());
             return new Answer(answer.statusCode(), answer.body());
         } catch (InterruptedException e) {
             throw new AssertionError("interrupted while waiting for an answer", e);
+        }
+    }
+
+    private static SSLContext unverified() {
+        try {
+            return TlsContexts.client(Optional.empty(), false, Optional.empty());
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("TLS is unavailable", e);
         }
     }
 }

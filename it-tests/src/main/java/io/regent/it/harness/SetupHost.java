@@ -2,8 +2,12 @@ package io.regent.it.harness;
 
 import io.regent.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -131,6 +135,16 @@ public final class SetupHost implements AutoCloseable {
         return path("state/regent.log");
     }
 
+    NodeLayout layout() {
+        try {
+            String password = Files.readString(path("secrets/restapi")).strip();
+            String login = "regent:" + URLEncoder.encode(password, StandardCharsets.UTF_8);
+            return new NodeLayout("https://" + login + "@" + api(), apiPort, port, configuration(), path("state/data"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     public Connection connect() throws SQLException {
         return open(List.of(this), "socketTimeout=90");
     }
@@ -175,7 +189,11 @@ public final class SetupHost implements AutoCloseable {
     public void close() throws IOException {
         kill();
         if (Files.exists(log())) {
-            Files.write(workspace.log(name), Files.readAllBytes(log()));
+            Files.write(
+                    workspace.log(name),
+                    Files.readAllBytes(log()),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
         }
     }
 

@@ -1,0 +1,122 @@
+package io.regent.it.bench;
+
+import io.regent.it.harness.Distribution;
+import io.regent.it.harness.Node;
+import io.regent.it.harness.Pid;
+import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Product;
+import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Workspace;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/** What the agent's periodic checks and {@code doctor} cost on a server of the usual size, and on one of ten times that. */
+final class LargeBench {
+
+    private static final int TABLES = 1_000;
+    private static final int DATABASES = 10;
+    private static final int CONNECTIONS = 100;
+    private static final int FACTOR = 10;
+
+    /** Two periods of the slowest check. */
+    private static final Duration IDLE = Duration.ofMinutes(2);
+
+    private final Workspace workspace;
+    private final ProcessCluster cluster;
+    private int size;
+
+    private LargeBench(Workspace workspace, ProcessCluster cluster) {
+        this.workspace = workspace;
+        this.cluster = cluster;
+    }
+
+    static Map<String, List<Figure>> measure(Setup setup) throws IOException {
+        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/large"), ProductBench.DISK)) {
+            var bench = new LargeBench(workspace, setup.start(workspace, Product.REGENT));
+            bench.allowConnections();
+            var columns = new LinkedHashMap<String, List<Figure>>();
+            for (int wanted : List.of(1, FACTOR)) {
+                bench.growTo(wanted);
+                columns.put(wanted + " x", bench.figures());
+            }
+            return columns;
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot fill the server", e);
+        }
+    }
+
+    private void allowConnections() throws IOException {
+        String needed = Integer.toString((FACTOR + 1) * CONNECTIONS);
+        cluster.configure("{\"postgresql\":{\"parameters\":{\"max_connections\":%s}}}".formatted(needed));
+        for (Node node : cluster.replicas()) {
+            restart(node, needed);
+        }
+        restart(cluster.awaitLeader(), needed);
+        cluster.awaitSettled();
+    }
+
+    private static void restart(Node node, String maxConnections) {
+        WaitFor.until("the new max_connections on " + node, WaitFor.PATIENCE, () -> {
+            node.restartPostgres();
+            return Sql.query(node, "SHOW max_connections").equals(List.of(maxConnections));
+        });
+    }
+
+    private void growTo(int wanted) throws SQLException {
+        Node leader = cluster.awaitLeader();
+        try (Connection session = Sql.connect(leader)) {
+            for (; size < wanted; size++) {
+                for (int i = 0; i < DATABASES; i++) {
+                    Sql.execute(session, "CREATE DATABASE db_%d_%d TEMPLATE template0".formatted(size, i));
+                }
+                Sql.execute(session, """
+                        DO $$ BEGIN FOR i IN 1..%d LOOP
+                            EXECUTE format('CREATE TABLE t_%d_%%s (id int PRIMARY KEY)', i);
+                        END LOOP; END $$""".formatted(TABLES, size));
+                for (int i = 0; i < CONNECTIONS; i++) {
+                    workspace.closing(Sql.connect(leader));
+                }
+            }
+            Sql.execute(session, "CHECKPOINT");
+        }
+        cluster.awaitSettled();
+    }
+
+    /** The agent's sessions are counted with it: a costly query would show there. */
+    private List<Figure> figures() throws IOException, SQLException {
+        Node leader = cluster.awaitLeader();
+        Pid agent = leader.agentPid();
+        List<Pid> sessions =
+                Sql.query(leader, "SELECT pid FROM pg_stat_activity WHERE application_name ~ '^(Regent|Patroni)'")
+                        .stream()
+                        .map(pid -> new Pid(Long.parseLong(pid)))
+                        .toList();
+        double agentBefore = ProcessCost.processorSeconds(agent);
+        double sessionsBefore = processorSeconds(sessions);
+        LockSupport.parkNanos(IDLE.toNanos());
+        double perHour = (double) Duration.ofHours(1).toSeconds() / IDLE.toSeconds();
+        return List.of(
+                new Figure(
+                        "leader's agent, idle: processor",
+                        "s/h",
+                        (ProcessCost.processorSeconds(agent) - agentBefore) * perHour),
+                new Figure("its sessions: processor", "s/h", (processorSeconds(sessions) - sessionsBefore) * perHour),
+                new Figure("leader's agent, idle: proportional memory", "MB", ProcessCost.megabytes(agent, "Pss")),
+                Figure.millis("command line: doctor", 3, () -> ProductBench.millis(() -> cluster.ctl("doctor"))));
+    }
+
+    private static double processorSeconds(List<Pid> processes) throws IOException {
+        double sum = 0;
+        for (Pid process : processes) {
+            sum += process.alive() ? ProcessCost.processorSeconds(process) : 0;
+        }
+        return sum;
+    }
+}

@@ -4,13 +4,18 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.transport.net.Dialer;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Connections to members, kept for the next request. */
 public final class MemberConnections implements AutoCloseable {
@@ -48,7 +53,7 @@ public final class MemberConnections implements AutoCloseable {
                 }
             }
         }
-        return ask(open(member, budget), raftRequest, budget, kept);
+        return ask(open(member, budget, kept), raftRequest, budget, kept);
     }
 
     private RaftReply ask(
@@ -67,20 +72,44 @@ public final class MemberConnections implements AutoCloseable {
         }
     }
 
-    private MemberConnection open(HostPort member, Budget budget) throws IOException {
+    /**
+     * The handshake outlives a request that gives up, and its connection serves the next one. On a busy host it can take longer than an election
+     * or a short lease allows, and attempts that each begin it again would never succeed.
+     */
+    private MemberConnection open(HostPort member, Budget budget, Deque<MemberConnection> kept) throws IOException {
         Duration patience = budget.left();
-        Socket socket = Dialer.connectChannel(member.host(), member.port(), budget.left())
-                .socket();
+        Socket socket =
+                Dialer.connectChannel(member.host(), member.port(), patience).socket();
         open.add(socket);
-        try (var _ = connectionTimeouts.closing(socket, budget.left())) {
+        var handshake = new CompletableFuture<MemberConnection>();
+        Thread.ofPlatform()
+                .name("raft-handshake")
+                .daemon()
+                .start(() -> shakeHands(socket, patience.plus(MemberListener.TO_GREET), handshake));
+        try {
+            return handshake.get(budget.left().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            var _ = handshake.thenAccept(kept::addFirst);
+            throw silent(patience);
+        } catch (InterruptedException e) {
+            var _ = handshake.thenAccept(kept::addFirst);
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the request was interrupted");
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        }
+    }
+
+    private void shakeHands(Socket socket, Duration atMost, CompletableFuture<MemberConnection> handshake) {
+        try (var _ = connectionTimeouts.closing(socket, atMost)) {
             if (closed) {
                 throw new IOException("the DCS client is closed");
             }
-            return MemberConnection.over(socket, security, true);
-        } catch (IOException e) {
+            handshake.complete(MemberConnection.over(socket, security, true));
+        } catch (IOException | RuntimeException e) {
             open.remove(socket);
-            socket.close();
-            throw budget.isSpent() ? silent(patience) : e;
+            ConnectionTimeouts.close(socket);
+            handshake.completeExceptionally(e);
         }
     }
 

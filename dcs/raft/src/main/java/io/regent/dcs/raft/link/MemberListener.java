@@ -19,7 +19,7 @@ public final class MemberListener implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberListener.class);
 
-    private static final Duration TO_GREET = Duration.ofSeconds(5);
+    static final Duration TO_GREET = Duration.ofSeconds(5);
     private static final Duration TO_LET_GO = Duration.ofSeconds(5);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
     /** Several for each member and client; more can only be somebody who means harm. */

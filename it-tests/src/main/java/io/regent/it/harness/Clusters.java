@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Gives each test a workspace and clears up after it; prints the end of every log when the test has failed.
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * <p>With {@code -Dregent.it.product=PATRONI} the scenarios run against Debian's Patroni instead: what a scenario
  * expects of us, the real thing must be able to show.
  */
-public final class Clusters implements BeforeEachCallback, AfterEachCallback {
+public final class Clusters implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
 
     /** The {@code @Order} of a test that needs the {@link #shared} cluster as it was bootstrapped. */
     public static final int FIRST = Integer.MIN_VALUE;
@@ -158,6 +160,16 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback {
                 + test.getRequiredTestMethod().getName();
         workspace = new Workspace(Distribution.top().resolve("target/it").resolve(folder));
         ofTheClass = test.getParent().orElseThrow().getStore(ExtensionContext.Namespace.create(Clusters.class));
+    }
+
+    /** CI shows only the message of a failure, and a rare one cannot be explained without what the members last said. */
+    @Override
+    public void handleTestExecutionException(ExtensionContext test, Throwable failure) throws Throwable {
+        if (failure instanceof TestAbortedException) {
+            throw failure;
+        }
+        Workspace ofMembers = shared == null ? workspace() : shared.home();
+        throw new AssertionError(failure + "\n" + ofMembers.lastMessages(), failure);
     }
 
     @Override

@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Where one cluster lives: a temporary folder for its data, a lasting one for its logs, and everything that has to be
@@ -15,6 +18,7 @@ import java.util.Deque;
 public final class Workspace implements AutoCloseable {
 
     private static final int LAST_LINES = 60;
+    private static final int LAST_MESSAGES = 10;
 
     private final Path data;
     private final Path logs;
@@ -77,13 +81,28 @@ public final class Workspace implements AutoCloseable {
 
     /** The end of every log, for the report of a failed test. */
     public String lastLines() {
+        return ends(lines -> lines, LAST_LINES);
+    }
+
+    /** Much shorter, and without the lines that only repeat an earlier one at another time. */
+    String lastMessages() {
+        return ends(Workspace::withoutRepetitions, LAST_MESSAGES);
+    }
+
+    private static List<String> withoutRepetitions(List<String> lines) {
+        var byMessage = new LinkedHashMap<String, String>();
+        lines.forEach(line -> byMessage.putLast(line.replaceAll("[0-9]", ""), line));
+        return List.copyOf(byMessage.values());
+    }
+
+    private String ends(UnaryOperator<List<String>> chosen, int count) {
         var text = new StringBuilder();
         try (var files = Files.list(logs)) {
             for (var file : files.sorted().toList()) {
-                var lines = Files.readAllLines(file);
+                var lines = chosen.apply(Files.readAllLines(file));
                 text.append("---- ").append(file).append('\n');
                 lines.stream()
-                        .skip(Math.max(0, lines.size() - LAST_LINES))
+                        .skip(Math.max(0, lines.size() - count))
                         .forEach(line -> text.append(line).append('\n'));
             }
         } catch (IOException e) {

@@ -58,6 +58,9 @@ class EmbeddedStoreIT {
             assertThat(replaced.stop()).isZero();
             var witness = store.startWitness(replaced.name());
             WaitFor.until("the witness to vote", PATIENCE, () -> runningVoters(processCluster) == 3);
+            // With two voters, a stall can demote and promote the primary, and a standby on the old timeline must not
+            // lead.
+            processCluster.awaitSettled();
 
             leaderOfBoth.killBoth();
             var heir = processCluster.awaitLeaderOtherThan(leaderOfBoth);

@@ -39,8 +39,10 @@ public interface ServerProcess {
         public enum State {
             /** It runs, or would if a processor were free. */
             RUNNABLE,
-            /** It waits for something: a client, a lock, memory, a disk. */
+            /** It waits for an event, such as a client or a lock. A signal wakes it. */
             ASLEEP,
+            /** It waits for a disk or for memory. */
+            BLOCKED,
             /** A signal or a debugger has stopped it. */
             STOPPED
         }

@@ -10,6 +10,7 @@ import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.server.ConditionWait;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.sql.Queries;
+import io.regent.postgres.sql.Sessions;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,7 +28,7 @@ final class SyncStandbys {
      * The server's own processes take a reload one after the other, and none of them says when. A process that sends the log may
      * release a commit by the old names until then.
      */
-    static final Duration SETTLING = Duration.ofMillis(200);
+    private static final Duration SETTLING = Duration.ofMillis(200);
 
     private static final int KNOWS_ANY = 10;
 
@@ -98,9 +99,13 @@ final class SyncStandbys {
                                     now.names(),
                                     wanted.orElseThrow().text()));
         }
-        settle(now, process);
-        if (!now.standby() && !(inForce instanceof SyncNames.Nobody)) {
-            Queries.writeSomething(settings);
+        if (now.standby()) {
+            awaitCheckpointer(settings, now.version(), process, SETTLING);
+        } else {
+            Thread.sleep(SETTLING);
+            if (!(inForce instanceof SyncNames.Nobody)) {
+                Queries.writeSomething(settings);
+            }
         }
         return new Outcome.Done();
     }
@@ -109,12 +114,22 @@ final class SyncStandbys {
      * A standby releases no commits, so only its checkpointer counts, which tells all sessions whether to wait. Between two checkpoints it reads the
      * configuration as soon as it is signaled, and has done so when it sleeps again. That spares a promotion the rest of the pause.
      */
-    private static void settle(Queries.CommitsWait server, LinuxServerProcess process) throws InterruptedException {
-        Optional<Long> checkpointer = server.idleCheckpointer().filter(_ -> server.standby());
-        ConditionWait settling = ConditionWait.of(SETTLING);
-        while (checkpointer.filter(process::isIdle).isEmpty() && !settling.isOver()) {
+    static void awaitCheckpointer(PostgresSettings settings, int version, LinuxServerProcess process, Duration atMost)
+            throws InterruptedException, SQLException {
+        // The postmaster accepts a connection only after it has signaled all its children.
+        boolean signaled = Sessions.isAnswered(settings, Optional.of(version));
+        ConditionWait settling = ConditionWait.of(atMost);
+        while (!(signaled && isCheckpointerIdle(settings, process)) && !settling.isOver()) {
             settling.pause();
         }
+    }
+
+    private static boolean isCheckpointerIdle(PostgresSettings settings, LinuxServerProcess process)
+            throws SQLException {
+        return Queries.commitsWaitFor(settings)
+                .idleCheckpointer()
+                .filter(process::isIdle)
+                .isPresent();
     }
 
     private static Optional<String> users(PostgresSettings settings, String name) {

@@ -132,8 +132,11 @@ public final class LinuxServerProcess implements ServerProcess {
 
     /** Whether that child of the postmaster has nothing to do now. A signal ends this state at once. */
     public boolean isIdle(long child) {
-        Optional<Long> parent = ProcessTable.find(child).map(ProcessTable.Entry::parent);
-        return parent.isPresent() && parent.equals(postmaster().map(Identity::pid)) && ProcessTable.awaitsEvent(child);
+        return ProcessTable.find(child)
+                .filter(entry -> postmaster().map(Identity::pid).equals(Optional.of(entry.parent())))
+                .flatMap(entry -> ProcessTable.activity(entry.identity()))
+                .filter(activity -> activity.state() == Activity.State.ASLEEP)
+                .isPresent();
     }
 
     @Override

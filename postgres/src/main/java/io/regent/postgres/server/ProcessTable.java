@@ -146,20 +146,11 @@ final class ProcessTable {
         return switches == 0 ? Optional.empty() : Optional.of(new Activity(process, state, switches));
     }
 
-    /** Whether it sleeps until an event, and not for a disk or a processor. */
-    static boolean awaitsEvent(long pid) {
-        try {
-            String stat = read(pid, "stat");
-            return stat.charAt(stat.lastIndexOf(')') + 2) == 'S';
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     private static Activity.State state(char letter) {
         return switch (letter) {
             case 'T', 't' -> Activity.State.STOPPED;
-            case 'S', 'D' -> Activity.State.ASLEEP;
+            case 'S' -> Activity.State.ASLEEP;
+            case 'D' -> Activity.State.BLOCKED;
             default -> Activity.State.RUNNABLE;
         };
     }

@@ -67,7 +67,7 @@ public final class Monitor {
         old.ifPresent(KeptSession::close);
     }
 
-    /** Lets others borrow the present session while the server refuses new logins. */
+    /** Lets others borrow the present session. */
     public void offerSession() {
         session.ifPresent(KeptSession::offer);
     }

@@ -122,30 +122,48 @@ public final class Queries {
      *
      * @param loaded when the server last read its configuration
      * @param standby whether the server is in recovery
-     * @param idleCheckpointer its PID, if it was between two checkpoints after the postmaster had signaled it of that reload
+     * @param version as in {@code server_version_num}
+     * @param idleCheckpointer its PID, if it is between two checkpoints
      */
-    public record CommitsWait(String names, OffsetDateTime loaded, boolean standby, Optional<Long> idleCheckpointer) {}
+    public record CommitsWait(
+            String names, OffsetDateTime loaded, boolean standby, int version, Optional<Long> idleCheckpointer) {}
 
     /**
-     * Asks in a new session, which uses the configuration as the postmaster has it. A kept session reloads it before its next query.
+     * Asks in the HA cycle's session if there is one, because a login with TLS would be part of the write outage. A session reloads the
+     * configuration before its next query.
      *
      * @throws SQLException when the server does not say
      */
     public static CommitsWait commitsWaitFor(PostgresSettings settings) throws SQLException {
-        try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
-                var statement = sqlSession.createStatement();
+        Optional<SqlSession> kept = KeptSession.borrow(settings, LIMIT);
+        if (kept.isPresent()) {
+            try (SqlSession sqlSession = kept.get()) {
+                return commitsWaitFor(sqlSession);
+            } catch (SQLException e) {
+                if (!Sessions.hasEnded(e)) {
+                    throw e;
+                }
+            }
+        }
+        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT))) {
+            return commitsWaitFor(sqlSession);
+        }
+    }
+
+    private static CommitsWait commitsWaitFor(SqlSession sqlSession) throws SQLException {
+        try (var statement = sqlSession.createStatement();
                 var row = statement.executeQuery("""
                     SELECT current_setting('synchronous_standby_names'), pg_conf_load_time(), pg_is_in_recovery(),
-                           (SELECT checkpointer.pid::bigint FROM pg_stat_activity checkpointer, pg_stat_activity own
-                             WHERE checkpointer.wait_event = 'CheckpointerMain'
-                               AND own.pid = pg_backend_pid() AND own.backend_start > pg_conf_load_time())
+                           current_setting('server_version_num')::int,
+                           (SELECT pid::bigint FROM pg_stat_activity WHERE wait_event = 'CheckpointerMain')
                     """)) {
             row.next();
             return new CommitsWait(
                     row.getString(1),
                     row.getObject(2, OffsetDateTime.class),
                     row.getBoolean(3),
-                    Optional.ofNullable(row.getObject(4, Long.class)));
+                    row.getInt(4),
+                    Optional.ofNullable(row.getObject(5, Long.class)));
         }
     }
 

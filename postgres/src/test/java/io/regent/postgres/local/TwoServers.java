@@ -49,6 +49,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 
 /** The life of two real servers, in one process that may not run as root. Started by {@code LocalPostgresServerTest}. */
 final class TwoServers {
@@ -307,22 +308,27 @@ final class TwoServers {
     }
 
     /** Until the checkpointer has read the new names, the commits after a promotion would not wait. */
-    private void giveTheStandbysCheckpointerItsTime() throws IOException, InterruptedException {
+    private void giveTheStandbysCheckpointerItsTime() throws IOException, InterruptedException, SQLException {
         var process = (LinuxServerProcess) b.process();
+        int version = Queries.commitsWaitFor(settingsOfB).version();
         until(() -> idleCheckpointerOfB().filter(process::isIdle).isPresent());
         long checkpointer = idleCheckpointerOfB().orElseThrow();
+        var wait = new FutureTask<>(() -> {
+            SyncStandbys.awaitCheckpointer(settingsOfB, version, process, Duration.ofHours(1));
+            return true;
+        });
         Processes.signal("STOP", List.of(Long.toString(checkpointer)));
         try {
             Standstill.await(checkpointer);
-            assertThat(process.isIdle(checkpointer)).isFalse();
+            Thread.startVirtualThread(wait);
 
-            long began = System.nanoTime();
             done(b.commitsWaitFor(Optional.empty()));
 
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(SyncStandbys.SETTLING);
+            assertThat(wait).isNotDone();
         } finally {
             Processes.signal("CONT", List.of(Long.toString(checkpointer)));
         }
+        assertThat(wait).succeedsWithin(LIMIT);
     }
 
     private Optional<Long> idleCheckpointerOfB() {

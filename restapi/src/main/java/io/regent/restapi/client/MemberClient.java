@@ -21,9 +21,10 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks members over HTTP, one connection a request, as they answer one request a connection.
+ * Asks members over HTTP. Only requests for the status share a connection, where the member keeps it: a switchover repeats them while writes wait,
+ * and a TLS handshake costs more than the answer.
  *
- * <p>Redirections are not followed, nothing is retried. Safe for use by several threads; each call blocks its caller for at most its timeout.
+ * <p>Redirections are not followed, no change is retried. Safe for use by several threads; each call blocks its caller for at most its timeout.
  */
 public final class MemberClient implements MemberApi {
 
@@ -33,6 +34,7 @@ public final class MemberClient implements MemberApi {
     private final Map<String, String> headers = new HashMap<>();
     private final ClientTls tls;
     private final HttpClient http = HttpClient.withoutKeepAlive(this::context);
+    private final HttpClient polling = HttpClient.withKeepAlive(this::context);
     private volatile Optional<SSLContext> context;
 
     /**
@@ -60,7 +62,21 @@ public final class MemberClient implements MemberApi {
 
     @Override
     public PeerStatus ask(String apiUrl, Duration timeout) {
-        return PeerStatus.of(send(MemberRequest.status(apiUrl), timeout));
+        // Without this header, Regent closes the connection as Patroni does.
+        var keeping = new HashMap<>(headers);
+        keeping.put("Connection", "keep-alive");
+        var call = new HttpCall("GET", "", Optional.empty(), Optional.empty(), keeping);
+        try {
+            return PeerStatus.of(
+                    replied(polling.send(MemberRequest.status(apiUrl).url(), call, Timeouts.of(timeout))));
+        } catch (HttpFailure e) {
+            return new PeerStatus.Silent(cause(e, timeout));
+        }
+    }
+
+    /** Closes the kept connections, for a client that is being replaced. It still works. */
+    public void retire() {
+        polling.endKeepAlive();
     }
 
     @Override

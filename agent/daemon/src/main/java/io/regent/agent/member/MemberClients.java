@@ -53,9 +53,11 @@ public final class MemberClients {
     }
 
     /** Takes over settings and files that were changed; files that cannot be used change nothing. */
-    public void refresh() {
+    public synchronized void refresh() {
         try {
+            Clients replaced = clients;
             clients = read(settings.file().ctl());
+            replaced.known().retire();
         } catch (InvalidTls e) {
             LOG.error(
                     "Cannot reload the TLS certificates for requests to other members, keeping the previous ones: {}",

@@ -16,17 +16,23 @@ import io.regent.transport.tls.Authorities;
 import io.regent.transport.tls.Identity;
 import io.regent.transport.tls.InvalidTls;
 import io.regent.transport.tls.PemFile;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
@@ -98,6 +104,41 @@ class MemberClientsTest {
             assertThat(clients.isAlive(url)).isTrue();
             assertThat(heard.take()).startsWith("GET /liveness ").doesNotContain("Authorization");
         }
+    }
+
+    /** The member accepts once, so a second connection would get no answer. */
+    @Test
+    void requests_for_the_status_share_a_connection_until_the_certificates_are_read_again() throws Exception {
+        var clients = new MemberClients(Samples.settings(Samples.yaml(data)));
+        try (var member = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var headers = new FutureTask<>(() -> answerUntilClosed(member));
+            Thread.startVirtualThread(headers);
+            String url = "http://127.0.0.1:%d/patroni".formatted(member.getLocalPort());
+
+            assertThat(clients.current().ask(url, ENOUGH)).isInstanceOf(PeerStatus.Told.class);
+            assertThat(clients.current().ask(url, ENOUGH)).isInstanceOf(PeerStatus.Told.class);
+            clients.refresh();
+
+            assertThat(headers.get(ENOUGH.toSeconds(), TimeUnit.SECONDS))
+                    .filteredOn("Connection: keep-alive"::equals)
+                    .hasSize(2);
+        }
+    }
+
+    private static List<String> answerUntilClosed(ServerSocket member) throws IOException {
+        String status = "{\"role\":\"primary\",\"xlog\":{\"location\":1}}";
+        String reply = "HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s".formatted(status.length(), status);
+        var lines = new ArrayList<String>();
+        try (Socket client = member.accept()) {
+            var reader = new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
+            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                lines.add(line);
+                if (line.isEmpty()) {
+                    client.getOutputStream().write(reply.getBytes(StandardCharsets.UTF_8));
+                }
+            }
+        }
+        return lines;
     }
 
     @Spec("LES-123")

@@ -45,9 +45,9 @@ public final class HttpClient implements AutoCloseable {
 
     private final Supplier<Optional<SSLContext>> tls;
     private final Optional<String> certifiedName;
-    private final boolean keepAlive;
     private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
     private final Deque<HttpConnection> idle = new ConcurrentLinkedDeque<>();
+    private volatile boolean keepAlive;
     private volatile boolean closed;
 
     private HttpClient(Supplier<Optional<SSLContext>> tls, Optional<String> certifiedName, boolean keepAlive) {
@@ -75,6 +75,11 @@ public final class HttpClient implements AutoCloseable {
         return new HttpClient(() -> tls, certifiedName, true);
     }
 
+    /** A client that keeps connections, and asks for its TLS settings when it opens an {@code https} one. */
+    public static HttpClient withKeepAlive(Supplier<Optional<SSLContext>> tls) {
+        return new HttpClient(tls, Optional.empty(), true);
+    }
+
     /**
      * Sends a request and reads the whole response.
      *
@@ -92,6 +97,14 @@ public final class HttpClient implements AutoCloseable {
     public HttpResponse stream(String server, HttpCall call, Timeouts timeouts, Consumer<String> lines)
             throws HttpFailure {
         return new Exchange(server, call, timeouts, Optional.of(lines)).response();
+    }
+
+    /** Keeps no connection from now on, so that the client need not be closed. Requests that are under way go on. */
+    public void endKeepAlive() {
+        keepAlive = false;
+        for (HttpConnection connection = idle.poll(); connection != null; connection = idle.poll()) {
+            discard(connection);
+        }
     }
 
     /** Also ends the requests that are under way. */
@@ -202,6 +215,9 @@ public final class HttpClient implements AutoCloseable {
                         within(timeouts.response(), () -> connection.exchange(address, call, keepAlive, lines));
                 if (connection.isReusable()) {
                     idle.addFirst(connection);
+                    if (!keepAlive) {
+                        endKeepAlive();
+                    }
                 } else {
                     discard(connection);
                 }

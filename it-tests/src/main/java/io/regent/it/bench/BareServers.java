@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
 final class BareServers {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Map<String, String> LOGIN = Map.of("PGPASSWORD", Sql.PASSWORD);
 
     private final Workspace workspace;
     private final List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
@@ -179,6 +177,6 @@ final class BareServers {
         var command = new ArrayList<String>();
         command.add(PostgresBinaries.folder().resolve(program).toString());
         Stream.of(arguments).map(Object::toString).forEach(command::add);
-        return Shell.runUnprivileged(command, LOGIN).orFail();
+        return Shell.runUnprivileged(command, Sql.LOGIN).orFail();
     }
 }

@@ -37,9 +37,26 @@ public final class Bench {
 
     private Bench() {}
 
+    /** An argument that is not allowed. */
+    static final class WrongUsage extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        WrongUsage(String message) {
+            super(message);
+        }
+    }
+
     public static void main(String[] arguments) throws IOException {
+        try {
+            run(List.of(arguments));
+        } catch (WrongUsage e) {
+            System.err.println(e.getMessage());
+            System.exit(2);
+        }
+    }
+
+    private static void run(List<String> words) throws IOException {
         Subreaper.begin();
-        List<String> words = List.of(arguments);
         String[] parts = words.stream()
                 .filter(word -> Stream.of(Setup.values()).map(Setup::name).noneMatch(word::equals))
                 .toArray(String[]::new);
@@ -71,7 +88,7 @@ public final class Bench {
             return named.isEmpty() ? List.of(Setup.values()) : named;
         }
         if (named.contains(Setup.DEFAULT)) {
-            throw new IllegalArgumentException("DEFAULT: %s is not allowed, it must be SOAK, LARGE or some of %s"
+            throw new WrongUsage("DEFAULT: %s is not allowed, it must be SOAK, LARGE or some of %s"
                     .formatted(String.join(" ", parts), ON_BOTH_SETUPS));
         }
         return List.of(Setup.ETCD);

@@ -4,6 +4,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Shell;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,6 +17,9 @@ final class HttpLoad {
     private static final Duration WARM_UP = Duration.ofSeconds(5);
     private static final Duration MEASURED = Duration.ofSeconds(8);
     private static final int MOST_REQUESTS = 1_000_000;
+
+    /** A host's own configuration may prefer P-384 to X25519, which triples the cost of a handshake. */
+    private static final Map<String, String> OPENSSL_DEFAULTS = Map.of("OPENSSL_CONF", "/dev/null");
 
     private final String url;
 
@@ -54,8 +58,8 @@ final class HttpLoad {
                 "ab", "-q", "-l", "-c", "" + clients, "-t", "" + duration.toSeconds(), "-n", "" + MOST_REQUESTS);
         Stream<String> last = connections == Connections.KEPT ? Stream.of("-k", url) : Stream.of(url);
         // it fails when nobody answers any more, and says how many did before
-        String report =
-                Shell.run(Stream.concat(command, last).toArray(String[]::new)).output();
+        String report = Shell.run(Stream.concat(command, last).toList(), OPENSSL_DEFAULTS)
+                .output();
         return new Result(
                 (long) number(report, "Complete requests: +", 0),
                 number(report, "Requests per second: +", 0),

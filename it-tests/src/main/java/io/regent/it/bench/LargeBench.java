@@ -109,7 +109,8 @@ final class LargeBench {
                         (ProcessCost.processorSeconds(agent) - agentBefore) * perHour),
                 new Figure("its sessions: processor", "s/h", (processorSeconds(sessions) - sessionsBefore) * perHour),
                 new Figure("leader's agent, idle: proportional memory", "MB", ProcessCost.megabytes(agent, "Pss")),
-                Figure.millis("command line: doctor", 3, () -> ProductBench.millis(() -> cluster.ctl("doctor"))));
+                Figure.millis(
+                        "command line: doctor", 3, () -> ProductBench.millis(() -> ProductBench.doctor(cluster))));
     }
 
     private static double processorSeconds(List<Pid> processes) throws IOException {

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -117,7 +116,7 @@ public final class Overload implements Callable<Integer> {
                 "--time=" + Duration.ofMinutes(minutes + 1L).toSeconds()));
         command.addAll(List.of(options));
         command.add("postgres");
-        return Child.start(command, Map.of("PGPASSWORD", Sql.PASSWORD), Path.of("/"), workspace.log(name));
+        return Child.start(command, Sql.LOGIN, Path.of("/"), workspace.log(name));
     }
 
     private boolean holds(ProcessCluster cluster, Node leader) throws IOException {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /** Four clients that write as fast as they can, to one server. */
@@ -16,8 +15,6 @@ final class Pgbench implements AutoCloseable {
 
     /** How long it writes before anything is measured. */
     private static final Duration HEAD_START = Duration.ofSeconds(5);
-
-    private static final Map<String, String> LOGIN = Map.of("PGPASSWORD", Sql.PASSWORD);
 
     private final Child clients;
 
@@ -27,7 +24,7 @@ final class Pgbench implements AutoCloseable {
      * @param port the server's, which has the tables
      */
     Pgbench(int port, Path log) {
-        clients = Child.start(command(port, "-n", "-c", "4", "-T", "60"), LOGIN, Path.of("/"), log);
+        clients = Child.start(command(port, "-n", "-c", "4", "-T", "60"), Sql.LOGIN, Path.of("/"), log);
         LockSupport.parkNanos(HEAD_START.toNanos());
     }
 
@@ -38,7 +35,7 @@ final class Pgbench implements AutoCloseable {
 
     /** The same with 15 MB for each unit of scale. */
     static void fill(int port, int scale) {
-        Shell.runUnprivileged(command(port, "-i", "-q", "-s", Integer.toString(scale)), LOGIN)
+        Shell.runUnprivileged(command(port, "-i", "-q", "-s", Integer.toString(scale)), Sql.LOGIN)
                 .orFail();
     }
 

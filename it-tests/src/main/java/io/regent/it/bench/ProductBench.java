@@ -5,6 +5,7 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
+import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.Workspace;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class ProductBench implements AutoCloseable {
     /** The server has served when it is killed again. */
     static final Duration BETWEEN_KILLS = Duration.ofSeconds(2);
 
+    private static final int FIRST_CODE_OF_FINDINGS = 3;
     private static final int STARTS = 5;
     private static final int LISTS = 5;
     private static final Duration IDLE = Duration.ofMinutes(1);
@@ -172,8 +174,15 @@ final class ProductBench implements AutoCloseable {
                 "ms",
                 median(LISTS, () -> millis(() -> processCluster.ctl("list").orFail())));
         if (product == Product.REGENT) {
-            // It reports that there are no backups, so it does not exit with 0.
-            figure("command line: doctor", "ms", median(LISTS, () -> millis(() -> processCluster.ctl("doctor"))));
+            figure("command line: doctor", "ms", median(LISTS, () -> millis(() -> doctor(processCluster))));
+        }
+    }
+
+    /** A cluster without backups has findings, so only a crash or an error is a failure. */
+    static void doctor(ProcessCluster processCluster) {
+        Shell.Result report = processCluster.ctl("doctor");
+        if (report.code() < FIRST_CODE_OF_FINDINGS) {
+            report.orFail();
         }
     }
 
@@ -252,10 +261,9 @@ final class ProductBench implements AutoCloseable {
         }));
     }
 
-    /** One after the other, so that it is never an agent that takes over which has only just started. */
+    /** Each agent is started again, as by {@code systemctl restart}: the embedded DCS needs its vote. */
     private void stops(ProcessCluster processCluster, LibpqWriter writer) {
         progress("stop of the leader's agent");
-        var stopped = new ArrayList<Node>();
         figure("leader's agent stopped by SIGTERM: writes stopped for", "ms", median(times.stops(), () -> {
             processCluster.awaitSettled();
             Node former = processCluster.awaitLeader();
@@ -264,10 +272,9 @@ final class ProductBench implements AutoCloseable {
                 processCluster.awaitLeaderOtherThan(former);
             });
             former.exitCode();
-            stopped.add(former);
+            former.startAgent();
             return gap.millis();
         }));
-        stopped.forEach(Node::startAgent);
     }
 
     /** Without a budget of crashes, over which another member would lead. */
@@ -332,6 +339,7 @@ final class ProductBench implements AutoCloseable {
 
     private void figure(String name, String unit, double value) {
         figures.add(new Figure(name, unit, value));
+        progress("%s: %.1f %s".formatted(name.strip(), value, unit));
     }
 
     private void progress(String what) {

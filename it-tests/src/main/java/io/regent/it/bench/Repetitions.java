@@ -4,7 +4,7 @@ import io.regent.it.harness.Product;
 
 /** How often each thing is measured. */
 record Repetitions(int switchovers, int underLoad, int stops, int kills, int failovers) {
-    static final Repetitions OF_QUICK_STEPS = new Repetitions(7, 3, 2, 7, 3);
+    static final Repetitions OF_QUICK_STEPS = new Repetitions(7, 3, 3, 7, 3);
 
     /** Patroni's members take a turn or two of ten seconds to settle after each. */
     private static final Repetitions OF_SLOW_STEPS = new Repetitions(3, 1, 1, 3, 1);

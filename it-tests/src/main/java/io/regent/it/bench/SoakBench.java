@@ -35,10 +35,11 @@ final class SoakBench {
 
     /** One column for each quarter of the run. The only argument is its minutes. */
     static Map<String, List<Figure>> measure(List<String> arguments, Setup setup) throws IOException {
-        int minutes = arguments.isEmpty() ? MINUTES : Integer.parseInt(arguments.getFirst());
+        String wanted = arguments.isEmpty() ? Integer.toString(MINUTES) : String.join(" ", arguments);
+        int minutes = wanted.matches("[0-9]{1,6}") ? Integer.parseInt(wanted) : 0;
         if (minutes < 1 || minutes % (MEMBERS * SAMPLES) != 0) {
-            throw new IllegalArgumentException("SOAK: %d minutes are not allowed, it must be a multiple of %d"
-                    .formatted(minutes, MEMBERS * SAMPLES));
+            throw new Bench.WrongUsage("SOAK: '%s' is not allowed, the minutes must be a multiple of %d"
+                    .formatted(wanted, MEMBERS * SAMPLES));
         }
         var samples = new LinkedHashMap<String, List<Figure>>();
         try (var workspace = new Workspace(Distribution.top().resolve("target/bench/soak"))) {

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -24,8 +26,10 @@ final class Subreaper {
     private static final int ENDED = 4;
     private static final int LEAVE_IT = 0x01000000;
     private static final String SERVER = "(postgres)";
-    /** Until the virtual machine has reaped a child of its own. */
     private static final Duration PAUSE = Duration.ofMillis(2);
+
+    /** By then the virtual machine has reaped a child of its own, whose exit code it needs. */
+    private static final Duration OWN_CHILD = Duration.ofMillis(500);
 
     private interface Kernel extends Library {
         Kernel CALLS = Native.load("c", Kernel.class);
@@ -45,33 +49,44 @@ final class Subreaper {
             throw new IllegalStateException("prctl(PR_SET_CHILD_SUBREAPER) failed");
         }
         Thread.ofPlatform().name("subreaper").daemon().start(() -> {
+            var firstSeen = new HashMap<Integer, Long>();
             while (true) {
                 // asleep until a child has ended: what is measured needs the processors
                 Kernel.CALLS.waitid(ANY_CHILD, 0, Pointer.NULL, ENDED | LEAVE_IT);
-                deadServers().forEach(pid -> Kernel.CALLS.waitpid(pid, Pointer.NULL, DO_NOT_WAIT));
+                reapOrphans(firstSeen);
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         });
     }
 
-    /** Processes that this one started itself are reaped by the virtual machine. */
-    private static List<Integer> deadServers() {
+    /** Any zombie that stays would keep the thread from sleeping. */
+    private static void reapOrphans(Map<Integer, Long> firstSeen) {
+        List<Integer> zombies = zombies();
+        firstSeen.keySet().retainAll(zombies);
+        long now = System.nanoTime();
+        for (int pid : zombies) {
+            long since = firstSeen.computeIfAbsent(pid, _ -> now);
+            if (stat(pid).contains(SERVER) || now - since > OWN_CHILD.toNanos()) {
+                Kernel.CALLS.waitpid(pid, Pointer.NULL, DO_NOT_WAIT);
+            }
+        }
+    }
+
+    private static List<Integer> zombies() {
         try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
             return threads.flatMap(thread -> text(thread.resolve("children")).stream())
                     .flatMap(children -> Stream.of(children.split(" ")))
                     .filter(pid -> !pid.isBlank())
                     .map(pid -> Integer.valueOf(pid.strip()))
-                    .filter(Subreaper::isDeadServer)
+                    .filter(pid -> stat(pid).contains(") Z "))
                     .toList();
         } catch (IOException e) {
             return List.of();
         }
     }
 
-    private static boolean isDeadServer(int pid) {
-        return text(Path.of("/proc/" + pid + "/stat"))
-                .filter(stat -> stat.contains(SERVER + " Z"))
-                .isPresent();
+    private static String stat(int pid) {
+        return text(Path.of("/proc/" + pid + "/stat")).orElse("");
     }
 
     /** Threads and processes go while they are looked at. */

@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
@@ -14,6 +15,9 @@ public final class Sql {
 
     public static final String USER = "postgres";
     public static final String PASSWORD = "superuser-secret";
+
+    /** For libpq's programs under the servers' user. With root's home, which they cannot read, they would give up TLS. */
+    public static final Map<String, String> LOGIN = Map.of("PGPASSWORD", PASSWORD, "HOME", "/tmp");
 
     private Sql() {}
 

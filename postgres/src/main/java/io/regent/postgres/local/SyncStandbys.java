@@ -99,8 +99,12 @@ final class SyncStandbys {
                                     now.names(),
                                     wanted.orElseThrow().text()));
         }
+        // The postmaster accepts a connection only after it has signaled all its children, of which our session is one.
+        if (!Sessions.isAnswered(settings, Optional.of(now.version()))) {
+            return new Outcome.Failed("the postmaster does not respond to new connections after the reload");
+        }
         if (now.standby()) {
-            awaitCheckpointer(settings, now.version(), process, SETTLING);
+            awaitCheckpointer(settings, process, SETTLING);
         } else {
             Thread.sleep(SETTLING);
             if (!(inForce instanceof SyncNames.Nobody)) {
@@ -114,12 +118,10 @@ final class SyncStandbys {
      * A standby releases no commits, so only its checkpointer counts, which tells all sessions whether to wait. Between two checkpoints it reads the
      * configuration as soon as it is signaled, and has done so when it sleeps again. That spares a promotion the rest of the pause.
      */
-    static void awaitCheckpointer(PostgresSettings settings, int version, LinuxServerProcess process, Duration atMost)
+    static void awaitCheckpointer(PostgresSettings settings, LinuxServerProcess process, Duration atMost)
             throws InterruptedException, SQLException {
-        // The postmaster accepts a connection only after it has signaled all its children.
-        boolean signaled = Sessions.isAnswered(settings, Optional.of(version));
         ConditionWait settling = ConditionWait.of(atMost);
-        while (!(signaled && isCheckpointerIdle(settings, process)) && !settling.isOver()) {
+        while (!isCheckpointerIdle(settings, process) && !settling.isOver()) {
             settling.pause();
         }
     }

@@ -308,13 +308,12 @@ final class TwoServers {
     }
 
     /** Until the checkpointer has read the new names, the commits after a promotion would not wait. */
-    private void giveTheStandbysCheckpointerItsTime() throws IOException, InterruptedException, SQLException {
+    private void giveTheStandbysCheckpointerItsTime() throws IOException, InterruptedException {
         var process = (LinuxServerProcess) b.process();
-        int version = Queries.commitsWaitFor(settingsOfB).version();
         until(() -> idleCheckpointerOfB().filter(process::isIdle).isPresent());
         long checkpointer = idleCheckpointerOfB().orElseThrow();
         var wait = new FutureTask<>(() -> {
-            SyncStandbys.awaitCheckpointer(settingsOfB, version, process, Duration.ofHours(1));
+            SyncStandbys.awaitCheckpointer(settingsOfB, process, Duration.ofHours(1));
             return true;
         });
         Processes.signal("STOP", List.of(Long.toString(checkpointer)));

@@ -66,6 +66,13 @@ class SystemdIT {
         String agent = host.property("regent", "MainPID");
         assertThat(host.run("pgrep", "--exact", "regent").orFail().lines()).contains(agent);
         String server = postmaster();
+        if (Files.exists(Path.of("/proc/self/autogroup"))) {
+            assertThat(host.run("cat", "/proc/%s/autogroup".formatted(agent)).orFail())
+                    .contains(" nice -10");
+            assertThat(host.run("cat", "/proc/%s/autogroup".formatted(pid("postgres: .*walwriter")))
+                            .orFail())
+                    .contains(" nice 0");
+        }
 
         host.run("systemctl", "reload", "regent").orFail();
         String writer = pid("postgres: .*walwriter");

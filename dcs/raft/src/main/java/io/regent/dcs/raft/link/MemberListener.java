@@ -65,7 +65,7 @@ public final class MemberListener implements AutoCloseable {
                 Socket socket = server.accept();
                 if (connections.size() < MOST_CONNECTIONS) {
                     connections.add(socket);
-                    Thread.ofVirtual().name("raft-connection").start(() -> serve(socket));
+                    startServing(socket);
                 } else {
                     socket.close();
                 }
@@ -76,6 +76,21 @@ public final class MemberListener implements AutoCloseable {
                     LockSupport.parkNanos(AFTER_FAILURE.toNanos());
                 }
             }
+        }
+    }
+
+    /**
+     * A request writes files, and on a stalled disk a virtual thread would hold one of the few carriers that a failsafe check needs just then. A
+     * platform thread also takes fewer wake-ups for each heartbeat.
+     */
+    private void startServing(Socket socket) throws IOException {
+        try {
+            Thread.ofPlatform().daemon().name("raft-connection").start(() -> serve(socket));
+        } catch (OutOfMemoryError noThread) {
+            // PostgreSQL's sessions count against the same limit of tasks, and the listener must outlive that.
+            connections.remove(socket);
+            socket.close();
+            throw new IOException("cannot start a thread", noThread);
         }
     }
 

@@ -20,10 +20,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Sends {@code POST /failsafe} to all other members in parallel, so that the leader can remain primary while the DCS is unreachable. */
 public final class FailsafePoll {
+
+    /** To each member in one round, at most. */
+    private static final int REQUESTS = 2;
 
     private final LiveSettings settings;
     private final Supplier<Optional<ListenAddresses>> listens;
@@ -67,13 +73,28 @@ public final class FailsafePoll {
         return answers;
     }
 
-    /** Retries once if the member is unreachable or its response is lost; the request is idempotent. */
+    /**
+     * Sends a second request if the first fails or has no response after half of the time; the request is idempotent. The first stays open, because
+     * a busy member may need more than half of the time for any request.
+     */
     private FailsafeAnswer answer(
             MemberApi api, String url, FailsafeCaller body, Duration timeout, Deadline end, Duration ttl) {
-        ConsentAnswer first = api.askConsent(url, body, timeout.dividedBy(2));
+        var response = new CompletableFuture<ConsentAnswer>();
+        var unanswered = new AtomicInteger();
+        Function<Duration, TimeLimitedCall<ConsentAnswer>> send = limit -> TimeLimitedCall.ask(clock, () -> {
+            ConsentAnswer answer = api.askConsent(url, body, limit);
+            if (!(answer instanceof ConsentAnswer.Silent) || unanswered.incrementAndGet() == REQUESTS) {
+                response.complete(answer);
+            }
+            return answer;
+        });
+        var _ = send.apply(timeout).endsWithin(timeout.dividedBy(REQUESTS));
         Duration left = end.leftAt(clock.nanos());
-        ConsentAnswer last =
-                first instanceof ConsentAnswer.Silent && left.isPositive() ? api.askConsent(url, body, left) : first;
+        if (!response.isDone() && left.isPositive()) {
+            var _ = send.apply(left);
+        }
+        ConsentAnswer last = clock.limited(response, left, new ConsentAnswer.Silent("timed out"))
+                .join();
         return switch (last) {
             case ConsentAnswer.Accepted(Optional<Duration> holds, Optional<Lsn> position) ->
                 new FailsafeAnswer.Accepted(holds.orElse(ttl), position);

@@ -2,6 +2,8 @@ package io.regent.agent.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.regent.Spec;
 import io.regent.agent.cycle.FailsafeVoter.Vote;
@@ -29,6 +31,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader asks real servers for their consent, and a member keeps its promise. */
 class FailsafeTest extends PerformerUnderTest {
@@ -66,6 +70,23 @@ class FailsafeTest extends PerformerUnderTest {
         given.finish(view);
         assertThat(node.board.snapshot().heartbeat().leaderUntil()).contains(end);
         assertThat(node.board.snapshot().safeguards().failsafeUntil()).contains(end);
+    }
+
+    /** The member responds to one of the two requests, once both have arrived. */
+    @ParameterizedTest(name = "request {0} is answered")
+    @ValueSource(ints = {0, 1})
+    void a_slow_response_counts_and_a_lost_request_is_repeated(int answered) throws IOException {
+        List<HttpExchange> open = new CopyOnWriteArrayList<>();
+        String url = url(exchange -> {
+            open.add(exchange);
+            if (open.size() == 2) {
+                respond(open.get(answered), 200, "Accepted");
+            }
+        });
+
+        View view = ask(Map.of("node-2", url), silent());
+
+        assertThat(view.answers().votes()).isInstanceOf(FailsafeVotes.Accepted.class);
     }
 
     @Test
@@ -196,14 +217,20 @@ class FailsafeTest extends PerformerUnderTest {
     }
 
     private String url(int code, String answer) throws IOException {
+        return url(exchange -> respond(exchange, code, answer));
+    }
+
+    private void respond(HttpExchange exchange, int code, String answer) throws IOException {
+        bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+        byte[] body = answer.getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(code, body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    }
+
+    private String url(HttpHandler member) throws IOException {
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/failsafe", exchange -> {
-            bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-            byte[] body = answer.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(code, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
+        server.createContext("/failsafe", member);
         server.start();
         servers.add(server);
         return "http://127.0.0.1:%d/patroni".formatted(server.getAddress().getPort());

@@ -159,7 +159,8 @@ final class Parts {
 
                     @Override
                     public ConsentAnswer askConsent(String apiUrl, FailsafeCaller caller, Duration timeout) {
-                        return instead.apply(real.askConsent(apiUrl, caller, timeout));
+                        // A timeout must end within the round, or nothing that is made of it counts.
+                        return instead.apply(real.askConsent(apiUrl, caller, timeout.dividedBy(2)));
                     }
                 };
             }

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** The whole program over a store in memory, with its streams in hand. */
 final class Cli {
@@ -51,7 +51,7 @@ final class Cli {
             MemoryDcs dcs,
             List<ClusterPath> opened,
             WriteAnswer cleared,
-            Optional<Supplier<ReadAnswer>> seen,
+            Optional<Function<Duration, ReadAnswer>> seen,
             Runnable loading)
             implements DcsBackend {
 
@@ -67,7 +67,7 @@ final class Cli {
 
         @Override
         public ReadAnswer look(Map<String, Object> settings, ClusterPath path, Duration atMost) {
-            return seen.map(Supplier::get).orElseGet(() -> DcsBackend.super.look(settings, path, atMost));
+            return seen.map(read -> read.apply(atMost)).orElseGet(() -> DcsBackend.super.look(settings, path, atMost));
         }
 
         @Override
@@ -87,7 +87,7 @@ final class Cli {
     private final Map<String, String> environment =
             new HashMap<>(Map.of("PATRONI_ETCD3_HOST", "127.0.0.1:2379", "HOME", "/nonexistent"));
     private WriteAnswer cleared = new WriteAnswer.Done(0);
-    private Optional<Supplier<ReadAnswer>> seen = Optional.empty();
+    private Optional<Function<Duration, ReadAnswer>> seen = Optional.empty();
     private Runnable loading = () -> {};
     private String section = "etcd3";
     private byte[] input = {};
@@ -161,15 +161,23 @@ final class Cli {
 
     /** The store answers, and shows nothing. */
     Cli refusing(String cause) {
-        seen = Optional.of(() -> new ReadAnswer.Unreachable(cause));
+        seen = Optional.of(_ -> new ReadAnswer.Unreachable(cause));
         return this;
     }
 
     /** The first read times out, and the next ones show an empty cluster. */
     Cli slowAtFirst() {
         var first = new AtomicBoolean(true);
-        seen = Optional.of(() -> first.getAndSet(false)
+        seen = Optional.of(_ -> first.getAndSet(false)
                 ? new ReadAnswer.Unreachable("timed out after 0.9 s")
+                : new ReadAnswer.Seen(Cluster.EMPTY));
+        return this;
+    }
+
+    /** A read with less time than this times out, and others show an empty cluster. */
+    Cli needing(Duration time) {
+        seen = Optional.of(given -> given.compareTo(time) < 0
+                ? new ReadAnswer.Unreachable("timed out")
                 : new ReadAnswer.Seen(Cluster.EMPTY));
         return this;
     }
@@ -182,7 +190,7 @@ final class Cli {
 
     /** Something is wrong with the program itself. */
     Cli failing() {
-        seen = Optional.of(() -> {
+        seen = Optional.of(_ -> {
             throw new IllegalStateException("oh");
         });
         return this;

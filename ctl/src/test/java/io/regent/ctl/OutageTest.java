@@ -6,8 +6,11 @@ import io.regent.FreePorts;
 import io.regent.Spec;
 import io.regent.ctl.Cli.Outcome;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +72,20 @@ class OutageTest {
         outage().whileLoading(() -> order.add("loaded")).run("list");
 
         assertThat(order).startsWith("loaded", "asked");
+    }
+
+    @Test
+    void a_busy_host_does_not_take_its_own_slowness_for_an_unreachable_dcs() {
+        Runnable slowly = () -> new CompletableFuture<>()
+                .completeOnTimeout(true, 1, TimeUnit.SECONDS)
+                .join();
+
+        Outcome outcome =
+                outage().needing(Duration.ofSeconds(4)).whileLoading(slowly).run("list");
+
+        assertThat(outcome.output() + outcome.errors())
+                .contains("Cluster: demo")
+                .doesNotContain("unreachable");
     }
 
     @Test

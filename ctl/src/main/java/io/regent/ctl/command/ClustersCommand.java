@@ -3,7 +3,6 @@ package io.regent.ctl.command;
 import io.regent.ctl.output.ClustersText;
 import io.regent.ctl.output.NamedCluster;
 import io.regent.ctl.session.CommandContext;
-import io.regent.ctl.session.EmbeddedStore;
 import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
@@ -41,8 +40,8 @@ final class ClustersCommand implements Command {
                 unread.put(scope, String.valueOf(e.getMessage()));
             }
         }
-        var text = new ClustersText(
-                read, unread, EmbeddedStore.glance(commandContext.config()).flatMap(RaftStatus::quorum));
+        var text =
+                new ClustersText(read, unread, commandContext.glanceAtVoters().flatMap(RaftStatus::quorum));
         commandContext
                 .terminal()
                 .print(arguments.text("--format").filter("json"::equals).isPresent() ? text.json() : text.table());

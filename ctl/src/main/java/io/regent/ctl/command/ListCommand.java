@@ -9,7 +9,6 @@ import io.regent.ctl.output.NamedCluster;
 import io.regent.ctl.output.StoreText;
 import io.regent.ctl.session.CommandContext;
 import io.regent.ctl.session.CommandContext.Sighting;
-import io.regent.ctl.session.EmbeddedStore;
 import io.regent.ctl.session.RecordedCluster;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
@@ -56,7 +55,7 @@ final class ListCommand implements Command {
                     clusters.stream().map(commandContext::look).toList();
             Optional<RaftStatus> embedded =
                     format == Format.PRETTY && Selection.notesFor(commandContext.terminal()) == ClusterText.Notes.ALL
-                            ? EmbeddedStore.glance(commandContext.config())
+                            ? commandContext.glanceAtVoters()
                             : Optional.empty();
             Optional<Quorum> quorum = embedded.flatMap(RaftStatus::quorum);
             return (timed ? commandContext.terminal().time() + "\n" : "")

@@ -5,6 +5,7 @@ import io.regent.ctl.session.MemberApis.Patience;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsBackend;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.raft.RaftStatus;
 import io.regent.restapi.client.MemberClient;
 import io.regent.settings.DcsSection;
 import io.regent.transport.tls.InvalidTls;
@@ -24,14 +25,17 @@ public final class CommandContext {
     /** For a reading, where something else can be shown when it takes longer. */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
-    /** After which it is worth asking the members, too; a store that is well has answered by then. */
-    private static final Duration HEAD_START = Duration.ofMillis(500);
+    private static final Duration LONGEST_SHORT_WAIT = Duration.ofSeconds(30);
+
+    /** A read with its TLS handshakes takes up to this many times the CPU that its preparation has taken. */
+    private static final int READ_TO_PREPARATION = 4;
 
     private final Terminal terminal;
     private final CtlConfig config;
     private final Map<String, String> environment;
     private final Iterable<DcsBackend> backends;
     private final CommandAudit audit;
+    private volatile Duration shortWait = SHORT_WAIT;
 
     public CommandContext(
             Terminal terminal,
@@ -148,18 +152,20 @@ public final class CommandContext {
      * @throws Refusal when neither can be had
      */
     public Sighting look(RecordedCluster recorded) {
+        prepare(recorded);
         Optional<String> member = config.memberUrl()
                 .filter(_ -> config.scope().filter(recorded.name()::equals).isPresent());
         if (member.isEmpty()) {
             return new Sighting(recorded.readAll(), Optional.empty());
         }
-        recorded.prepare();
+
         var word = new FutureTask<>(() -> ClusterFromMembers.ask(member.get(), members(Patience.SHORT)));
         Thread.ofPlatform().daemon().start(() -> {
-            terminal.pause(HEAD_START);
+            // A healthy DCS has answered by then.
+            terminal.pause(shortWait.dividedBy(4));
             word.run();
         });
-        return switch (recorded.read(SHORT_WAIT)) {
+        return switch (recorded.read(shortWait)) {
             case ReadAnswer.Seen seen -> {
                 word.cancel(false);
                 yield new Sighting(recorded.whole(seen.cluster()), Optional.empty());
@@ -169,6 +175,19 @@ public final class CommandContext {
                         .map(cluster -> new Sighting(recorded.named(cluster), Optional.of(recorded.complaint(cause))))
                         .orElseGet(() -> readPatiently(recorded, cause));
         };
+    }
+
+    /** The voters of the embedded DCS, for a command that does not wait long for them; empty with another DCS, or when none responds. */
+    public Optional<RaftStatus> glanceAtVoters() {
+        return EmbeddedStore.glance(config, shortWait.dividedBy(2));
+    }
+
+    /** Loads the DCS client. That needs no other host, so its time shows how little CPU this process gets, which must not count against the DCS. */
+    private void prepare(RecordedCluster recorded) {
+        long began = System.nanoTime();
+        recorded.prepare();
+        long needed = (System.nanoTime() - began) * READ_TO_PREPARATION;
+        shortWait = Duration.ofNanos(Math.clamp(needed, shortWait.toNanos(), LONGEST_SHORT_WAIT.toNanos()));
     }
 
     /** When the member is silent too, this host may be the slow one: under load, its first TLS handshake alone outlasts the short wait. */

@@ -12,18 +12,12 @@ import java.util.Optional;
 /** The store inside the agents, for commands that are about something else. */
 public final class EmbeddedStore {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
     private EmbeddedStore() {}
 
-    /** How its members see it now; empty when another store is configured, or none of them answers soon. */
-    public static Optional<RaftStatus> glance(CtlConfig config) {
-        return glance(config, PATIENCE);
-    }
-
     /**
-     * The same for a command whose result depends on it; empty only when another DCS is configured.
+     * How its members see it now, for a command whose result depends on it; empty only when another DCS is configured.
      *
      * @throws Refusal when no member answers
      */
@@ -51,14 +45,23 @@ public final class EmbeddedStore {
         });
     }
 
-    /** The same for a command that can give each of them more time. */
-    public static Optional<RaftStatus> glance(CtlConfig config, Duration patience) {
+    /** How its members see it now; empty when another DCS is configured, or none of them responds in that time. */
+    public static Optional<RaftStatus> check(CtlConfig config, Duration patience) {
+        return ifAnswered(config, patience, admin -> admin.status(patience));
+    }
+
+    /** The same in so little time that a voter which times out may still be up. */
+    static Optional<RaftStatus> glance(CtlConfig config, Duration patience) {
+        return ifAnswered(config, patience, admin -> admin.glance(patience));
+    }
+
+    private static Optional<RaftStatus> ifAnswered(CtlConfig config, Duration patience, Request<RaftStatus> request) {
         Optional<DcsSection> section = section(config);
         if (section.isEmpty()) {
             return Optional.empty();
         }
         try (RaftAdmin store = RaftAdmin.open(RaftSettings.of(section.get().settings()), patience)) {
-            return Optional.of(store.glance(patience));
+            return Optional.of(request.sendTo(store));
         } catch (RaftFailure | InvalidDcsSettings e) {
             return Optional.empty();
         }

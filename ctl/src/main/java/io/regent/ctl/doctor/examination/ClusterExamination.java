@@ -122,7 +122,9 @@ public final class ClusterExamination {
                 isAnswering && isOpen(),
                 cluster instanceof NotAsked<Cluster>
                         ? Optional.empty()
-                        : EmbeddedStore.glance(commandContext.config(), isAnswering ? USUALLY : SOON),
+                        : isAnswering
+                                ? EmbeddedStore.check(commandContext.config(), USUALLY)
+                                : commandContext.glanceAtVoters(),
                 members,
                 servers,
                 parameterFiles,

@@ -67,15 +67,21 @@ public final class RaftAdmin implements AutoCloseable {
         return present().status();
     }
 
+    /** The same with another timeout for each member. */
+    public RaftStatus status(Duration atMost) throws RaftFailure {
+        return present(members -> PartnerViews.ask(members, memberConnections, atMost))
+                .status();
+    }
+
     /**
      * Asks every member, and whoever else is configured here, for somebody who has no time for those that are away.
      *
-     * @param atMost how long each may take; if that is less than usual, a timeout does not show that a member is down
+     * @param atMost how long each may take; a timeout does not show that a member is down
      * @throws RaftFailure when none answers
      */
     public RaftStatus glance(Duration atMost) throws RaftFailure {
         return present(members -> PartnerViews.ask(members, memberConnections, atMost))
-                .status(cause -> cause.startsWith("timed out") && atMost.compareTo(PartnerViews.TO_ANSWER) < 0);
+                .status(cause -> cause.startsWith("timed out"));
     }
 
     /**

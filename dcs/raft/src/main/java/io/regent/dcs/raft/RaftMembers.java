@@ -15,7 +15,9 @@ import io.regent.transport.net.ConnectionFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -96,6 +98,7 @@ final class RaftMembers implements AutoCloseable {
         private final Duration atLeast;
         private final ServerRotation<HostPort> rotation;
         private final long call = calls.incrementAndGet();
+        private final Map<HostPort, String> failures = new HashMap<>();
         private String cause = "";
 
         Request(RequestKind requestKind, byte[] body, Budget budget, Duration atLeast) {
@@ -113,17 +116,26 @@ final class RaftMembers implements AutoCloseable {
                     return Optional.of(answer);
                 }
                 case RaftReply.Elsewhere(Optional<HostPort> leader) -> {
-                    cause = "the embedded DCS has no Raft leader (an election is running, or its quorum is lost)";
+                    cause = leader.filter(other -> !other.equals(member))
+                            .map(this::failureOf)
+                            .orElse(
+                                    "the embedded DCS has no Raft leader (an election is running, or its quorum is lost)");
                     leader.ifPresent(rotation::prefer);
                 }
                 case RaftReply.Failed(String reason) -> {
                     // the last one may only have had no time left
                     if (cause.isEmpty() || !budget.isSpent()) {
                         cause = member.text() + ": " + reason;
+                        failures.put(member, reason);
                     }
                 }
             }
             return Optional.empty();
+        }
+
+        /** A Raft leader that is slow, or unreachable from this host alone, does not mean that the quorum is lost. */
+        private String failureOf(HostPort leader) {
+            return "the Raft leader %s: %s".formatted(leader.text(), failures.getOrDefault(leader, "timed out"));
         }
     }
 

@@ -67,6 +67,8 @@ public final class Main {
         Privileges.ownProcess();
         // picocli would open every jar in search of Groovy.
         System.setProperty("picocli.disable.closures", "true");
+        // So would SLF4J in search of a logger, of which this program has none.
+        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("java.util.logging.config.class", LibraryLog.class.getName());
         var terminal = new Terminal(

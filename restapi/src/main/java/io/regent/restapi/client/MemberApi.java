@@ -13,6 +13,11 @@ public interface MemberApi {
      */
     PeerStatus ask(String apiUrl, Duration timeout);
 
+    /** Sends a GET that the caller repeats within seconds, so that a connection is worth keeping. */
+    default RestAnswer poll(MemberRequest request, Duration timeout) {
+        return send(request, timeout, timeout);
+    }
+
     /**
      * Whether the host of a member accepts a connection for it. Nothing is said on that.
      *

@@ -17,6 +17,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -62,15 +65,37 @@ public final class MemberClient implements MemberApi {
 
     @Override
     public PeerStatus ask(String apiUrl, Duration timeout) {
+        return PeerStatus.of(poll(MemberRequest.status(apiUrl), timeout));
+    }
+
+    /**
+     * A firewall may have dropped a kept connection without a reset. So after half of the time a new connection competes with it. The first
+     * request stays open, because the member may merely be slow.
+     */
+    @Override
+    public RestAnswer poll(MemberRequest request, Duration timeout) {
         // Without this header, Regent closes the connection as Patroni does.
         var keeping = new HashMap<>(headers);
         keeping.put("Connection", "keep-alive");
-        var call = new HttpCall("GET", "", Optional.empty(), Optional.empty(), keeping);
+        var first = CompletableFuture.supplyAsync(
+                () -> send(polling, keeping, request, timeout, timeout), Thread::startVirtualThread);
+        Duration half = timeout.dividedBy(2);
+        var rival = CompletableFuture.runAsync(
+                () -> {
+                    if (send(request, half) instanceof RestAnswer.Replied reply) {
+                        first.complete(reply);
+                    }
+                },
+                CompletableFuture.delayedExecutor(half.toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread));
         try {
-            return PeerStatus.of(
-                    replied(polling.send(MemberRequest.status(apiUrl).url(), call, Timeouts.of(timeout))));
-        } catch (HttpFailure e) {
-            return new PeerStatus.Silent(cause(e, timeout));
+            return first.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new RestAnswer.Unanswered("interrupted");
+        } finally {
+            rival.cancel(false);
         }
     }
 
@@ -100,8 +125,17 @@ public final class MemberClient implements MemberApi {
 
     @Override
     public RestAnswer send(MemberRequest request, Duration connecting, Duration timeout) {
+        return send(http, headers, request, connecting, timeout);
+    }
+
+    private static RestAnswer send(
+            HttpClient client,
+            Map<String, String> headers,
+            MemberRequest request,
+            Duration connecting,
+            Duration timeout) {
         try {
-            return replied(exchange(request, connecting, timeout));
+            return replied(exchange(client, headers, request, connecting, timeout));
         } catch (HttpFailure e) {
             return e.mayBeApplied()
                     ? new RestAnswer.Unanswered(cause(e, timeout))
@@ -114,17 +148,23 @@ public final class MemberClient implements MemberApi {
         var request =
                 MemberRequest.to(MemberRequest.Method.POST, apiUrl, "failsafe").with(JsonBinding.plain(caller));
         try {
-            HttpResponse response = exchange(request, timeout, timeout);
+            HttpResponse response = exchange(http, headers, request, timeout, timeout);
             return ConsentAnswer.of(replied(response), response.headers());
         } catch (HttpFailure e) {
             return new ConsentAnswer.Silent(cause(e, timeout));
         }
     }
 
-    private HttpResponse exchange(MemberRequest request, Duration connecting, Duration timeout) throws HttpFailure {
+    private static HttpResponse exchange(
+            HttpClient client,
+            Map<String, String> headers,
+            MemberRequest request,
+            Duration connecting,
+            Duration timeout)
+            throws HttpFailure {
         Optional<String> type = request.body().map(_ -> "application/json");
         var call = new HttpCall(request.method().name(), "", request.body(), type, headers);
-        return http.send(request.url(), call, new Timeouts(connecting, connecting, timeout));
+        return client.send(request.url(), call, new Timeouts(connecting, connecting, timeout));
     }
 
     private Optional<SSLContext> context() {

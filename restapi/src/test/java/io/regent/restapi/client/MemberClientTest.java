@@ -44,6 +44,21 @@ class MemberClientTest {
         }
     }
 
+    /** The member answers once on each connection, and then ignores it without closing it. */
+    @Test
+    void a_member_is_reached_although_a_firewall_has_dropped_the_kept_connection() throws IOException {
+        try (var member = new Scripted("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}", Ending.KEEP_OPEN)) {
+            var request = MemberRequest.status(member.url("/patroni"));
+            client.poll(request, ENOUGH);
+
+            assertThat(client.poll(request, Duration.ofSeconds(10))).isEqualTo(new Replied(200, "{}"));
+            assertThat(member.requests())
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("Connection: keep-alive"),
+                            second -> assertThat(second).contains("Connection: close"));
+        }
+    }
+
     @Test
     void a_reply_in_chunks_is_put_together() throws IOException {
         String reply =

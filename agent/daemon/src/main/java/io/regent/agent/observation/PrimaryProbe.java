@@ -203,7 +203,10 @@ public final class PrimaryProbe implements AutoCloseable {
     private Optional<WritesBlocked> blockedWrites(Member leader, Optional<MemberStatus> answer) {
         // An agent that has lost the lease reports on the cluster, not on itself.
         Optional<WritesBlocked> reported = answer.flatMap(MemberStatus::writesBlocked)
-                .filter(blocked -> blocked.cause() != Cause.NO_LEADER && blocked.cause() != Cause.PRIMARY_UNREACHABLE);
+                .filter(blocked -> blocked.cause() != Cause.NO_LEADER && blocked.cause() != Cause.PRIMARY_UNREACHABLE)
+                // Until its HA cycle ends, a new leader still reports on its predecessor.
+                .filter(blocked -> blocked.cause() != Cause.PRIMARY_STOPPED
+                        || answer.filter(PrimaryProbe::reportsStandby).isEmpty());
         if (reported.isPresent() || answer.filter(PrimaryProbe::reportsPrimary).isPresent()) {
             return reported;
         }
@@ -233,10 +236,14 @@ public final class PrimaryProbe implements AutoCloseable {
         return reported.isRunning() && reported.role().flatMap(MemberRole::of).equals(Optional.of(MemberRole.PRIMARY));
     }
 
+    private static boolean reportsStandby(MemberStatus reported) {
+        return reported.isRunning() && !reportsPrimary(reported);
+    }
+
     private Optional<MemberStatus> askAgent(Member leader) {
         return leader.apiUrl()
                 .map(url -> MemberRequest.to(MemberRequest.Method.GET, url, "health"))
-                .map(request -> members.get().send(request, REST_TIMEOUT, REST_TIMEOUT))
+                .map(request -> members.get().poll(request, REST_TIMEOUT))
                 .flatMap(MemberStatus::in);
     }
 

@@ -78,6 +78,27 @@ class RaftMemberIT {
         }
     }
 
+    /** The election timeouts are long, so that nothing but the stop moves the Raft leadership. */
+    @Test
+    void a_raft_leader_that_stops_serves_for_a_second_after_the_last_change() throws Exception {
+        try (var members = new TestMembers(folder, 3, Map.of("min_timeout", 2, "max_timeout", 3)).startAll();
+                DcsStore store = members.open();
+                RaftAdmin admin = members.admin()) {
+            done(store.write(ClusterKey.CONFIG, "{}", ANYTHING));
+            int leader = leader(members, admin);
+            long beforeChange = System.nanoTime();
+            done(store.write(ClusterKey.FAILOVER, "{}", ANYTHING));
+
+            Thread stop = Thread.startVirtualThread(() -> members.stop(leader));
+            await(() -> admin.status().members().stream()
+                    .anyMatch(member -> member.address().equals(members.address(leader)) && member.applied() == 0));
+
+            assertThat(Duration.ofNanos(System.nanoTime() - beforeChange))
+                    .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+            stop.join();
+        }
+    }
+
     /** Two lists lack the third member, which names all: the two would found a store that does not outlive the loss of either. */
     @Test
     @Spec("HA-055")

@@ -1,5 +1,6 @@
 package io.regent.dcs.raft.member;
 
+import io.regent.dcs.Deadline;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.Budget;
 import io.regent.dcs.raft.keys.CommandText;
@@ -44,6 +45,10 @@ final class Consensus implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Consensus.class);
 
     private static final Duration TO_HAND_OVER = Duration.ofSeconds(1);
+
+    /** Longer than most promotions take. */
+    private static final Duration LULL = Duration.ofSeconds(1);
+
     private static final Duration TO_BEGIN = Duration.ofSeconds(10);
 
     private final Replica replica = new Replica();
@@ -359,6 +364,17 @@ final class Consensus implements AutoCloseable {
             handOver();
         }
         return isLeading() ? Optional.empty() : Optional.of(elsewhere());
+    }
+
+    /**
+     * The primary's agent exits right after it has released the leader lease. A transfer of the Raft leadership blocks all DCS writes for a moment,
+     * and would fall among those that its successor needs for the promotion.
+     */
+    void awaitLull() {
+        // With fewer voters, no quorum remains for a successor.
+        if (isLeading() && voters().size() > 2) {
+            Budget.of(LULL).restUntil(Deadline.after(replica.changedAt(), LULL));
+        }
     }
 
     /** Spares the others an election when the leader stops. */

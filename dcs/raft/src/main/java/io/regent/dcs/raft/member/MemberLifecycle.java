@@ -159,6 +159,7 @@ public final class MemberLifecycle implements AutoCloseable {
 
     @Override
     public void close() {
+        Optional.ofNullable(consensus).ifPresent(Consensus::awaitLull);
         synchronized (this) {
             closed = true;
             leave();

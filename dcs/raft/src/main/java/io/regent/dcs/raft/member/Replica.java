@@ -38,6 +38,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -59,7 +60,9 @@ final class Replica extends BaseStateMachine {
     private final LeaseTimes leases = new LeaseTimes();
     private final List<Watch> watches = new ArrayList<>();
     private KeyTable keyTable = new KeyTable();
+    private long changedAt = System.nanoTime();
     private volatile Optional<String> failure = Optional.empty();
+    private volatile boolean hasNoSnapshot;
 
     /** Somebody waits for a change below a prefix. */
     private record Watch(WatchRequest request, CompletableFuture<Changes> told) {
@@ -98,6 +101,12 @@ final class Replica extends BaseStateMachine {
         return storage;
     }
 
+    /** Ratis asks at every heartbeat, and its storage lists the directory each time until there is a snapshot. */
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return hasNoSnapshot ? null : storage.getLatestSnapshot();
+    }
+
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
@@ -120,6 +129,7 @@ final class Replica extends BaseStateMachine {
         leases.learn(keyTable.all(), System.nanoTime());
         updateLastAppliedTermIndex(position);
         if (keyTable.revision() > before) {
+            changedAt = System.nanoTime();
             List.copyOf(watches).forEach(this::tell);
         }
         return answer;
@@ -181,6 +191,11 @@ final class Replica extends BaseStateMachine {
         return failure;
     }
 
+    /** When a key last changed, by {@link System#nanoTime}. Renewals are no changes. */
+    synchronized long changedAt() {
+        return changedAt;
+    }
+
     synchronized String image() {
         return KeysSnapshot.write(keyTable);
     }
@@ -210,11 +225,13 @@ final class Replica extends BaseStateMachine {
         Files.move(draft, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
         MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), position));
+        hasNoSnapshot = false;
         return position.getIndex();
     }
 
     private synchronized void load() throws IOException {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
+        hasNoSnapshot = snapshot == null;
         if (snapshot == null) {
             return;
         }

@@ -68,6 +68,32 @@ class SwitchoverIT {
     }
 
     @Test
+    void a_standby_that_reads_no_wal_does_not_keep_the_former_primary_from_rejoining() throws Exception {
+        var processCluster = clusters.shared(3);
+        var former = processCluster.awaitLeader();
+        var candidate = processCluster.replicas().getFirst();
+        var receiver = new Pid(
+                Long.parseLong(Sql.query(processCluster.replicas().getLast(), "SELECT pid FROM pg_stat_wal_receiver")
+                        .getFirst()));
+        int before = former.logText().length();
+
+        receiver.send(Pid.Signal.STOP);
+        try {
+            processCluster
+                    .ctl("switchover", processCluster.scope(), "--candidate", candidate.name(), "--force")
+                    .orFail();
+            WaitFor.until("the former primary to rejoin", PATIENCE, () -> former.status("/replica") == 200);
+        } finally {
+            receiver.send(Pid.Signal.CONT);
+        }
+
+        assertThat(former.logText(before))
+                .contains("Terminating WAL sender")
+                .doesNotContain("has not confirmed all WAL within");
+        processCluster.awaitSettled();
+    }
+
+    @Test
     @Spec({"API-052", "HA-073", "LES-029", "LES-120"})
     @Order(Clusters.FIRST)
     void the_api_moves_the_leader_to_a_replica_of_its_own_choice() throws Exception {

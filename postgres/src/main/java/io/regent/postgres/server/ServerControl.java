@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -118,7 +117,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         Optional<ShutdownGuard> guard =
                 mode == StopMode.FAST ? process.shutdownGuard(settings.startTimeout()) : Optional.empty();
         running.ifPresent(postmaster -> Kernel.signal(postmaster.pid(), signal(mode)));
-        return awaitEnd(timeout, progress, guard);
+        return awaitEnd(timeout, progress, guard, listener);
     }
 
     private static int signal(StopMode mode) {
@@ -128,13 +127,14 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         };
     }
 
-    /** Has the server read its files again. */
-    public Outcome reload() throws InterruptedException {
-        return done(
-                "pg_ctl reload",
-                tools().program(
-                                "pg_ctl",
-                                List.of("reload", "-D", settings.dataDir().toString())));
+    /** Has the server read its files again. {@code pg_ctl reload} sends the same signal, and a promotion would wait for that program. */
+    public Outcome reload() {
+        Optional<PostmasterFile> running = process.adopt(data()).filter(file -> !file.singleUser());
+        running.ifPresent(postmaster -> Kernel.signal(postmaster.pid(), Kernel.HUP));
+        return running.isPresent()
+                ? new Outcome.Done()
+                : new Outcome.Failed("cannot reload PostgreSQL in %s: it is stopped or in single-user mode"
+                        .formatted(settings.dataDir()));
     }
 
     /**
@@ -190,7 +190,8 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
      * @param progress for a fast stop
      * @param guard likewise
      */
-    private Outcome awaitEnd(Duration timeout, Optional<StopProgress> progress, Optional<ShutdownGuard> guard)
+    private Outcome awaitEnd(
+            Duration timeout, Optional<StopProgress> progress, Optional<ShutdownGuard> guard, StopListener listener)
             throws InterruptedException {
         ConditionWait conditionWait = ConditionWait.of(timeout);
         ConditionWait usual = ConditionWait.of(settings.startTimeout());
@@ -209,7 +210,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                 told = true;
             }
             progress.ifPresent(StopProgress::look);
-            guard.ifPresent(present -> present.check(data()));
+            guard.ifPresent(present -> present.check(data(), listener));
             if (conditionWait.isOver()) {
                 return new Outcome.StillUnderWay();
             }
@@ -247,11 +248,6 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
             conditionWait.pause();
         }
         return true;
-    }
-
-    private Outcome done(String what, Program program) throws InterruptedException {
-        Program.Result result = program.within(ORPHAN_LIMIT).run();
-        return result.succeeded() ? new Outcome.Done() : new Outcome.Failed(what + ": " + result.lastWords());
     }
 
     private ServerLog log() {

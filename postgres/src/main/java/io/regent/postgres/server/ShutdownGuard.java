@@ -3,6 +3,7 @@ package io.regent.postgres.server;
 import io.regent.postgres.ControlData.State;
 import io.regent.postgres.ServerProcess.Identity;
 import io.regent.postgres.ServerProcess.Signal;
+import io.regent.postgres.StopListener;
 import io.regent.postgres.control.ControlFile;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.server.ShutdownStalls.Child;
@@ -59,13 +60,16 @@ final class ShutdownGuard {
     }
 
     /** May be called as often as the caller likes. */
-    void check(DataDirectory data) {
+    void check(DataDirectory data, StopListener listener) {
         if (!checking.tryLock()) {
             return;
         }
         try {
             if (nextCheck.isOver() && process.postmaster().filter(this::guards).isPresent()) {
                 nextCheck = ConditionWait.of(BETWEEN_CHECKS);
+                if (listener.hasSuccessor()) {
+                    stalls.successorLeads();
+                }
                 unblock(data);
             }
         } finally {

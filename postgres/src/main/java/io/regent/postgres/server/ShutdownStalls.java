@@ -29,6 +29,9 @@ final class ShutdownStalls {
     /** How long a WAL sender may keep the shutdown checkpoint from all standbys. No client can write meanwhile. */
     static final Duration SENDER_GRACE = Duration.ofSeconds(5);
 
+    /** How long a WAL sender may keep a former primary from rejoining. The commits of its successor may be waiting for it as a standby. */
+    private static final Duration AFTER_HANDOVER = Duration.ofSeconds(2);
+
     /** A former primary does not archive as a standby, so giving up on its archiver can leave a gap in the archive. */
     private static final int PRIMARY_ARCHIVER_FACTOR = 10;
 
@@ -62,10 +65,16 @@ final class ShutdownStalls {
     private final Map<Child, Long> unchangedSince = new HashMap<>();
     private final Map<Long, Termination> terminated = new HashMap<>();
     private Phase phase = Phase.SESSIONS;
+    private boolean hasSuccessor;
 
     /** @param limit how long a process may stall when ending it has a cost */
     ShutdownStalls(Duration limit) {
         this.limit = limit;
+    }
+
+    /** From now on no WAL sender serves the next primary. */
+    void successorLeads() {
+        hasSuccessor = true;
     }
 
     /**
@@ -148,6 +157,9 @@ final class ShutdownStalls {
                     .isPresent()) {
                 return Optional.of("its client has read no WAL for %d s".formatted(SENDER_GRACE.toSeconds()));
             }
+        }
+        if (phase == Phase.AFTER_CHECKPOINT && hasSuccessor && isStalled(sender, now, AFTER_HANDOVER)) {
+            return Optional.of("its client makes no progress, and this member is no longer the leader");
         }
         return isStalled(sender, now, limit)
                 ? Optional.of("its client has not confirmed all WAL within %d s".formatted(limit.toSeconds()))

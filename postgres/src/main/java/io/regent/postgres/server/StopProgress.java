@@ -6,6 +6,8 @@ import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.PostmasterFile;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Looks how far the stop of a primary has come, and tells each thing once. No look starts a program, so that it can be taken often. */
@@ -18,6 +20,7 @@ final class StopProgress {
     private final LinuxServerProcess process;
     private final ControlFields layout;
     private final StopListener listener;
+    private final List<Long> senders = new ArrayList<>();
     private boolean shutDown;
     private boolean sessionsGone;
     private ConditionWait nextCount = ConditionWait.of(BETWEEN_COUNTS);
@@ -34,10 +37,17 @@ final class StopProgress {
 
     void look() {
         if (shutDown) {
+            if (senders.removeIf(sender -> ProcessTable.find(sender).isEmpty())) {
+                listener.senderExited();
+            }
             return;
         }
         Optional<ShutdownCheckpoint> checkpoint = data.shutdownCheckpoint(layout);
         shutDown = checkpoint.isPresent();
+        if (shutDown) {
+            // Before the listener asks the standbys, so that no exit falls between the two.
+            senders.addAll(process.titled(ProcessTitle::isSender));
+        }
         checkpoint.ifPresent(listener::shutDownAt);
         if (!shutDown && !sessionsGone && nextCount.isOver()) {
             nextCount = ConditionWait.of(BETWEEN_COUNTS);

@@ -14,6 +14,7 @@ import io.regent.postgres.ProgramOption;
 import io.regent.postgres.ServerProcess.Signal;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.StartAs;
+import io.regent.postgres.StopListener;
 import io.regent.postgres.StopMode;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.sql.Sessions;
@@ -27,6 +28,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Fast shutdowns that PostgreSQL would never finish by itself. Started by {@code LocalPostgresServerTest}. */
 final class BlockedShutdowns {
@@ -66,6 +69,7 @@ final class BlockedShutdowns {
         try {
             story.startBoth();
             story.stalledClientsDoNotKeepTheCheckpointFromTheStandby();
+            story.aStandbyThatGetsTheLastWalLateIsReported();
             story.aBackendThatDoesNotExitCostsNoCommit();
             story.aHangingArchiverLeavesItsWalAndIsReported();
             System.out.println("ALL IS WELL");
@@ -112,6 +116,34 @@ final class BlockedShutdowns {
                         holds(
                                 "count(*) = 1 FROM pg_logical_slot_peek_changes('orders', NULL, NULL) WHERE data LIKE '%:4711'"))
                 .isTrue();
+    }
+
+    /** A switchover goes on at that moment, without waiting for the postmaster's exit. */
+    private void aStandbyThatGetsTheLastWalLateIsReported() throws Exception {
+        until(() -> holds("count(*) = 1 FROM pg_stat_replication WHERE state = 'streaming'"));
+        List<String> receiver = List.of(text(standbySettings, "SELECT pid FROM pg_stat_wal_receiver"));
+        var events = new CopyOnWriteArrayList<String>();
+        Processes.signal("STOP", receiver);
+        var stopped = CompletableFuture.supplyAsync(
+                () -> primary.stop(StopMode.FAST, Duration.ofHours(1), new StopListener() {
+                    @Override
+                    public void shutDownAt(ShutdownCheckpoint checkpoint) {
+                        events.add("checkpoint");
+                    }
+
+                    @Override
+                    public void senderExited() {
+                        events.add("sender");
+                    }
+                }));
+        until(() -> events.contains("checkpoint"));
+        events.add("receiver continues");
+
+        Processes.signal("CONT", receiver);
+
+        done(stopped.get());
+        assertThat(events).endsWith("receiver continues", "sender");
+        done(primary.start(new StartAs.Primary()));
     }
 
     private void aBackendThatDoesNotExitCostsNoCommit() throws Exception {

@@ -62,6 +62,16 @@ class ShutdownStallsTest {
     }
 
     @Test
+    void a_stalled_standby_delays_the_former_primary_only_until_it_has_a_successor() {
+        at(0, SHUT_DOWN, STANDBY, ARCHIVER);
+        assertThat(at(3, SHUT_DOWN, STANDBY, ARCHIVER)).isEmpty();
+
+        stalls.successorLeads();
+
+        assertThat(at(3, SHUT_DOWN, STANDBY, ARCHIVER)).containsExactly("11");
+    }
+
+    @Test
     void a_standby_that_catches_up_is_waited_for() {
         for (int second = 0; second < 200; second += 4) {
             var slow = new Child(20, "walsender replicator 10.0.0.3(4000) streaming 0/%X".formatted(second), "");

@@ -5,6 +5,7 @@ import io.regent.agent.clock.MachineClock;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.execution.BackgroundSlot.Progress;
 import io.regent.agent.pooler.Poolers;
+import io.regent.agent.waiting.TurnTimer;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.LogArchive;
@@ -18,6 +19,7 @@ import io.regent.postgres.StopMode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,6 +48,7 @@ final class ServerStop {
     private final MachineClock clock;
     private final Citus citus;
     private final Poolers poolers;
+    private final TurnTimer turnTimer;
 
     ServerStop(AgentComponents agentComponents, Leadership leadership, Citus citus) {
         this.postgres = agentComponents.postgres();
@@ -54,6 +57,7 @@ final class ServerStop {
         this.clock = agentComponents.clocks().monotonic();
         this.citus = citus;
         this.poolers = agentComponents.poolers();
+        this.turnTimer = agentComponents.turnTimer();
     }
 
     /**
@@ -191,10 +195,16 @@ final class ServerStop {
     private Outcome stopFast(Progress progress) {
         Optional<Duration> limit = stopTimeout();
         Duration pgCtlTimeout = settings.cluster().server().pgCtlTimeout();
+        boolean wasLeader = leadership.isHeld();
         SlowStopReport watch = SlowStopReport.over(clock, postgres.process());
         Outcome stopped;
         try {
-            stopped = postgres.stop(StopMode.FAST, limit.orElse(pgCtlTimeout), stopListener(progress::shutDownAt));
+            stopped = postgres.stop(
+                    StopMode.FAST,
+                    limit.orElse(pgCtlTimeout),
+                    stopListener(
+                            progress::shutDownAt,
+                            () -> wasLeader && leadership.until().isEmpty()));
         } finally {
             watch.close();
         }
@@ -250,6 +260,10 @@ final class ServerStop {
 
     /** Allows the watchdog to be disabled once no backend can commit, so that a long shutdown checkpoint does not reset the host. */
     private StopListener stopListener(Consumer<ShutdownCheckpoint> whenShutDown) {
+        return stopListener(whenShutDown, () -> false);
+    }
+
+    private StopListener stopListener(Consumer<ShutdownCheckpoint> whenShutDown, BooleanSupplier handedOver) {
         return new StopListener() {
             @Override
             public void shutDownAt(ShutdownCheckpoint checkpoint) {
@@ -260,6 +274,17 @@ final class ServerStop {
             @Override
             public void sessionsGone() {
                 leadership.nothingCanCommit();
+            }
+
+            // The candidate may have all WAL now. The postmaster also waits for the archiver and the slowest standby.
+            @Override
+            public void senderExited() {
+                turnTimer.wake();
+            }
+
+            @Override
+            public boolean hasSuccessor() {
+                return handedOver.getAsBoolean();
             }
         };
     }

@@ -27,7 +27,7 @@ public record ReceiverWakeup(LinuxServerProcess process) {
             Thread.sleep(pause);
             List<Long> receivers = process.titled(ProcessTitle::isReceiver);
             if (receivers.isEmpty()) {
-                process.titled(ProcessTitle::isStartup).forEach(startup -> Kernel.signal(startup, Kernel.HUP));
+                now();
             } else if (receivers.equals(before)
                     && ProcessTable.title(receivers.getFirst()).contains(" streaming ")) {
                 return true;
@@ -35,5 +35,9 @@ public record ReceiverWakeup(LinuxServerProcess process) {
             before = receivers;
         }
         return false;
+    }
+
+    void now() {
+        process.titled(ProcessTitle::isStartup).forEach(startup -> Kernel.signal(startup, Kernel.HUP));
     }
 }

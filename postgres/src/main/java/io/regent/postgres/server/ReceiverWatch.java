@@ -2,6 +2,7 @@ package io.regent.postgres.server;
 
 import io.regent.postgres.Upstream;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -14,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReceiverWatch implements AutoCloseable {
 
-    /** Longer than an ordinary switchover, which then has the processors to itself. */
-    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(400);
+    /** A crashed primary can be back in a tenth of a second, and its commits wait for a standby. The pauses grow from here by a quarter each. */
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(40);
+
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(400);
 
     /** A WAL receiver that lives so long was not turned away. */
     private static final Duration STREAMED = Duration.ofSeconds(1);
@@ -58,15 +61,20 @@ public final class ReceiverWatch implements AutoCloseable {
     /** A standby that an upstream turns away is woken once and not again, so that neither server log fills up. */
     private void watch() {
         ConditionWait restart = ConditionWait.of(LONGEST_RESTART);
+        Duration pause = LONGEST_PAUSE;
         try {
             while (upstream.get().isPresent()) {
                 List<Long> receivers = process.titled(ProcessTitle::isReceiver);
                 if (!receivers.isEmpty()) {
-                    restart = streamsUntilItEnds(receivers.getFirst()) ? ConditionWait.of(LONGEST_RESTART) : restart;
+                    if (streamsUntilItEnds(receivers.getFirst())) {
+                        restart = ConditionWait.of(LONGEST_RESTART);
+                        pause = FIRST_PAUSE;
+                    }
                 } else if (!restart.isOver() && isTurnedAway()) {
                     restart = ConditionWait.of(Duration.ZERO);
                 }
-                Thread.sleep(restart.isOver() ? STREAMED : BETWEEN_CHECKS);
+                Thread.sleep(restart.isOver() ? STREAMED : pause);
+                pause = Collections.min(List.of(pause.plus(pause.dividedBy(4)), LONGEST_PAUSE));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -84,7 +92,12 @@ public final class ReceiverWatch implements AutoCloseable {
 
     /** Wakes the standby if its upstream is up; whether it does not stream although the upstream still is. */
     private boolean isTurnedAway() throws InterruptedException {
-        return isUpstreamUp() && !new ReceiverWakeup(process).untilItReceives() && isUpstreamUp();
+        if (!isUpstreamUp()) {
+            return false;
+        }
+        var wakeup = new ReceiverWakeup(process);
+        wakeup.now();
+        return !wakeup.untilItReceives() && isUpstreamUp();
     }
 
     private boolean isUpstreamUp() {

@@ -54,11 +54,14 @@ public final class Queries {
 
     /** How far a running standby has replayed; empty when it does not say, and on a primary. */
     public static Optional<Lsn> replayed(PostgresSettings settings) {
-        try (var sqlSession = Sessions.localOrKept(settings, LIMIT);
-                var statement = sqlSession.createStatement();
-                var row = statement.executeQuery(sqlSession.inItsWords(REPLAYED))) {
-            row.next();
-            return Optional.ofNullable(row.getString(1)).map(Lsn::parse);
+        try {
+            return Sessions.readSoon(settings, LIMIT, sqlSession -> {
+                try (var statement = sqlSession.createStatement();
+                        var row = statement.executeQuery(sqlSession.inItsWords(REPLAYED))) {
+                    row.next();
+                    return Optional.ofNullable(row.getString(1)).map(Lsn::parse);
+                }
+            });
         } catch (SQLException e) {
             LOG.debug("The query failed", e);
             return Optional.empty();
@@ -129,25 +132,12 @@ public final class Queries {
             String names, OffsetDateTime loaded, boolean standby, int version, Optional<Long> idleCheckpointer) {}
 
     /**
-     * Asks in the HA cycle's session if there is one, because a login with TLS would be part of the write outage. A session reloads the
-     * configuration before its next query.
+     * A session reloads the configuration before its next query, so a kept one is as current as a new one.
      *
      * @throws SQLException when the server does not say
      */
     public static CommitsWait commitsWaitFor(PostgresSettings settings) throws SQLException {
-        Optional<SqlSession> kept = KeptSession.borrow(settings, LIMIT);
-        if (kept.isPresent()) {
-            try (SqlSession sqlSession = kept.get()) {
-                return commitsWaitFor(sqlSession);
-            } catch (SQLException e) {
-                if (!Sessions.hasEnded(e)) {
-                    throw e;
-                }
-            }
-        }
-        try (var sqlSession = Sessions.local(settings, Optional.of(LIMIT))) {
-            return commitsWaitFor(sqlSession);
-        }
+        return Sessions.readSoon(settings, LIMIT, Queries::commitsWaitFor);
     }
 
     private static CommitsWait commitsWaitFor(SqlSession sqlSession) throws SQLException {

@@ -103,6 +103,29 @@ public final class Sessions {
         }
     }
 
+    /** A query that changes nothing, and so may be repeated. */
+    @FunctionalInterface
+    interface Read<T> {
+        T in(SqlSession session) throws SQLException;
+    }
+
+    /** Reads in the HA cycle's {@link KeptSession} if that still works, because a login with TLS would be part of the write outage. */
+    static <T> T readSoon(PostgresSettings settings, Duration limit, Read<T> read) throws SQLException {
+        Optional<SqlSession> kept = KeptSession.borrow(settings, limit);
+        if (kept.isPresent()) {
+            try (SqlSession session = kept.get()) {
+                return read.in(session);
+            } catch (SQLException e) {
+                if (!hasEnded(e)) {
+                    throw e;
+                }
+            }
+        }
+        try (SqlSession session = local(settings, Optional.of(limit))) {
+            return read.in(session);
+        }
+    }
+
     /** A session of the rewind role at the local server, over TCP as {@code pg_rewind} on another member would connect. */
     public static SqlSession localRewind(PostgresSettings settings, Duration limit) throws SQLException {
         LocalEndpoint endpoint = LocalEndpoint.of(settings);

@@ -101,7 +101,8 @@ final class SyncStandbys {
         }
         // The postmaster accepts a connection only after it has signaled all its children, of which our session is one.
         if (!Sessions.isAnswered(settings, Optional.of(now.version()))) {
-            return new Outcome.Failed("the postmaster does not respond to new connections after the reload");
+            return new Outcome.Failed(
+                    "the postmaster does not respond to new connections after the reload. Check the server log and the load on this host");
         }
         if (now.standby()) {
             awaitCheckpointer(settings, process, SETTLING);

@@ -43,7 +43,8 @@ public record SessionFailure(Optional<LoginFailure> login, String reason) {
             return new SessionFailure(Optional.empty(), "the connection or query timed out");
         }
         Optional<Throwable> tls = cause(failure, SSLException.class);
-        if (tls.isPresent()) {
+        // A server that shuts down hangs up in the handshake. One that rejects a certificate sends an alert.
+        if (tls.isPresent() && cause(failure, EOFException.class).isEmpty()) {
             return advised(
                     LoginFailure.TLS,
                     tls.get(),

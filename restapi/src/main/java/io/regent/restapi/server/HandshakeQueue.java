@@ -2,6 +2,7 @@ package io.regent.restapi.server;
 
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,7 +22,11 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
     private record Waiting(Runnable handshake, long since) implements Runnable {
         @Override
         public void run() {
-            handshake.run();
+            try {
+                handshake.run();
+            } catch (RejectedExecutionException e) {
+                // The REST API is shutting down, and the I/O thread of this connection has ended.
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +50,16 @@ class HandshakeQueueTest {
         arrive("a", "b", "c", "d", "e");
 
         assertThat(serveAll()).containsExactly("b", "c", "d", "e");
+    }
+
+    @Test
+    void a_handshake_that_ends_during_the_shutdown_throws_nothing() throws InterruptedException {
+        assertThat(queue.offer(() -> {
+                    throw new RejectedExecutionException("Thread is terminating");
+                }))
+                .isTrue();
+        arrive("next");
+
+        assertThat(serveAll()).containsExactly("next");
     }
 }

@@ -99,7 +99,10 @@ public final class Bench {
             return SoakBench.measure(List.of(arguments).subList(1, arguments.length), setup);
         }
         if (List.of(arguments).contains(LARGE)) {
-            return LargeBench.measure(setup);
+            if (setup != Setup.DEFAULT) {
+                throw new WrongUsage("LARGE: %s is not allowed, it must be DEFAULT".formatted(setup));
+            }
+            return LargeBench.measure();
         }
         if (List.of(arguments).contains(IDLE)) {
             return IdleBench.measure(

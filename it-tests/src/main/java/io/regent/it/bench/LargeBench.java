@@ -1,23 +1,25 @@
 package io.regent.it.bench;
 
+import io.regent.it.harness.DefaultCluster;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
-import io.regent.it.harness.Product;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/** What the agent's periodic checks and {@code doctor} cost on a server of the usual size, and on one of ten times that. */
+/** What the agent's periodic checks, {@code doctor} and a major upgrade cost on a default cluster of the usual size, and of ten times that. */
 final class LargeBench {
 
     private static final int TABLES = 1_000;
@@ -30,23 +32,30 @@ final class LargeBench {
 
     private final Workspace workspace;
     private final ProcessCluster cluster;
-    private int size;
 
     private LargeBench(Workspace workspace, ProcessCluster cluster) {
         this.workspace = workspace;
         this.cluster = cluster;
     }
 
-    static Map<String, List<Figure>> measure(Setup setup) throws IOException {
-        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/large"), ProductBench.DISK)) {
-            var bench = new LargeBench(workspace, setup.start(workspace, Product.REGENT));
+    static Map<String, List<Figure>> measure() throws IOException {
+        var columns = new LinkedHashMap<String, List<Figure>>();
+        for (int size : List.of(1, FACTOR)) {
+            columns.put(size + " x", measure(size));
+            System.err.println(columns.lastEntry());
+        }
+        return columns;
+    }
+
+    private static List<Figure> measure(int size) throws IOException {
+        try (var workspace =
+                new Workspace(Distribution.top().resolve("target/bench/large-" + size), ProductBench.DISK)) {
+            var bench = new LargeBench(workspace, DefaultCluster.start(workspace));
             bench.allowConnections();
-            var columns = new LinkedHashMap<String, List<Figure>>();
-            for (int wanted : List.of(1, FACTOR)) {
-                bench.growTo(wanted);
-                columns.put(wanted + " x", bench.figures());
-            }
-            return columns;
+            bench.growTo(size);
+            var figures = new ArrayList<>(bench.figures());
+            figures.addAll(bench.upgrade());
+            return figures;
         } catch (SQLException e) {
             throw new IllegalStateException("cannot fill the server", e);
         }
@@ -72,7 +81,7 @@ final class LargeBench {
     private void growTo(int wanted) throws SQLException {
         Node leader = cluster.awaitLeader();
         try (Connection session = Sql.connect(leader)) {
-            for (; size < wanted; size++) {
+            for (int size = 0; size < wanted; size++) {
                 for (int i = 0; i < DATABASES; i++) {
                     Sql.execute(session, "CREATE DATABASE db_%d_%d TEMPLATE template0".formatted(size, i));
                 }
@@ -111,6 +120,32 @@ final class LargeBench {
                 new Figure("leader's agent, idle: proportional memory", "MB", ProcessCost.megabytes(agent, "Pss")),
                 Figure.millis(
                         "command line: doctor", 3, () -> ProductBench.millis(() -> ProductBench.doctor(cluster))));
+    }
+
+    private List<Figure> upgrade() throws IOException {
+        Node leader = cluster.awaitLeader();
+        var manual = new ManualUpgrade(workspace);
+        manual.cloneFrom(
+                leader,
+                Files.readString(workspace.path(leader.name()).resolve("secrets/replication"))
+                        .strip());
+        double byHand = manual.seconds();
+        try (var writer =
+                new LibpqWriter(cluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD)) {
+            long began = System.nanoTime();
+            LibpqWriter.Gap outage = writer.during(() -> UpgradeBench.upgrade(cluster));
+            return List.of(
+                    new Figure("major upgrade: by hand", "s", byHand),
+                    new Figure("major upgrade: writes stopped for", "s", outage.millis() / 1e3),
+                    new Figure(
+                            "major upgrade: the command, with checks and rehearsal",
+                            "s",
+                            (System.nanoTime() - began) / 1e9),
+                    new Figure(
+                            "leader's agent: peak resident memory",
+                            "MB",
+                            leader.agentPid().status("VmHWM") / 1024.0));
+        }
     }
 
     private static double processorSeconds(List<Pid> processes) throws IOException {

@@ -20,9 +20,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,15 +34,21 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         exitCodeOnExecutionException = 2,
         description =
-                "The default cluster on disk, and pgbench with clients that write and clients that compute. The primary must be the same"
-                        + " process at the end, and each regentctl list and doctor must be correct.",
+                "The default cluster on disk, and pgbench with clients that write and clients that compute, beside writes that saturate the disk."
+                        + " The primary must be the same process at the end, and each regentctl list and doctor must be correct.",
         footer = "%nExit code: 0 when it is, 1 when not, 2 when it could not run.")
 public final class Overload implements Callable<Integer> {
 
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(1);
 
-    /** Of each command in a minute. */
-    private static final int RUNS = 2;
+    /** pgbench gets too little CPU to keep a disk busy. Direct I/O needs almost none. The loops end with their shell. */
+    private static final String SATURATE_DISK = """
+ head -c 256M /dev/urandom >source
+ for n in 1 2 3 4; do
+     while kill -0 $$ && dd if=source of=copy-$n bs=16M iflag=direct oflag=direct conv=notrunc,fsync status=none; do :; done &
+ done
+ wait
+ """;
 
     /** No finding, a notice, a warning. */
     private static final Set<Integer> NOT_CRITICAL = Set.of(0, 3, 4);
@@ -91,6 +97,7 @@ public final class Overload implements Callable<Integer> {
                     ? ProcessCluster.start(
                             workspace, new SettingsOfCluster(ttl, 10, 10), Collections.nCopies(3, Product.REGENT))
                     : DefaultCluster.start(workspace, "--ttl", Integer.toString(ttl));
+            DefaultCluster.prioritizeAgents(cluster);
             Node leader = cluster.awaitLeader();
             Pgbench.fill(leader.postgresPort());
             WaitFor.until(
@@ -98,9 +105,18 @@ public final class Overload implements Callable<Integer> {
                     Duration.ofMinutes(1),
                     () -> ttl >= 20 || leader.logText().contains("Leader lease ttl is " + ttl + " s"));
             Path sum = workspace.write("sum.sql", "SELECT sum(sqrt(n)) FROM generate_series(1, 50000) n;\n");
-            try (var _ = pgbench(workspace, leader, "writing", "-c", "4");
-                    var _ = pgbench(workspace, leader, "computing", "-c", "" + computing, "-f", sum.toString())) {
-                return holds(cluster, leader) ? 0 : 1;
+            try (var writing = pgbench(workspace, leader, "writing", "-c", "4");
+                    var busy = pgbench(workspace, leader, "computing", "-c", "" + computing, "-f", sum.toString());
+                    var disk = Child.start(
+                            List.of("sh", "-c", SATURATE_DISK), Map.of(), workspace.path("."), workspace.log("disk"))) {
+                if (!holds(cluster, leader)) {
+                    return 1;
+                }
+                if (!writing.alive() || !busy.alive() || !disk.alive()) {
+                    throw new IllegalStateException(
+                            "the load has ended early, see " + leader.log().getParent());
+                }
+                return 0;
             }
         }
     }
@@ -113,7 +129,7 @@ public final class Overload implements Callable<Integer> {
                 "--username=" + Sql.USER,
                 "--no-vacuum",
                 "--progress=60",
-                "--time=" + Duration.ofMinutes(minutes + 1L).toSeconds()));
+                "--time=" + Duration.ofMinutes(minutes + 10L).toSeconds()));
         command.addAll(List.of(options));
         command.add("postgres");
         return Child.start(command, Sql.LOGIN, Path.of("/"), workspace.log(name));
@@ -122,14 +138,16 @@ public final class Overload implements Callable<Integer> {
     private boolean holds(ProcessCluster cluster, Node leader) throws IOException {
         var server = leader.postmaster();
         int wrong = 0;
+        int reports = 0;
+        long began = System.nanoTime();
         for (int minute = 1; minute <= minutes; minute++) {
-            long end = System.nanoTime() + BETWEEN_REPORTS.toNanos();
-            for (int run = 0; run < RUNS; run++) {
+            while (System.nanoTime() - began
+                    < BETWEEN_REPORTS.multipliedBy(minute).toNanos()) {
                 wrong += wrongReports(cluster, leader);
+                reports += 2;
             }
-            LockSupport.parkNanos(end - System.nanoTime());
             System.out.printf(
-                    "minute %d: load %.0f; longest delay of a turn, in ms:",
+                    "minute %d: load %.0f; longest delay of an HA cycle, in ms:",
                     minute, ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
             for (Node node : cluster.nodes()) {
                 System.out.print(" " + longestDelay(node));
@@ -140,8 +158,7 @@ public final class Overload implements Callable<Integer> {
                 return false;
             }
         }
-        System.out.printf(
-                "ttl %d held for %d minutes; %d of %d reports were wrong%n", ttl, minutes, wrong, 2 * RUNS * minutes);
+        System.out.printf("ttl %d held for %d minutes; %d of %d reports were wrong%n", ttl, minutes, wrong, reports);
         return wrong == 0;
     }
 

@@ -1,5 +1,6 @@
 package io.regent.it.bench;
 
+import io.regent.it.harness.DefaultCluster;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -40,7 +42,9 @@ final class ProductBench implements AutoCloseable {
     /** The server has served when it is killed again. */
     static final Duration BETWEEN_KILLS = Duration.ofSeconds(2);
 
-    private static final int FIRST_CODE_OF_FINDINGS = 3;
+    /** A notice, a warning, a critical finding. */
+    private static final Set<Integer> CODES_OF_FINDINGS = Set.of(3, 4, 5);
+
     private static final int STARTS = 5;
     private static final int LISTS = 5;
     private static final Duration IDLE = Duration.ofMinutes(1);
@@ -145,6 +149,14 @@ final class ProductBench implements AutoCloseable {
         return setup.start(where, product);
     }
 
+    /** An agent that a measurement has restarted needs its CPU share again. */
+    private void settle(ProcessCluster processCluster) {
+        processCluster.awaitSettled();
+        if (product == Product.REGENT && setup == Setup.DEFAULT) {
+            DefaultCluster.prioritizeAgents(processCluster);
+        }
+    }
+
     private void idle(ProcessCluster processCluster) throws IOException {
         progress("idle");
         LockSupport.parkNanos(WARM_UP.toNanos());
@@ -168,7 +180,7 @@ final class ProductBench implements AutoCloseable {
 
     private void commandLine(ProcessCluster processCluster) {
         progress("command line");
-        processCluster.awaitSettled();
+        settle(processCluster);
         figure(
                 "command line: list",
                 "ms",
@@ -181,7 +193,7 @@ final class ProductBench implements AutoCloseable {
     /** A cluster without backups has findings, so only a crash or an error is a failure. */
     static void doctor(ProcessCluster processCluster) {
         Shell.Result report = processCluster.ctl("doctor");
-        if (report.code() < FIRST_CODE_OF_FINDINGS) {
+        if (!CODES_OF_FINDINGS.contains(report.code())) {
             report.orFail();
         }
     }
@@ -199,7 +211,7 @@ final class ProductBench implements AutoCloseable {
 
     private void start(ProcessCluster processCluster) {
         progress("start");
-        processCluster.awaitSettled();
+        settle(processCluster);
         var replica = processCluster.replicas().getFirst();
         figure("agent: start to first answer, server running", "ms", median(STARTS, () -> {
             replica.killAgent();
@@ -210,14 +222,14 @@ final class ProductBench implements AutoCloseable {
             }
             return millisSince(start);
         }));
-        processCluster.awaitSettled();
+        settle(processCluster);
     }
 
     private void switchovers(ProcessCluster processCluster, LibpqWriter writer, String row) {
         progress("switchover");
         var steps = new LinkedHashMap<String, List<Double>>();
         figure(row, "ms", median(times.switchovers(), () -> {
-            processCluster.awaitSettled();
+            settle(processCluster);
             Node leader = processCluster.awaitLeader();
             Node candidate = processCluster.replicas().getFirst();
             var gap = writer.during(() -> switchOver(processCluster, leader, candidate));
@@ -248,10 +260,10 @@ final class ProductBench implements AutoCloseable {
 
     private void switchoversUnderLoad(ProcessCluster processCluster, LibpqWriter writer) {
         progress("switchover under pgbench");
-        processCluster.awaitSettled();
+        settle(processCluster);
         Pgbench.fill(processCluster.awaitLeader().postgresPort());
         figure(UNDER_LOAD, "ms", median(times.underLoad(), () -> {
-            processCluster.awaitSettled();
+            settle(processCluster);
             Node leader = processCluster.awaitLeader();
             Node candidate = processCluster.replicas().getFirst();
             try (var _ = new Pgbench(leader.postgresPort(), leader.log().resolveSibling("pgbench.log"))) {
@@ -265,7 +277,7 @@ final class ProductBench implements AutoCloseable {
     private void stops(ProcessCluster processCluster, LibpqWriter writer) {
         progress("stop of the leader's agent");
         figure("leader's agent stopped by SIGTERM: writes stopped for", "ms", median(times.stops(), () -> {
-            processCluster.awaitSettled();
+            settle(processCluster);
             Node former = processCluster.awaitLeader();
             var gap = writer.during(() -> {
                 former.sendAgent(Pid.Signal.TERM);
@@ -281,7 +293,7 @@ final class ProductBench implements AutoCloseable {
     private void kills(ProcessCluster processCluster, LibpqWriter writer) throws IOException {
         progress("a row of kills");
         processCluster.configure("{\"regent\":{\"crash_budget\":0}}");
-        processCluster.awaitSettled();
+        settle(processCluster);
         figures.addAll(kills(Figure.repeated(times.kills(), () -> {
             Pid postmaster = processCluster.awaitLeader().postmaster().orElseThrow();
             LockSupport.parkNanos(BETWEEN_KILLS.toNanos());
@@ -299,7 +311,7 @@ final class ProductBench implements AutoCloseable {
         progress(what);
         var following = new ArrayList<Double>();
         figure(what + ": writes stopped for", "ms", median(repetitions, () -> {
-            inMemory.awaitSettled();
+            settle(inMemory);
             Node former = inMemory.awaitLeader();
             var streams = new AtomicReference<>(Instant.MAX);
             var gap = writer.during(() -> {

@@ -55,6 +55,7 @@ final class SoakBench {
                     LockSupport.parkNanos(end - System.nanoTime());
                     if (minute % (minutes / SAMPLES) == 0) {
                         samples.put(minute + " min", sample(watched, workspace));
+                        System.err.println(samples.lastEntry());
                     }
                 }
             }

@@ -1,6 +1,5 @@
 package io.regent.it.bench;
 
-import io.regent.FreePorts;
 import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -30,8 +29,6 @@ import java.util.stream.Stream;
 /** A major upgrade of three members behind PgBouncer, beside stop, {@code pg_upgrade --link} and start of a single server with the same data. */
 final class UpgradeBench {
 
-    private static final int FROM = 15;
-    private static final int TO = 18;
     private static final int ROUNDS = 3;
     private static final int MEGABYTES_PER_SCALE = 15;
 
@@ -49,7 +46,7 @@ final class UpgradeBench {
         this.workspace = workspace;
         this.cluster = ProcessCluster.prepare(
                 workspace,
-                SettingsOfCluster.DEFAULTS.with(PostgresVersions.server(FROM)),
+                SettingsOfCluster.DEFAULTS.with(PostgresVersions.server(ManualUpgrade.FROM)),
                 Collections.nCopies(3, Product.REGENT));
         this.pooled = PooledCluster.start(workspace, cluster);
     }
@@ -91,7 +88,7 @@ final class UpgradeBench {
             } else {
                 bench.fillAndReplicate(megabytes, tables);
             }
-            return bench.withRegent(bench.byHand());
+            return bench.withRegent(new ManualUpgrade(workspace).seconds());
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
@@ -118,20 +115,7 @@ final class UpgradeBench {
                                 cluster.awaitLeader(),
                                 "SELECT count(*) FROM pg_stat_replication WHERE replay_lsn = pg_current_wal_lsn()")
                         .contains("2"));
-        run(
-                        FROM,
-                        "pg_basebackup",
-                        "-D",
-                        "old",
-                        "-c",
-                        "fast",
-                        "-h",
-                        "127.0.0.1",
-                        "-U",
-                        "replicator",
-                        "-p",
-                        Integer.toString(cluster.awaitLeader().postgresPort()))
-                .orFail();
+        new ManualUpgrade(workspace).cloneFrom(cluster.awaitLeader(), "replication-secret");
     }
 
     /** The further data have one row in each page, so that loading them writes little WAL. They are frozen, as pgbench's are. */
@@ -173,18 +157,7 @@ final class UpgradeBench {
         Node primary = cluster.awaitLeader();
         Shell.run("sync").orFail();
         try (var clients = new PooledClients(workspace, pooled.poolerOf(primary), 1)) {
-            System.err.println(cluster.ctl(
-                            "upgrade",
-                            "run",
-                            cluster.scope(),
-                            "--to",
-                            Integer.toString(TO),
-                            "--bin-dir",
-                            PostgresVersions.server(TO).toString(),
-                            "--keep",
-                            "none",
-                            "--force")
-                    .orFail());
+            upgrade(cluster);
             cluster.awaitStreaming();
             PooledClients.Outcome outcome = clients.end();
             if (!outcome.complaints().isEmpty()) {
@@ -199,53 +172,18 @@ final class UpgradeBench {
         }
     }
 
-    /** As for Regent, {@code initdb} does not count and {@code pg_upgrade} uses every core. */
-    private double byHand() {
-        String options = "-k %s -p %d".formatted(workspace.path("."), FreePorts.next());
-
-        run(TO, "initdb", "-D", "new", "-U", Sql.USER, "-E", "UTF8").orFail();
-        try {
-            run(FROM, "pg_ctl", "start", "-D", "old", "-l", "old.log", "-o", options)
-                    .orFail();
-            Shell.run("sync").orFail();
-            long began = System.nanoTime();
-            run(FROM, "pg_ctl", "stop", "-D", "old").orFail();
-            run(
-                            TO,
-                            "pg_upgrade",
-                            "--link",
-                            "-d",
-                            "old",
-                            "-D",
-                            "new",
-                            "-U",
-                            Sql.USER,
-                            "-b",
-                            PostgresVersions.server(FROM).toString(),
-                            "--jobs=" + Runtime.getRuntime().availableProcessors())
-                    .orFail();
-            run(TO, "pg_ctl", "start", "-D", "new", "-l", "new.log", "-o", options)
-                    .orFail();
-            return (System.nanoTime() - began) / 1e9;
-        } finally {
-            for (String data : List.of("old", "new")) {
-                run(TO, "pg_ctl", "stop", "-m", "immediate", "-D", data);
-                Shell.run("rm", "-rf", workspace.path(data).toString());
-            }
-        }
-    }
-
-    private Shell.Result run(int version, String program, String... arguments) {
-        return Shell.runUnprivileged(
-                Stream.concat(
-                                Stream.of(
-                                        "env",
-                                        "--chdir=" + workspace.path("."),
-                                        PostgresVersions.server(version)
-                                                .resolve(program)
-                                                .toString()),
-                                Stream.of(arguments))
-                        .toList(),
-                Map.of("PGPASSWORD", "replication-secret"));
+    static void upgrade(ProcessCluster cluster) {
+        System.err.println(cluster.ctl(
+                        "upgrade",
+                        "run",
+                        cluster.scope(),
+                        "--to",
+                        Integer.toString(ManualUpgrade.TO),
+                        "--bin-dir",
+                        PostgresVersions.server(ManualUpgrade.TO).toString(),
+                        "--keep",
+                        "none",
+                        "--force")
+                .orFail());
     }
 }

@@ -1,6 +1,8 @@
 package io.regent.it.harness;
 
 import io.regent.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -39,6 +41,20 @@ public final class DefaultCluster {
                 .map(host -> new Node(workspace, Product.REGENT, SCOPE, host.name(), host.layout()))
                 .map(workspace::closing)
                 .toList());
+    }
+
+    /** Gives the running agents the CPU share that {@code regent.service} gives them. */
+    public static void prioritizeAgents(ProcessCluster cluster) {
+        for (Node node : cluster.nodes()) {
+            try {
+                Files.writeString(
+                        Path.of("/proc/%d/autogroup".formatted(node.agentPid().number())), "-10");
+            } catch (IOException e) {
+                System.err.printf(
+                        "%s lacks the CPU share of regent.service, which needs root and a kernel with autogroups%n",
+                        node);
+            }
+        }
     }
 
     /** Patroni uses etcd without TLS and its default {@code ttl}, which both spare it work. */

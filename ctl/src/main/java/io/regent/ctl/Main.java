@@ -119,7 +119,8 @@ public final class Main {
 
     private int audited(Command command, Given arguments, CtlConfig config, CommandAudit audit) {
         try {
-            int code = command.runToCode(arguments, new CommandContext(terminal, config, environment, backends, audit));
+            int code = command.runToCode(
+                    arguments, new CommandContext(terminal, config, environment, backends, audit, System::nanoTime));
             audit.end(code == DONE ? "done" : "exit code " + code, terminal);
             return code;
         } catch (RuntimeException e) {

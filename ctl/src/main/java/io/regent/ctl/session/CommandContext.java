@@ -4,6 +4,7 @@ import io.regent.ctl.output.NamedCluster;
 import io.regent.ctl.session.MemberApis.Patience;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsBackend;
+import io.regent.dcs.MonotonicClock;
 import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.raft.RaftStatus;
 import io.regent.restapi.client.MemberClient;
@@ -35,6 +36,7 @@ public final class CommandContext {
     private final Map<String, String> environment;
     private final Iterable<DcsBackend> backends;
     private final CommandAudit audit;
+    private final MonotonicClock clock;
     private volatile Duration shortWait = SHORT_WAIT;
 
     public CommandContext(
@@ -42,7 +44,9 @@ public final class CommandContext {
             CtlConfig config,
             Map<String, String> environment,
             Iterable<DcsBackend> backends,
-            CommandAudit audit) {
+            CommandAudit audit,
+            MonotonicClock clock) {
+        this.clock = clock;
         this.audit = audit;
         this.terminal = terminal;
         this.config = config;
@@ -184,9 +188,9 @@ public final class CommandContext {
 
     /** Loads the DCS client. That needs no other host, so its time shows how little CPU this process gets, which must not count against the DCS. */
     private void prepare(RecordedCluster recorded) {
-        long began = System.nanoTime();
+        long began = clock.nanos();
         recorded.prepare();
-        long needed = (System.nanoTime() - began) * READ_TO_PREPARATION;
+        long needed = (clock.nanos() - began) * READ_TO_PREPARATION;
         shortWait = Duration.ofNanos(Math.clamp(needed, shortWait.toNanos(), LONGEST_SHORT_WAIT.toNanos()));
     }
 

@@ -64,6 +64,7 @@ class EditorAndPagerTest {
                 CtlConfig.load(options, Map.of(), terminal),
                 environment,
                 List.of(),
-                new CommandAudit(List.of(), InstantSource.system())));
+                new CommandAudit(List.of(), InstantSource.system()),
+                System::nanoTime));
     }
 }

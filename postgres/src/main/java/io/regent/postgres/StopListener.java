@@ -1,6 +1,6 @@
 package io.regent.postgres;
 
-/** Is told how far the stop of a server has come, on the thread that waits for its end. */
+/** Is told how far the stop of a server has come, each at most once, on the thread that waits for its end. */
 @FunctionalInterface
 public interface StopListener {
 
@@ -13,8 +13,11 @@ public interface StopListener {
     /** The postmaster lets nobody in any more and the last session is gone; the checkpoint may still take long. */
     default void sessionsGone() {}
 
-    /** A WAL sender has exited after the shutdown checkpoint, which it does when its standby has all WAL. Called for each that exits later. */
-    default void senderExited() {}
+    /**
+     * The last WAL sender has exited after the shutdown checkpoint, so every connected standby has all WAL. An earlier exit is not reported: it
+     * would make the fastest standby the successor instead of the best.
+     */
+    default void sendersGone() {}
 
     /** Whether the leader lease has been handed over, so that a standby can get the rest of the WAL from the next primary. */
     default boolean hasSuccessor() {

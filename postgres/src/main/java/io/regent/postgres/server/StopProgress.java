@@ -37,8 +37,8 @@ final class StopProgress {
 
     void look() {
         if (shutDown) {
-            if (senders.removeIf(sender -> ProcessTable.find(sender).isEmpty())) {
-                listener.senderExited();
+            if (senders.removeIf(sender -> ProcessTable.find(sender).isEmpty()) && senders.isEmpty()) {
+                listener.sendersGone();
             }
             return;
         }

@@ -132,7 +132,7 @@ final class BlockedShutdowns {
                     }
 
                     @Override
-                    public void senderExited() {
+                    public void sendersGone() {
                         events.add("sender");
                     }
                 }));

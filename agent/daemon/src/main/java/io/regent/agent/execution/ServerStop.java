@@ -276,9 +276,9 @@ final class ServerStop {
                 leadership.nothingCanCommit();
             }
 
-            // The candidate may have all WAL now. The postmaster also waits for the archiver and the slowest standby.
+            // The handover need not wait for the postmaster, which also waits for the archiver.
             @Override
-            public void senderExited() {
+            public void sendersGone() {
                 turnTimer.wake();
             }
 

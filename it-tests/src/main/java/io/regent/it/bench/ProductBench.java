@@ -115,15 +115,16 @@ final class ProductBench implements AutoCloseable {
 
     /** Only waits, for the end of a lease and the like. */
     void measureTimeouts() {
-        try (var writer = writer(inMemory)) {
-            failovers(
-                    writer, "agent and server killed", setup == Setup.DEFAULT ? times.failovers() : 1, Node::killBoth);
-        }
+        // First, because in failsafe mode a restarted agent is not eligible for a while.
         progress("a postmaster hangs");
         figure(
                 "postmaster hangs: another leads after (given %d s)".formatted(HangBench.PATIENCE.toSeconds()),
                 "ms",
                 HangBench.millis(inMemory));
+        try (var writer = writer(inMemory)) {
+            failovers(
+                    writer, "agent and server killed", setup == Setup.DEFAULT ? times.failovers() : 1, Node::killBoth);
+        }
     }
 
     @Override

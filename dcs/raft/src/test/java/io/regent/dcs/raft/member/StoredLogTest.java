@@ -169,7 +169,8 @@ class StoredLogTest {
 
     @Test
     void the_entries_before_the_damage_remain_for_a_recovery() throws IOException {
-        crashAfterSnapshotAndMoreWrites();
+        // Damage in the last entry would look like a torn write.
+        crashAfterSnapshotAndMoreWrites("/last");
         Path open = files.segments().getLast().path();
         FileDamage.FLIPPED_BIT.apply(
                 open, Files.readString(open, StandardCharsets.ISO_8859_1).indexOf("/third"));
@@ -243,7 +244,7 @@ class StoredLogTest {
     }
 
     /** Leaves the files of a running server, as a crash does, and returns its keys. */
-    private String crashAfterSnapshotAndMoreWrites() throws IOException {
+    private String crashAfterSnapshotAndMoreWrites(String... furtherKeys) throws IOException {
         try (Consensus voter = start()) {
             write(voter, "/first");
             awaitCommitRecord(voter);
@@ -254,6 +255,7 @@ class StoredLogTest {
         try (Consensus voter = start()) {
             write(voter, "/second");
             write(voter, "/third");
+            Stream.of(furtherKeys).forEach(key -> write(voter, key));
             image = voter.image();
             // in this order, the copy of the record claims no more than that of the Raft log
             for (Path file : Stream.concat(

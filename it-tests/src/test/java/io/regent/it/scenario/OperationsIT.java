@@ -17,7 +17,6 @@ import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -186,15 +185,6 @@ class OperationsIT {
     void a_failover_goes_to_the_member_that_the_operator_named() throws Exception {
         var processCluster = clusters.shared(3);
         var wanted = processCluster.replicas().getLast();
-
-        // In failsafe mode, an agent is not eligible for its first ttl.
-        Instant eligible = ProcessHandle.of(wanted.agentPid().number())
-                .flatMap(agent -> agent.info().startInstant())
-                .orElseThrow()
-                .plusSeconds(
-                        Rest.get(wanted.url("/config")).json().required("ttl").asLong());
-        WaitFor.until(
-                "the candidate to be eligible", PATIENCE, () -> Instant.now().isAfter(eligible));
 
         var answer = Rest.post(wanted.url("/failover"), "{\"candidate\":\"%s\"}".formatted(wanted.name()));
 

@@ -53,6 +53,7 @@ replace() {
     accepts_configuration "$old" || refuse "--replace: the agent was not replaced, because this version rejects its configuration (see regent --validate-config)"
 
     skip_restart_delay /run/systemd/system
+    relay_health_checks "$old"
     await_normal_lease
     systemctl kill --kill-who=main --signal=SIGKILL "$service"
     waited=0
@@ -91,19 +92,38 @@ await_normal_lease() {
 
 shown() { systemctl show --property="$1" --value "$service"; }
 
-# accepts_configuration PROCESS: asked with the environment and the arguments of the agent that runs. Its user controls both, and even the owner
-# of its entry in /proc, so the unit tells who that is. The check gets nothing of root's terminal.
-accepts_configuration() {
+source_of() { tr '\0' '\n' <"/proc/$1/cmdline" | sed '1,/^io\.regent\.agent\.Main$/d'; }
+
+is_witness() { source_of "$1" | grep -qx raft-witness; }
+
+# as_agent PROCESS COMMAND: runs the command with the environment and the configuration of the agent that runs. Its user controls both, and even the
+# owner of its entry in /proc, so the unit tells who that is. The command gets nothing of root's terminal; in it, $0 is this version's launcher.
+as_agent() (
     user=$(shown User)
-    source=$(tr '\0' '\n' <"/proc/$1/cmdline" | sed '1,/^io\.regent\.agent\.Main$/d')
-    # a witness has no configuration of PostgreSQL that could be looked at
-    case $source in raft-witness*) return 0 ;; esac
     # shellcheck disable=SC2016
-    said=$(cd "/proc/$1/cwd" && xargs -0 -a "/proc/$1/environ" sh -c '
+    cd "/proc/$1/cwd" && xargs -0 -a "/proc/$1/environ" sh -c '
         user=$1 source=$2
         shift 2
-        exec setsid -w runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET REGENT_STARTS_NEXT=1 "$0" --validate-config --ignore-listen-port ${source:+"$source"}' \
-        "$home/bin/regent" "${user:-root}" "$source" 2>&1 </dev/null)
+        exec setsid -w runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET REGENT_STARTS_NEXT=1 '"$2"' ${source:+"$source"}' \
+        "$home/bin/regent" "${user:-root}" "$(source_of "$1")" 2>&1 </dev/null
+)
+
+# relay_health_checks PROCESS: returns when a process is ready to answer load balancers until the new agent does (HealthRelay.java).
+relay_health_checks() {
+    ! is_witness "$1" || return 0
+    # shellcheck disable=SC2016
+    said=$( (as_agent "$1" 'timeout -s KILL 60 "$0" --relay-health-checks' 2>&1 &) | sed '/^ready$/q')
+    case $said in
+        *ready) ;;
+        *) printf '%s\n' "$said" "regent: --replace: health checks fail until the new agent has started" >&2 ;;
+    esac
+}
+
+accepts_configuration() {
+    # a witness has no configuration of PostgreSQL that could be looked at
+    ! is_witness "$1" || return 0
+    # shellcheck disable=SC2016
+    said=$(as_agent "$1" '"$0" --validate-config --ignore-listen-port')
     accepted=$?
     # the check runs without the capability that the unit grants
     case $(shown AmbientCapabilities) in *cap_net_admin*) said=$(printf '%s\n' "$said" | sed '/needs CAP_NET_ADMIN/d') ;; esac

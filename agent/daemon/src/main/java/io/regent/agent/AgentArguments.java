@@ -27,6 +27,9 @@ import picocli.CommandLine.ParseResult;
 record AgentArguments(
         Set<String> options, Optional<String> dsn, Optional<RecoveryRequest> recovery, Optional<Path> file) {
 
+    /** For {@code regent --replace} only, and so not in the help. */
+    static final String RELAY_HEALTH_CHECKS = "--relay-health-checks";
+
     /** What is done in place of running the agent. */
     private static final List<String> TASKS = List.of(
             "--validate-config",
@@ -85,6 +88,7 @@ record AgentArguments(
                     .addOption(flag("--ignore-listen-port", "-i"))
                     .addOption(flag("--print", "-p"))
                     .addOption(flag("--check"))
+                    .addOption(flag(RELAY_HEALTH_CHECKS))
                     .addOption(OptionSpec.builder("--to")
                             .arity("1")
                             .paramLabel("a recovery target")

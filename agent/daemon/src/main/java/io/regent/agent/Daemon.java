@@ -41,6 +41,7 @@ import io.regent.agent.startup.HostChecks;
 import io.regent.agent.startup.ServerDirectories;
 import io.regent.agent.upgrade.UpgradeAccess;
 import io.regent.agent.waiting.TurnSchedule;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.StoreHost;
 import io.regent.dcs.StoreMember;
@@ -64,6 +65,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,12 +168,11 @@ final class Daemon {
             Reloader reloader,
             HeldAddresses addresses) {
         apiClasses.await();
-        var api = RestApiServer.start(
+        var api = RestApiServer.create(
                 file.restapi(), status, journal, operations, audit, clocks.monotonic(), clocks.wall());
+        var firstCycle = new CompletableFuture<Boolean>();
+        new HealthRelay(file, clocks.monotonic()).open(() -> listen(api), firstCycle);
         members.keepFresh();
-        if (file.tls().isPresent()) {
-            members.warmUpOwnApi();
-        }
         Optional<ManagedCertificates> certificates = file.tls().map(tls -> certificates(tls, api, status, reloader));
         hangup.on(() -> report.during(() -> {
             reloader.reload(api);
@@ -181,14 +182,17 @@ final class Daemon {
         report.describe(() -> condition(status.snapshot()));
         var readers = new ReaderAddressOnDemand(this::wantsReaderAddress, () -> readerAddress(status, addresses));
         var memory = new ResidentMemory();
+        var garbage = GarbageLimit.ofThisProcess();
         return new Agent.Entrance.Open() {
             @Override
             public void turned() {
                 readyToBeReplaced = settings.leaseChoice().isBeingReplaced();
+                firstCycle.complete(true);
                 report.isUp();
                 memory.keep(settings.cluster().shortLease().isPresent());
                 journal.turned(status.snapshot().dcs());
                 readers.look();
+                garbage.enforce(recentCluster(status), clocks.monotonic().nanos());
             }
 
             @Override
@@ -198,6 +202,19 @@ final class Daemon {
                 certificates.ifPresent(ManagedCertificates::close);
             }
         };
+    }
+
+    private void listen(RestApiServer api) {
+        api.listen();
+        if (file.tls().isPresent()) {
+            members.warmUpOwnApi();
+        }
+    }
+
+    /** Empty unless the DCS has answered so recently that most of a lease is left. */
+    private Optional<Cluster> recentCluster(PresentStatusSource status) {
+        long margin = settings.cluster().timing().ttl().toNanos() / 4 * 3;
+        return status.snapshot().dcs().viewAt(clocks.monotonic().nanos() + margin);
     }
 
     private ManagedCertificates certificates(

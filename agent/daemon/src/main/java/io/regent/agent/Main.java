@@ -1,5 +1,6 @@
 package io.regent.agent;
 
+import io.regent.agent.clock.Clocks;
 import io.regent.agent.generation.GenerateConfig;
 import io.regent.agent.logging.Logging;
 import io.regent.agent.recovery.HostRecovery;
@@ -170,6 +171,10 @@ public final class Main {
             Logging.atStart();
             return guarded(() -> recover(agentArguments, environment, out), err);
         }
+        if (agentArguments.has(AgentArguments.RELAY_HEALTH_CHECKS)) {
+            Logging.off();
+            return guarded(() -> relayHealthChecks(agentArguments.file(), environment, out), err);
+        }
         Optional<String> command = commandOfAnother(agentArguments.file());
         if (command.isPresent()) {
             err.println(
@@ -221,6 +226,14 @@ public final class Main {
                         settings.path().scope());
         scram.await();
         return Daemon.run(source, environment, settings, hangup);
+    }
+
+    private static int relayHealthChecks(Optional<Path> source, Map<String, String> environment, PrintStream out) {
+        new HealthRelay(
+                        loadForData(source, environment).value(),
+                        Clocks.system().monotonic())
+                .run(() -> out.println("ready"));
+        return 0;
     }
 
     private static int recover(AgentArguments arguments, Map<String, String> environment, PrintStream out) {

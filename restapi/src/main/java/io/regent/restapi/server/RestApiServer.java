@@ -30,7 +30,7 @@ public final class RestApiServer implements AutoCloseable {
     private final Router router;
     private final Listeners listeners;
     private final Certificates certificates;
-    private HttpListener httpListener;
+    private Optional<HttpListener> httpListener = Optional.empty();
     private RestApiSettings settings;
     private boolean watchesCertificates;
 
@@ -45,13 +45,6 @@ public final class RestApiServer implements AutoCloseable {
             router.refuse(read.map(Encryption::revoked).orElse(RevokedKeys.NONE));
         });
         certificates.use(settings.tls(), encryption);
-        try {
-            this.httpListener = listeners.open(settings);
-        } catch (ListenFailed e) {
-            listeners.close();
-            router.close();
-            throw e;
-        }
         watchCertificates();
     }
 
@@ -89,14 +82,42 @@ public final class RestApiServer implements AutoCloseable {
             AuditTrail audit,
             MonotonicClock clock,
             InstantSource time) {
+        RestApiServer server = create(settings, status, decisions, operations, audit, clock, time);
+        try {
+            server.listen();
+            return server;
+        } catch (ListenFailed e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    /** The same, but it opens no port before {@link #listen}. */
+    public static RestApiServer create(
+            RestApiSettings settings,
+            PresentStatusSource status,
+            DecisionSource decisions,
+            Operations operations,
+            AuditTrail audit,
+            MonotonicClock clock,
+            InstantSource time) {
         Optional<Encryption> encryption = settings.tls().map(Encryption::read);
         var apiResponses = new ApiResponses(status, decisions, operations, clock, time);
         return new RestApiServer(settings, encryption, apiResponses, new Router(apiResponses, audit, clock, settings));
     }
 
+    /**
+     * Opens the port.
+     *
+     * @throws ListenFailed when the address cannot be used; the call may be repeated
+     */
+    public synchronized void listen() {
+        httpListener = Optional.of(listeners.open(settings));
+    }
+
     /** The port that is listened on, also when the system chose it. */
     synchronized int port() {
-        return httpListener.port();
+        return httpListener.orElseThrow().port();
     }
 
     /**
@@ -110,7 +131,7 @@ public final class RestApiServer implements AutoCloseable {
     public synchronized void reload(RestApiSettings changed) {
         Optional<Encryption> encryption = changed.tls().map(Encryption::read);
         if (!changed.listen().equals(settings.listen())) {
-            httpListener = moved(changed);
+            httpListener = httpListener.map(open -> moved(open, changed));
         }
         settings = changed;
         certificates.use(changed.tls(), encryption);
@@ -131,7 +152,7 @@ public final class RestApiServer implements AutoCloseable {
     /** Stops listening and closes every connection. */
     @Override
     public synchronized void close() {
-        httpListener.close();
+        httpListener.ifPresent(HttpListener::close);
         router.close();
         listeners.close();
     }
@@ -147,18 +168,18 @@ public final class RestApiServer implements AutoCloseable {
     }
 
     /** Opens the new address before the old one is closed, unless both are the same port. */
-    private HttpListener moved(RestApiSettings changed) {
+    private HttpListener moved(HttpListener open, RestApiSettings changed) {
         HostPort before = settings.listen();
         if (changed.listen().port() != before.port()) {
             HttpListener opened = listeners.open(changed);
-            httpListener.close();
+            open.close();
             return opened;
         }
-        httpListener.close();
+        open.close();
         try {
             return listeners.open(changed);
         } catch (ListenFailed e) {
-            httpListener = listeners.open(settings);
+            listen();
             throw e;
         }
     }

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /** The private directory shared by one user's agents and supervisors, on tmpfs if possible. */
-record RuntimeDirectory(Path path) {
+public record RuntimeDirectory(Path path) {
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int NAME_LENGTH = 8;
@@ -24,7 +24,7 @@ record RuntimeDirectory(Path path) {
      * @param wanted the configured path; empty for a per-user directory in /dev/shm, or else in the temporary directory
      * @throws IOException if it cannot be created or belongs to another user
      */
-    static RuntimeDirectory of(Optional<Path> wanted) throws IOException {
+    public static RuntimeDirectory of(Optional<Path> wanted) throws IOException {
         Object user = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         Path path = wanted.orElseGet(() -> base().resolve("regent-" + user));
         try {
@@ -55,6 +55,11 @@ record RuntimeDirectory(Path path) {
     /** The file of the {@link CleanShutdownMarker}. */
     Path cleanShutdownMarker(Path dataDirectory) {
         return path.resolve(digest(dataDirectory) + ".end");
+    }
+
+    /** Exists while {@code regent --replace} answers health checks in the agent's place. */
+    public Path healthRelayMarker(Path dataDirectory) {
+        return path.resolve(digest(dataDirectory) + ".relay");
     }
 
     private static Path base() {

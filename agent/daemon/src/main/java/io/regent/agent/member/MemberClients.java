@@ -95,9 +95,12 @@ public final class MemberClients {
 
     private static Clients read(CtlSettings ctl) {
         var login = ctl.authentication();
-        return new Clients(
-                new MemberClient(new ClientAccess(login, tls(ctl, ctl.insecure()))),
-                new MemberClient(new ClientAccess(Optional.empty(), tls(ctl, true))));
+        return new Clients(new MemberClient(new ClientAccess(login, tls(ctl, ctl.insecure()))), anonymous(ctl));
+    }
+
+    /** A client that sends no password, and accepts any certificate. */
+    public static MemberClient anonymous(CtlSettings ctl) {
+        return new MemberClient(new ClientAccess(Optional.empty(), tls(ctl, true)));
     }
 
     private static ClientTls tls(CtlSettings ctl, boolean insecure) {

@@ -1,0 +1,63 @@
+package io.regent.restapi.server;
+
+import io.regent.restapi.RestApiSettings;
+import io.regent.restapi.access.Encryption;
+import io.regent.restapi.health.HealthCheck;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.HttpString;
+import io.undertow.util.Methods;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Answers health checks with given status codes, at the REST API's address and with its TLS settings. Every other request has its connection
+ * closed, so that no member takes this server for an agent.
+ */
+public final class FixedHealthServer implements AutoCloseable {
+
+    private static final int MOST_CONNECTIONS = 256;
+    private static final Set<HttpString> READS = Set.of(Methods.GET, Methods.HEAD, Methods.OPTIONS);
+
+    private final RestApiSettings settings;
+    private final Listeners listeners;
+    private volatile Map<HealthCheck, Integer> statuses = Map.of();
+    private Optional<HttpListener> listener = Optional.empty();
+
+    /** Loads the certificates, and opens nothing. */
+    public FixedHealthServer(RestApiSettings settings) {
+        Optional<Encryption> encryption = settings.tls().map(Encryption::read);
+        this.settings = settings;
+        this.listeners = new Listeners(this::respond, MOST_CONNECTIONS);
+        listeners.entrance().secure(encryption);
+    }
+
+    /** Begins to answer; false while the address is in use. */
+    public boolean tryListen(Map<HealthCheck, Integer> statuses) {
+        this.statuses = Map.copyOf(statuses);
+        try {
+            listener = Optional.of(listeners.open(settings));
+            return true;
+        } catch (ListenFailed _) {
+            return false;
+        }
+    }
+
+    /** A query such as {@code lag} can change the result, which is then unknown. */
+    private void respond(HttpServerExchange exchange) {
+        Integer status = statuses.get(HealthCheck.of(exchange.getRequestPath()));
+        if (status != null
+                && READS.contains(exchange.getRequestMethod())
+                && exchange.getQueryString().isEmpty()) {
+            exchange.setPersistent(false).setStatusCode(status).endExchange();
+        } else {
+            exchange.dispatch(Runnable::run, ClientConnection.of(exchange)::close);
+        }
+    }
+
+    @Override
+    public void close() {
+        listener.ifPresent(HttpListener::close);
+        listeners.close();
+    }
+}

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param unreadableTime what stands in place of a time that nobody can read. Nobody is named then, so that the request is not taken for one that
  *     is to be obeyed at once
  * @param site where the new leader is to be, if no candidate is named
+ * @param stoppedLeader whose {@code endOfLog} it is in a manual failover, which names no leader
  */
 public record FailoverRequest(
         Optional<MemberName> leader,
@@ -22,7 +23,8 @@ public record FailoverRequest(
         Optional<OffsetDateTime> scheduledAt,
         Optional<WalPosition> endOfLog,
         Optional<String> unreadableTime,
-        Optional<String> site) {
+        Optional<String> site,
+        Optional<MemberName> stoppedLeader) {
 
     /** What an operator asked for, before anything was done about it. */
     public FailoverRequest(
@@ -36,7 +38,7 @@ public record FailoverRequest(
             Optional<MemberName> candidate,
             Optional<OffsetDateTime> scheduledAt,
             Optional<WalPosition> endOfLog) {
-        this(leader, candidate, scheduledAt, endOfLog, Optional.empty(), Optional.empty());
+        this(leader, candidate, scheduledAt, endOfLog, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** A request with something in place of its time that is none. */
@@ -47,6 +49,7 @@ public record FailoverRequest(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(time),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -58,7 +61,23 @@ public record FailoverRequest(
     /** The same request for any member of a site. A named candidate overrides the site, as in Patroni. */
     public FailoverRequest toSite(Optional<String> wanted) {
         return new FailoverRequest(
-                leader, candidate, scheduledAt, endOfLog, unreadableTime, wanted.filter(_ -> candidate.isEmpty()));
+                leader,
+                candidate,
+                scheduledAt,
+                endOfLog,
+                unreadableTime,
+                wanted.filter(_ -> candidate.isEmpty()),
+                stoppedLeader);
+    }
+
+    /** The same manual failover, with the leader that has stopped for it. */
+    public FailoverRequest afterStopOf(Optional<MemberName> stopped) {
+        return new FailoverRequest(leader, candidate, scheduledAt, endOfLog, unreadableTime, site, stopped);
+    }
+
+    /** The leader that has shut down its primary, and published its final LSN here. */
+    public Optional<MemberName> shutDown() {
+        return endOfLog.flatMap(_ -> leader.or(() -> stoppedLeader));
     }
 
     /** The requested site, or that of the candidate. */

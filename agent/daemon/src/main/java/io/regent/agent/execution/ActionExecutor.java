@@ -167,7 +167,10 @@ public final class ActionExecutor implements Performer {
     }
 
     private static boolean isSuccessorNamed(View view) {
-        return view.failover().flatMap(FailoverRequest::endOfLog).isPresent();
+        return view.failover()
+                .filter(FailoverRequest::isSwitchover)
+                .flatMap(FailoverRequest::endOfLog)
+                .isPresent();
     }
 
     @Override

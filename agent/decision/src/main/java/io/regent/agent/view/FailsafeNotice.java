@@ -28,9 +28,8 @@ public record FailsafeNotice(FailsafeLeader leader, Deadline until) {
     public static Optional<MemberName> released(Cluster cluster) {
         return cluster.failover()
                 .map(Versioned::value)
-                .filter(request ->
-                        cluster.leader().isEmpty() && request.endOfLog().isPresent())
-                .flatMap(FailoverRequest::leader);
+                .filter(_ -> cluster.leader().isEmpty())
+                .flatMap(FailoverRequest::shutDown);
     }
 
     /**

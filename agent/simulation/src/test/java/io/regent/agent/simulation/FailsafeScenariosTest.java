@@ -199,6 +199,26 @@ class FailsafeScenariosTest {
     }
 
     @Test
+    void a_manual_failover_right_after_the_agents_were_replaced_keeps_nobody_waiting() {
+        play(stage -> {
+            SimulatedNode leader = leader(stage);
+            others(stage, leader).forEach(SimulatedNode::killAgent);
+            stage.runUntil(() -> others(stage, leader).stream().allMatch(SimulatedNode::agentAnswers), MINUTES);
+            stage.runFor(Duration.ofSeconds(3));
+            int before = waits(stage);
+
+            stage.world()
+                    .store(
+                            ClusterKey.FAILOVER,
+                            "{\"member\":\"%s\"}"
+                                    .formatted(others(stage, leader).getFirst().name()));
+
+            assertThat(outageAfter(stage, leader)).isLessThan(HAND_OVER);
+            assertThat(waits(stage)).isEqualTo(before);
+        });
+    }
+
+    @Test
     void a_switchover_right_after_an_outage_keeps_nobody_waiting() {
         play(stage -> {
             SimulatedNode leader = leader(stage);
@@ -331,6 +351,10 @@ class FailsafeScenariosTest {
     /** For how long nobody can write while the leader hands over. */
     private static Duration pauseOf(Stage stage, SimulatedNode leader) {
         stage.happen(SWITCHOVER, leader.name(), TTL);
+        return outageAfter(stage, leader);
+    }
+
+    private static Duration outageAfter(Stage stage, SimulatedNode leader) {
         assertThat(stage.runUntil(() -> writer(stage).isEmpty(), TTL))
                 .describedAs(stage.story())
                 .isTrue();

@@ -22,7 +22,7 @@ record FailoverJson(
 
     private static final Pattern LEGACY = Pattern.compile("([^:{\\[\"]*):([^:]*)");
 
-    record EndOfWal(Unsigned timeline, Unsigned position) {}
+    record EndOfWal(Unsigned timeline, Unsigned position, Optional<MemberName> leader) {}
 
     static FailoverJson of(FailoverRequest request) {
         return new FailoverJson(
@@ -31,7 +31,10 @@ record FailoverJson(
                 request.site(),
                 request.scheduledAt().map(Wire::timestamp),
                 request.endOfLog()
-                        .map(end -> new EndOfWal(new Unsigned(end.timeline().number()), Unsigned.of(end.lsn()))));
+                        .map(end -> new EndOfWal(
+                                new Unsigned(end.timeline().number()),
+                                Unsigned.of(end.lsn()),
+                                request.stoppedLeader())));
     }
 
     /** Reads an object, or the legacy text {@code leader:candidate}. Empty when the text asks for nothing. */
@@ -49,7 +52,8 @@ record FailoverJson(
                 .map(timeline -> new WalPosition(timeline, end.position().lsn())));
         String when = scheduledAt.orElse("").toString();
         if (when.isEmpty()) {
-            return new FailoverRequest(leader, member, Optional.empty(), position);
+            return new FailoverRequest(leader, member, Optional.empty(), position)
+                    .afterStopOf(endOfLog.flatMap(EndOfWal::leader));
         }
         return scheduledAt
                 .filter(String.class::isInstance)

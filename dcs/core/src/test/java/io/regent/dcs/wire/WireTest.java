@@ -89,6 +89,17 @@ class WireTest {
     }
 
     @Test
+    void a_manual_failover_names_the_stopped_leader_and_stays_a_failover() {
+        String text = "{\"member\":\"pg-2\",\"end_of_log\":{\"timeline\":3,\"position\":50331688,\"leader\":\"pg-1\"}}";
+
+        FailoverRequest request = FailoverJson.read(text).orElseThrow();
+
+        assertThat(request.isSwitchover()).isFalse();
+        assertThat(request.shutDown()).contains(PG_1);
+        assertThat(Wire.failover(request)).isEqualTo(text);
+    }
+
+    @Test
     void an_empty_request_clears_the_key() {
         assertThat(Wire.failover(new FailoverRequest(Optional.empty(), Optional.empty(), Optional.empty())))
                 .isEqualTo("{}");

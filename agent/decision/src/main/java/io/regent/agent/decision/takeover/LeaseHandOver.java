@@ -73,6 +73,9 @@ public final class LeaseHandOver {
         if (Takeover.isRefused(view)) {
             return mayGoOn(view, control) ? goOn(view) : Decisions.nothing();
         }
+        if (view.endOfLog().isPresent() && NamedSuccessor.endsFailsafeWait(view)) {
+            return decide(view, lastRecord(control), () -> Takeover.tryWrite(view));
+        }
         if (view.endOfLog().isEmpty() || !(switchover || calledOff)) {
             return Takeover.tryWrite(view);
         }

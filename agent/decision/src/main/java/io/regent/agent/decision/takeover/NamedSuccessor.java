@@ -42,21 +42,35 @@ public final class NamedSuccessor {
     private NamedSuccessor() {}
 
     /**
-     * Writes the successor to the failover key. Empty if that is done, if the cluster is to have no primary, and in a
-     * manual failover, whose request must stay because it also waives checks.
+     * Writes the successor to the failover key. Empty if that is done, or if the cluster is to have no primary. A manual
+     * failover stays one, because it also waives checks.
      */
     static Optional<Decision> name(View view, MemberName successor, ShutdownCheckpoint shutDownAt) {
-        var end = new WalPosition(shutDownAt.timeline(), shutDownAt.end());
-        boolean settled = view.failover()
-                .filter(request -> !request.isSwitchover()
-                        || request.endOfLog().filter(end::equals).isPresent())
-                .isPresent();
-        return settled || !view.wantsPrimary()
-                ? Decisions.nothing()
-                : Decisions.does(
-                        new Action.NameSuccessor(new FailoverRequest(
-                                Optional.of(view.me()), Optional.of(successor), Optional.empty(), Optional.of(end))),
-                        Rule.NAME_SUCCESSOR);
+        var end = Optional.of(new WalPosition(shutDownAt.timeline(), shutDownAt.end()));
+        boolean done = view.failover().flatMap(FailoverRequest::endOfLog).equals(end);
+        if (done || !view.wantsPrimary() || (isManualFailover(view) && !endsFailsafeWait(view))) {
+            return Decisions.nothing();
+        }
+        Optional<MemberName> me = Optional.of(view.me());
+        FailoverRequest named = isManualFailover(view)
+                ? new FailoverRequest(Optional.empty(), Optional.of(successor), Optional.empty(), end).afterStopOf(me)
+                : new FailoverRequest(me, Optional.of(successor), Optional.empty(), end);
+        return Decisions.does(new Action.NameSuccessor(named), Rule.NAME_SUCCESSOR);
+    }
+
+    /**
+     * Whether a manual failover needs the final LSN: in failsafe mode, a candidate whose agent has just started would wait for {@code ttl} without it.
+     * In a pause the request outlives the promotion, so the entry could become stale.
+     */
+    static boolean endsFailsafeWait(View view) {
+        return isManualFailover(view)
+                && view.failover().flatMap(FailoverRequest::candidate).isPresent()
+                && view.settings().failsafe()
+                && !view.paused();
+    }
+
+    private static boolean isManualFailover(View view) {
+        return view.failover().filter(request -> !request.isSwitchover()).isPresent();
     }
 
     /**

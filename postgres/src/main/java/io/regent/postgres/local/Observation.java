@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** One look at the server. Used by the cycle's thread only. */
 final class Observation {
@@ -149,11 +150,20 @@ final class Observation {
         return unresponsive(settings, startedAt, new SessionFailure(Optional.empty(), reason), toldToStop);
     }
 
+    /** A shutdown can begin, and even end, during the query. Only a clean exit removes the file. */
+    private static boolean hasBegunToStop(PostgresSettings settings) {
+        return new DataDirectory(settings.dataDir())
+                .postmasterFile()
+                .map(PostmasterFile::isStopping)
+                .orElse(true);
+    }
+
     private PostgresState unresponsive(
             PostgresSettings settings, OptionalLong startedAt, SessionFailure failure, boolean toldToStop)
             throws InterruptedException {
         if (!failure.reason().equals(lastSilence)) {
-            LOG.warn("{}{}", failure.login().isPresent() ? "" : "Cannot query PostgreSQL: ", failure.words());
+            LOG.atLevel(toldToStop || hasBegunToStop(settings) ? Level.INFO : Level.WARN)
+                    .log("{}{}", failure.login().isPresent() ? "" : "Cannot query PostgreSQL: ", failure.words());
             lastSilence = failure.reason();
         }
         return controlled(settings, control -> {

@@ -9,6 +9,7 @@ import io.regent.agent.waiting.LeaseKeeper;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Tags;
@@ -156,15 +157,16 @@ public final class PeerPoll {
     }
 
     /**
-     * Logs the member, so that the agent log shows whose LSN a leader race could not compare. For a primary, a standby that is restarting is nothing
-     * unusual; nor is, for a candidate, the former leader that has published the end of its WAL.
+     * Logs the member, so that the agent log shows whose LSN a leader race could not compare. That is a warning only if its agent is unexpectedly
+     * unreachable. A primary asks in every HA cycle while a standby restarts, and its decisions name the members that matter.
      */
     private static PeerAnswer unreached(View view, MemberName name, PeerStatus.Silent silent) {
-        boolean hasShutDown = view.failover()
-                .filter(request ->
-                        request.endOfLog().isPresent() && request.leader().equals(Optional.of(name)))
-                .isPresent();
-        if (!hasShutDown && !(silent.agentAnswered() && view.isPrimary())) {
+        boolean hasShutDown = view.failover().flatMap(FailoverRequest::shutDown).equals(Optional.of(name));
+        if (hasShutDown || view.isPrimary()) {
+            LOG.debug("{} reports no LSN: {}", name, silent.cause());
+        } else if (silent.agentAnswered()) {
+            LOG.info("{} reports no LSN: {}", name, silent.cause());
+        } else {
             LOG.warn(
                     "Request to the REST API of {} failed: {}. This HA cycle treats that member as unreachable",
                     name,

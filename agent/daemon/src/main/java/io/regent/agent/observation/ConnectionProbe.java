@@ -47,7 +47,7 @@ public final class ConnectionProbe implements AutoCloseable {
     private volatile int failures;
     private volatile Optional<Duration> hungFor = Optional.empty();
     private volatile boolean serverRuns;
-    private volatile boolean shutDown;
+
     private boolean toldOfHang;
     private Optional<PostmasterStandstill> standstill = Optional.empty();
 
@@ -81,11 +81,6 @@ public final class ConnectionProbe implements AutoCloseable {
         if (!running) {
             forgive();
         }
-    }
-
-    /** Whether the server has written its shutdown checkpoint, after which a refused connection is no news. */
-    void hasShutDown(boolean written) {
-        shutDown = written;
     }
 
     /** How many sessions in a row got no answer until now. */
@@ -179,7 +174,8 @@ public final class ConnectionProbe implements AutoCloseable {
         }
         if (serverRuns) {
             failures = failures + 1;
-            LOG.atLevel(refused && shutDown ? Level.DEBUG : Level.WARN)
+            // a server that has just stopped refuses one session before the HA cycle notices
+            LOG.atLevel(refused && failures < HANGS_AFTER ? Level.DEBUG : Level.WARN)
                     .log(
                             "PostgreSQL does not respond to new connections (consecutive failed checks: {})."
                                     + " Check the server log and the load on this host",

@@ -1,6 +1,5 @@
 package io.regent.agent.observation;
 
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.ServerHealth;
 import io.regent.postgres.PostgresState;
 
@@ -29,10 +28,9 @@ public record ServerProbes(
     }
 
     /** What they tell of the server that was seen. A server that starts or stops owes nobody an answer. */
-    public ServerHealth vitals(PostgresState seen, BackgroundWork work) {
+    public ServerHealth vitals(PostgresState seen) {
         boolean running = seen instanceof PostgresState.Running || seen instanceof PostgresState.Unresponsive;
         disk.watch(running);
-        connections.hasShutDown(work.hasShutDown());
         connections.watch(running);
         stream.watch(seen);
         logins.watch(seen);

@@ -20,7 +20,7 @@ import io.regent.dcs.Deadline;
 import io.regent.dcs.ReadAnswer;
 import io.regent.postgres.PostgresState;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Builds the view of an HA cycle from the DCS, {@link ServerWatcher} and the probes. */
 public final class ViewObserver implements Observer {
@@ -30,7 +30,7 @@ public final class ViewObserver implements Observer {
     private final MachineClock clock;
     private final Leadership leadership;
     private final ServerWatcher server;
-    private final BiFunction<PostgresState, BackgroundWork, ServerHealth> vitals;
+    private final Function<PostgresState, ServerHealth> vitals;
 
     /** All that is known of the cluster while the DCS is unreachable. */
     private Cluster lastRead = Cluster.EMPTY;
@@ -40,9 +40,7 @@ public final class ViewObserver implements Observer {
      * @param vitals how the server and its disk are, given what was seen of it
      */
     public ViewObserver(
-            AgentComponents agentComponents,
-            Leadership leadership,
-            BiFunction<PostgresState, BackgroundWork, ServerHealth> vitals) {
+            AgentComponents agentComponents, Leadership leadership, Function<PostgresState, ServerHealth> vitals) {
         this.agentComponents = agentComponents;
         this.settings = agentComponents.settings();
         this.clock = agentComponents.clocks().monotonic();
@@ -106,7 +104,7 @@ public final class ViewObserver implements Observer {
                 leadership.watchdog(),
                 Answers.NONE,
                 agentComponents.voter().notice(),
-                vitals.apply(postgres, probe.work()),
+                vitals.apply(postgres),
                 agentComponents.requests().waiting(),
                 agentComponents.requests().isStopping(),
                 memory);

@@ -117,7 +117,7 @@ public final class FakeNode implements AutoCloseable {
                 agentComponents.keeper(),
                 clock,
                 asked -> {});
-        this.observer = new ViewObserver(agentComponents, leadership, (_, _) -> HEALTHY);
+        this.observer = new ViewObserver(agentComponents, leadership, _ -> HEALTHY);
         this.effects = new ObservationEffects(agentComponents, leadership, board, _ -> {});
     }
 

@@ -61,17 +61,17 @@ class ConnectionProbeTest {
         isOnlyCounted();
     }
 
-    @ParameterizedTest
-    @CsvSource({"false,1", "true,0"})
-    void a_refused_session_is_a_warning_unless_the_server_has_shut_down(boolean shutDown, int warnings) {
+    @Test
+    void only_the_second_refused_session_is_a_warning() {
         time.session = Duration.ZERO;
         var probe = probe(3);
-        probe.hasShutDown(shutDown);
 
         try (var log = new LogLines(ConnectionProbe.class, Level.WARN)) {
             probe.look();
+            assertThat(log.texts()).isEmpty();
 
-            assertThat(log.texts()).hasSize(warnings);
+            probe.look();
+            assertThat(log.texts()).hasSize(1);
         }
     }
 

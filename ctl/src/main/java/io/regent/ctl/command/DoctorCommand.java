@@ -93,7 +93,8 @@ final class DoctorCommand implements Command {
                         json
                                 ? json(doctorReport, trial)
                                 : trial.map(BackupTrial::text).orElse("") + doctorReport.text());
-        if (!json) {
+        // The backup status was read before the test, and would show the previous result.
+        if (!json && trial.isEmpty()) {
             seen.cluster()
                     .seen()
                     .map(cluster -> BackupText.of(cluster, Instant.now()))

@@ -43,12 +43,12 @@ public final class Overload implements Callable<Integer> {
 
     /** pgbench gets too little CPU to keep a disk busy. Direct I/O needs almost none. The loops end with their shell. */
     private static final String SATURATE_DISK = """
- head -c 256M /dev/urandom >source
- for n in 1 2 3 4; do
-     while kill -0 $$ && dd if=source of=copy-$n bs=16M iflag=direct oflag=direct conv=notrunc,fsync status=none; do :; done &
- done
- wait
- """;
+            head -c 256M /dev/urandom >source
+            for n in 1 2 3 4; do
+                while kill -0 $$ && dd if=source of=copy-$n bs=16M iflag=direct oflag=direct conv=notrunc,fsync status=none; do :; done &
+            done
+            wait
+            """;
 
     /** No finding, a notice, a warning. */
     private static final Set<Integer> NOT_CRITICAL = Set.of(0, 3, 4);

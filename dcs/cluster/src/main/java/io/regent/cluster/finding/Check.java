@@ -53,7 +53,7 @@ public enum Check {
     FAILSAFE_OFF(WARNING, "The primary is demoted when the DCS is unreachable"),
     MEMORY_STOPS_SERVER(WARNING, "One out-of-memory kill on this host stops all of PostgreSQL"),
     LEASE_TIMING(WARNING, "ttl is too short for loop_wait and retry_timeout"),
-    HOST_PAUSES(WARNING, "A host stalls for too long for this short lease"),
+    HOST_PAUSES(WARNING, "A host or the DCS stalls for too long for this short lease"),
     VIP_SHORT_LEASE(WARNING, "The virtual IP can flap under this short lease"),
     LAG_LIMIT(WARNING, "maximum_lag_on_failover can exclude healthy standbys"),
     SURVIVAL_UNMET(WARNING, "The cluster does not meet the goal that survive sets"),

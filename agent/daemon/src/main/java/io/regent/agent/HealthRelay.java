@@ -35,8 +35,8 @@ record HealthRelay(AgentSettings settings, MachineClock clock) {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthRelay.class);
 
-    /** Half of the shortest normal lease, which the old agent renews just before it is killed: no other member can lead within that time. */
-    static final Duration VALIDITY = Duration.ofSeconds(10);
+    /** Less than the shortest normal lease of 20 s, which the old agent renews a second before it is killed: no other member can lead until then. */
+    static final Duration VALIDITY = Duration.ofSeconds(15);
 
     private static final Duration REFRESH = Duration.ofSeconds(1);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);

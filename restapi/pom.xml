@@ -59,6 +59,19 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only for its axe.min.js. The webjar of axe-core is years behind. -->
+    <dependency>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>playwright</artifactId>
+      <version>4.11.3</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

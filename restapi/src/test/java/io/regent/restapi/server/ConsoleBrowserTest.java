@@ -6,6 +6,7 @@ import static io.regent.restapi.TestNode.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.History;
@@ -112,6 +113,22 @@ class ConsoleBrowserTest {
         browser.value("new Promise(done => setTimeout(() => { setTimeout(done); throw new Error('planted'); }))");
 
         assertThat(browser.takeUncaughtErrors()).singleElement().asString().contains("planted");
+    }
+
+    @Test
+    void pale_text_is_noticed_on_the_page_and_in_a_dialog() {
+        node = shown(ME, primary("pg-1"), standby("pg-2", 0));
+        open();
+        browser.awaitText("Run checks");
+        browser.value("document.querySelector('#examine').style.color = '#a9c0c7'");
+
+        assertThat(Contrast.faults(browser)).singleElement().asString().startsWith("#examine");
+
+        browser.press("Switchover");
+        browser.awaitText("Clients of pg-1 are disconnected.");
+        browser.value("document.querySelector('#order p').style.color = '#fff'");
+
+        assertThat(Contrast.faults(browser)).singleElement().asString().contains("#order");
     }
 
     @Test
@@ -493,6 +510,7 @@ class ConsoleBrowserTest {
         browser.awaitText("Log in");
         browser.awaitText("Settings");
         assertThat(texts("#actions button")).isEqualTo("Settings");
+        pictures("login");
         browser.logIn(Optional.of("u:p"));
         browser.press("Log in");
         browser.press("Switchover");
@@ -505,6 +523,7 @@ class ConsoleBrowserTest {
         browser.press("Restart");
         browser.awaitText("Error: restart failed\nZoë's disk is full");
         assertThat(agent.calls).contains("POST http://pg-2:8008/restart {}");
+        pictures("refused");
     }
 
     @Test
@@ -691,7 +710,7 @@ class ConsoleBrowserTest {
         browser.open("http://127.0.0.1:%d/console".formatted(server.port()));
     }
 
-    /** As a phone, a tablet and a large screen show it, by day and by night. Nothing may stick out on the side. */
+    /** As a phone, a tablet and a large screen show it, by day and by night. Nothing may stick out on the side, or lack contrast. */
     private static void pictures(String name) {
         for (int width : new int[] {390, 800, 1400}) {
             for (boolean dark : new boolean[] {false, true}) {
@@ -699,6 +718,12 @@ class ConsoleBrowserTest {
                 assertThat(browser.value("document.documentElement.scrollWidth <= innerWidth"))
                         .as("%s at %d pixels", name, width)
                         .isEqualTo("true");
+                // The colours hardly depend on the width, and measuring takes time.
+                if (width == 1400 || FullRun.isOn()) {
+                    assertThat(Contrast.faults(browser))
+                            .as("%s at %d pixels, %s", name, width, dark ? "dark" : "light")
+                            .isEmpty();
+                }
                 if (MAKES_PICTURES) {
                     picture("%s-%d-%s.png".formatted(name, width, dark ? "dark" : "light"));
                 }

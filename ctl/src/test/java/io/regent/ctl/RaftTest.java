@@ -57,8 +57,7 @@ class RaftTest {
 
         Outcome declined = run("n", "remove", second);
         assertThat(declined.code()).isEqualTo(1);
-        assertThat(declined.output())
-                .contains("remove the voter " + second, "The remaining 1 can tolerate the loss of 0");
+        assertThat(declined.output()).contains("remove the voter " + second, "The DCS then survives no voter failure");
         assertThat(run("", "status", "-f", "tsv").output()).contains(second);
 
         assertThat(run("y", "remove", second).output()).contains("Success: " + second + " is no longer a voter");

@@ -134,7 +134,10 @@ final class RaftCommand implements Command {
         }
 
         private static String consequence(int left) {
-            return "The remaining %d can tolerate the loss of %d".formatted(left, Math.max(0, (left - 1) / 2));
+            int losses = (left - 1) / 2;
+            return losses > 0
+                    ? "The remaining %d can tolerate the loss of %d".formatted(left, losses)
+                    : "The DCS then survives no voter failure";
         }
 
         void recover(RaftAdmin store) throws RaftFailure {

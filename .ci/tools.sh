@@ -188,7 +188,7 @@ BROWSER_TOOLS=(chromium:chromium)
 # What hosts made of namespaces need; they need root, too, see .ci/isolated.
 HOST_TOOLS=(ip:iproute2 nft:nftables mkfs.ext4:e2fsprogs)
 # What a host with systemd as its process 1 needs, and root.
-SYSTEMD_TOOLS=(systemd-nspawn:systemd-container)
+SYSTEMD_TOOLS=(systemd-nspawn:systemd-container sudo:sudo curl:curl)
 # Poolers whose clients must not notice a switchover.
 POOLER_TOOLS=(pgbouncer:pgbouncer)
 # Tools that take and restore backups, and the ssh by which they reach another host.

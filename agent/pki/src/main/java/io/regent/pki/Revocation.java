@@ -18,7 +18,7 @@ public record Revocation(PkiKey key) {
                 host -> "The certificate of %s is revoked. ".formatted(name)
                         + (host.applicant().witness()
                                 ? "Its disk still holds a copy of the DCS, but neither the CA key nor the passwords."
-                                : "Its disk still holds the data, the passwords and the CA key. Unless you erase it, run regentctl ca rotate and change the passwords: see docs/tls.md."));
+                                : "Its disk still holds the data, the passwords and the CA key. Unless you erase it, run regentctl ca rotate and change the passwords: see docs/security.md."));
     }
 
     static PkiState without(PkiState state, EnrolledHost host) {

@@ -3,6 +3,7 @@ package io.regent.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.Spec;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.MemberName;
 import io.regent.transport.json.JsonBinding;
@@ -35,6 +36,7 @@ class EnrollmentTest {
     }
 
     @Test
+    @Spec("SEC-006")
     void a_host_joins_and_no_secret_is_stored_or_private_key_sent() throws IOException {
         JoinToken token = hosts.token();
         var client = hosts.client("second", JoinToken.parse(token.text() + "\n"));
@@ -57,6 +59,7 @@ class EnrollmentTest {
     }
 
     @Test
+    @Spec("SEC-007")
     void a_witness_cannot_decrypt_the_ca_key() {
         hosts.join("witness");
         PkiDirectory witness = hosts.directory("witness");
@@ -67,6 +70,7 @@ class EnrollmentTest {
     }
 
     @Test
+    @Spec("SEC-006")
     void wrong_revoked_used_and_expired_tokens_are_refused() {
         JoinToken token = hosts.token();
         assertRefused("second", new JoinToken(token.id(), "0".repeat(32), token.pin()), "token is unknown");

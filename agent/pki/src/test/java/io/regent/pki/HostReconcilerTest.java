@@ -3,6 +3,7 @@ package io.regent.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.Spec;
 import io.regent.dcs.ClusterKey;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -151,6 +152,7 @@ class HostReconcilerTest {
     }
 
     @Test
+    @Spec("SEC-011")
     void a_removed_host_gets_neither_a_certificate_nor_the_next_ca() {
         var revocation = new Revocation(hosts.key);
         assertThat(revocation.revoke("second").orElseThrow()).contains("regentctl ca rotate");

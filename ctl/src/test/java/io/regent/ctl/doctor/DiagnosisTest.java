@@ -5,6 +5,7 @@ import static io.regent.ctl.doctor.Patient.PG_2;
 import static io.regent.ctl.doctor.Patient.PG_3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Spec;
 import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.doctor.DoctorReport;
 import io.regent.cluster.finding.Check;
@@ -685,6 +686,7 @@ class DiagnosisTest {
     }
 
     @ParameterizedTest
+    @Spec("SEC-014")
     @MethodSource("corpus")
     void exactly_what_is_wrong_is_found_with_its_evidence_and_its_remedy(Ill ill) {
         List<DoctorFinding> findings =

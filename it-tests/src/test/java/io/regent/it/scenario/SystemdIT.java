@@ -37,6 +37,12 @@ class SystemdIT {
               password: store-secret
             """;
 
+    private static final String CALLBACK = """
+            mkdir -p /srv/snapshot && mount -t tmpfs snapshot /srv/snapshot
+            ip address add 10.0.0.100/32 dev lo
+            touch /etc/called
+            """;
+
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
@@ -52,17 +58,25 @@ class SystemdIT {
     }
 
     /** A stop takes longer than systemd is willing to wait, unless it is asked for patience; and the agent lives for longer than its watchdog waits. */
-    @Spec("LES-050")
+    @Spec({"LES-050", "SEC-015", "SEC-016"})
     @Test
     void our_units_carry_a_member_and_a_witness_through_their_life() throws IOException {
         install("regent.service", "TimeoutStopSec=10\nWatchdogSec=" + WATCHDOG.toSeconds());
-        install("regent-witness.service", "User=postgres\nGroup=postgres");
-        host.write("/etc/regent/regent.yml", member("127.0.0.1:2223", "/var/lib/regent/raft", "sleep 11"));
-        host.write("/etc/regent/witness.yml", STORE.formatted(2223, "127.0.0.1:2222", "/var/lib/regent/witness"));
+        install("regent-witness.service", "StateDirectory=\nStateDirectory=witness");
+        host.run("systemd-sysusers", "--inline", "u regent").orFail();
+        host.write("/etc/sudoers.d/postgres", "postgres ALL=NOPASSWD: /bin/sh /etc/callback *\n");
+        host.write("/etc/callback", CALLBACK);
+        host.write(
+                "/etc/regent/regent.yml",
+                member("127.0.0.1:2223", "/var/lib/regent/raft", "sleep 11")
+                        + "  callbacks: {on_start: sudo -n /bin/sh /etc/callback}\n");
+        host.write("/etc/regent/witness.yml", STORE.formatted(2223, "127.0.0.1:2222", "/var/lib/witness/raft"));
 
         host.run("systemctl", "enable", "--now", "regent-witness", "regent").orFail();
         awaitStatus("regent", "leader, timeline 1, no standby streaming");
         assertThat(host.property("regent-witness", "StatusText")).isEqualTo("witness on 127.0.0.1:2223");
+        assertWitnessIsConfined();
+        assertCallbackHasChangedTheHost();
         String agent = host.property("regent", "MainPID");
         assertThat(host.run("pgrep", "--exact", "regent").orFail().lines()).contains(agent);
         String server = postmaster();
@@ -134,6 +148,29 @@ class SystemdIT {
             assertThat(host.property("patroni", "Result")).isEqualTo("success");
             assertThat(host.run("pgrep", "postgres").output()).isEmpty();
         }
+    }
+
+    private void assertWitnessIsConfined() {
+        String witness = host.property("regent-witness", "MainPID");
+        assertThat(host.run("cat", "/proc/%s/status".formatted(witness))
+                        .orFail()
+                        .lines())
+                .contains("NoNewPrivs:\t1", "CapBnd:\t0000000000000000");
+        host.run("install", "-d", "-o", "regent", "/srv/owned").orFail();
+        String writable =
+                "nsenter --mount --target=%s setpriv --reuid=regent find /srv/owned /dev/shm /var/lib/witness -maxdepth 0 -writable"
+                        .formatted(witness);
+        assertThat(host.run("sh", "-c", writable).orFail().lines()).containsExactly("/var/lib/witness");
+        assertThat(host.property("regent-witness", "DevicePolicy")).isEqualTo("closed");
+        // systemd's own rating, in tenths, fails without the system call filter.
+        host.run("systemd-analyze", "security", "--threshold=15", "regent-witness")
+                .orFail();
+    }
+
+    private void assertCallbackHasChangedTheHost() {
+        WaitFor.until("the callback to run as root", PATIENCE, () -> Files.exists(host.file("/etc/called")));
+        host.run("mountpoint", "/srv/snapshot").orFail();
+        assertThat(host.run("ip", "address").orFail()).contains("10.0.0.100");
     }
 
     /** Installs a unit as it is shipped, with a setting that only this test needs. */

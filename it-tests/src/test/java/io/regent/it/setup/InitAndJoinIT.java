@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
+import io.regent.Spec;
 import io.regent.dcs.consul.ConsulAgent;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
@@ -54,6 +55,7 @@ class InitAndJoinIT {
     }
 
     @Test
+    @Spec("SEC-006")
     void the_agents_do_not_depend_on_the_role_postgres() throws Exception {
         SetupHost a = host("a");
         SetupHost b = host("b");

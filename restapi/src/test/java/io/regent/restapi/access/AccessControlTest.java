@@ -57,7 +57,7 @@ class AccessControlTest {
 
     /** Without a password everybody may change settings; a command would make every host theirs. */
     @ParameterizedTest
-    @Spec("LES-137")
+    @Spec({"LES-137", "SEC-013"})
     @CsvSource(
             delimiter = '|',
             value = {

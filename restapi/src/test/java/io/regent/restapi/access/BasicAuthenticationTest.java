@@ -37,6 +37,7 @@ class BasicAuthenticationTest {
     }
 
     @Test
+    @Spec("SEC-013")
     void nothing_is_asked_where_nothing_is_configured() {
         assertThat(BasicAuthentication.judge(Optional.empty(), Optional.empty()))
                 .isEqualTo(GRANTED);

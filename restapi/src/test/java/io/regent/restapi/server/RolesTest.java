@@ -2,6 +2,7 @@ package io.regent.restapi.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Spec;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.ReadAnswer;
@@ -47,6 +48,7 @@ class RolesTest {
     }
 
     @ParameterizedTest
+    @Spec("SEC-008")
     @CsvSource(delimiter = '|', textBlock = """
             OPERATE | POST   | /switchover        | {"leader": "nobody"}
             OPERATE | POST   | /restart           | {}
@@ -92,6 +94,7 @@ class RolesTest {
     }
 
     @Test
+    @Spec("SEC-008")
     void reading_can_be_closed_but_health_checks_cannot() {
         List<String> reads =
                 List.of("/config", "/metrics", "/cluster?last", "/decisions", "/console", "/console/audit");

@@ -207,6 +207,7 @@ class TlsTest {
     }
 
     @ParameterizedTest
+    @Spec("SEC-011")
     @EnumSource(VerifyClient.class)
     void a_revoked_client_certificate_is_refused(VerifyClient wanted) throws IOException {
         server.reload(secured(wanted, Optional.empty()));

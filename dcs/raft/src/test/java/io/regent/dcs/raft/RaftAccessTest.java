@@ -46,6 +46,7 @@ class RaftAccessTest {
     }
 
     @Test
+    @Spec("SEC-004")
     void certificates_take_the_place_of_the_password() {
         Map<String, Object> ours = certificate("client.pem", "client.key");
         try (var members = new TestMembers(folder, 1, ours).startAll();

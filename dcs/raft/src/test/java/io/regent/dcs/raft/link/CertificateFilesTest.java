@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Await;
 import io.regent.FreePorts;
+import io.regent.Spec;
 import io.regent.TestCertificates;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.adapter.StoreTls;
@@ -25,6 +26,7 @@ class CertificateFilesTest {
     Path folder;
 
     @Test
+    @Spec("SEC-011")
     void a_revoked_certificate_is_refused_on_an_open_connection_and_after_a_restart() throws IOException {
         try (var removed = new MemberConnections(security("removed", "client"));
                 var other = new MemberConnections(security("other", "renewed"))) {
@@ -44,6 +46,7 @@ class CertificateFilesTest {
     }
 
     @Test
+    @Spec("SEC-004")
     void a_replaced_ca_closes_open_connections_and_a_new_certificate_needs_no_restart() throws IOException {
         try (var client = new MemberConnections(security("client", "client"));
                 var _ = listen()) {

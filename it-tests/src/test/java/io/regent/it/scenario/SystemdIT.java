@@ -103,7 +103,13 @@ class SystemdIT {
                 () -> timestamp("Watchdog").compareTo(overdue) > 0);
         assertThat(host.property("regent", "MainPID")).isEqualTo(agent);
 
-        host.run("regent", "--replace").orFail();
+        assertThat(host.run("regent", "--replace").orFail()).doesNotContain("health checks fail");
+        WaitFor.until(
+                "the new agent to take the port from the relay",
+                PATIENCE,
+                () -> host.run("curl", "--fail", "--noproxy", "*", "http://127.0.0.2:8008/patroni")
+                                .code()
+                        == 0);
         WaitFor.until(
                 "the agent to be replaced",
                 PATIENCE,

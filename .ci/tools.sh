@@ -177,11 +177,13 @@ maven() {
     bare_maven -P one-compiler "$@"
 }
 
-BUILD_TOOLS=(mvn:maven)
+BUILD_TOOLS=(mvn:maven git:git)
 LINT_TOOLS=(shellcheck:shellcheck)
-PACKAGE_TOOLS=(dh:debhelper dpkg-buildpackage:dpkg-dev fakeroot:fakeroot rpmbuild:rpm lowdown:lowdown zip:zip unzip:unzip)
+PACKAGE_TOOLS=(dh:debhelper dpkg-buildpackage:dpkg-dev fakeroot:fakeroot rpmbuild:rpm lowdown:lowdown zip:zip unzip:unzip jq:jq)
+SIGNING_TOOLS=(gpg:gpg gpg-agent:gpg-agent apt-ftparchive:apt-utils createrepo_c:createrepo-c)
 # What the packages are checked with.
-CHECK_TOOLS=(lintian:lintian rpmlint:rpmlint mmdebstrap:mmdebstrap ip:iproute2 cpio:cpio dnf:dnf systemd-nspawn:systemd-container etcd:etcd-server etcdctl:etcd-client psql:postgresql-client)
+CHECK_TOOLS=(lintian:lintian rpmlint:rpmlint mmdebstrap:mmdebstrap ip:iproute2 cpio:cpio dnf:dnf systemd-nspawn:systemd-container etcd:etcd-server etcdctl:etcd-client psql:postgresql-client
+    python3-http.server:python3 gpgv:gpgv "${SIGNING_TOOLS[@]}")
 CLUSTER_TOOLS=(postgres:postgresql etcd:etcd-server etcdctl:etcd-client)
 # What the console is looked at with.
 BROWSER_TOOLS=(chromium:chromium)
@@ -203,9 +205,17 @@ CLIENT_TOOLS=(haproxy:haproxy prometheus:prometheus patronictl:patroni python3-e
 # is_current FILE: whether it is there, and no source has changed since it was made
 is_current() { [ -e "$1" ] && [ -z "$(find . \( -name target -o -name .git \) -prune -o -newer "$1" -print -quit)" ]; }
 
+# Whether the distribution's version names the commit that is checked out. A new commit changes no source file, so is_current misses it.
+# The time of the build, with which the version of uncommitted sources ends, does not count.
+names_this_commit() {
+    local built wanted
+    built=$(cat target/regent/share/version 2>/dev/null) && wanted=$(agent/distribution/src/main/dist/version .) || return
+    [ "$(printf '%s\n' "$built" "$wanted" | sed -E 's/\.[0-9]{14}$//' | uniq | wc -l)" = 1 ]
+}
+
 # Whether the distribution with its caches and the tools are there, and no source has changed since: after ./test they are.
 # Only the tools' file is compared. It is made last, and the build itself changes the folder it-tests after the caches are made.
-is_built() { [ -r target/regent/lib/regent.aot ] && is_current it-tests/target/test.classpath; }
+is_built() { [ -r target/regent/lib/regent.aot ] && is_current it-tests/target/test.classpath && names_this_commit; }
 
 # package_with MAVEN-ARGUMENT...: names each module when it is begun; all else goes into the log
 package_with() {
@@ -230,7 +240,7 @@ UNCHECKED=target/regent/unchecked
 build_for_demo() {
     is_built && return
     programs=it-tests/target/unchecked
-    is_current "$UNCHECKED" && [ -r "$programs/test.classpath" ] && return
+    is_current "$UNCHECKED" && [ -r "$programs/test.classpath" ] && names_this_commit && return
     # Maven looks for changes in the demonstration's own files only, not in those that javac takes along
     rm -rf "$programs/classes"
     package_with -P 'demo,!format'

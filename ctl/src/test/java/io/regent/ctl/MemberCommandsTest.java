@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.ctl.Cli.Outcome;
+import io.regent.dcs.RegentVersion;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -305,7 +306,8 @@ class MemberCommandsTest {
                 .answering("pg-2", "GET /patroni", 503, "{\"patroni\":{\"version\":\"4.1.0\"}}")
                 .without("pg-3");
 
-        assertThat(members.cluster().run("version").output()).matches("regentctl version \\d+\\.\\d+\\.\\d+\n");
+        assertThat(members.cluster().run("version").output())
+                .isEqualTo("regentctl version " + RegentVersion.own() + "\n");
         assertThat(members.cluster().run("version", "demo").output().lines())
                 .satisfiesExactly(
                         own -> assertThat(own).startsWith("regentctl version "),

@@ -8,6 +8,7 @@ import io.regent.ctl.session.Refusal;
 import io.regent.ctl.usage.Given;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.RegentVersion;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.operation.Rollouts;
 import io.regent.operation.model.Order;
@@ -101,7 +102,7 @@ final class RolloutCommand implements Command {
         }
         return new Order.StartRollout(
                 parameters,
-                arguments.has(AGENTS) ? Optional.of(VersionCommand.own()) : Optional.empty(),
+                arguments.has(AGENTS) ? Optional.of(RegentVersion.own()) : Optional.empty(),
                 arguments.has(BACK),
                 Optional.empty());
     }

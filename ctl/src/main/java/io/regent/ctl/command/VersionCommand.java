@@ -9,12 +9,7 @@ import io.regent.dcs.Member;
 import io.regent.dcs.RegentVersion;
 import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 
 /** {@code version}: of this tool, and of the members of a cluster. */
 final class VersionCommand implements Command {
@@ -39,7 +34,7 @@ final class VersionCommand implements Command {
     @Override
     public void run(Given arguments, CommandContext commandContext) {
         // scripts that ask for Patroni's version go by it
-        String version = Commands.PROGRAM.equals("patronictl") ? RegentVersion.COMPATIBLE : own();
+        String version = Commands.PROGRAM.equals("patronictl") ? RegentVersion.COMPATIBLE : RegentVersion.own();
         commandContext.terminal().say(Commands.PROGRAM + " version " + version);
         if (CommonArguments.cluster(arguments).isPresent()) {
             commandContext.terminal().say("");
@@ -84,15 +79,5 @@ final class VersionCommand implements Command {
         return number >= 100_000
                 ? number / 10_000 + "." + number % 10_000
                 : number / 10_000 + "." + number / 100 % 100 + "." + number % 100;
-    }
-
-    /** The version of this program. */
-    static String own() {
-        try (InputStream version =
-                Objects.requireNonNull(VersionCommand.class.getResourceAsStream("/io/regent/ctl/version"))) {
-            return new String(version.readAllBytes(), StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -400,6 +400,11 @@
           <artifactId>license-maven-plugin</artifactId>
           <version>2.7.1</version>
         </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -13,6 +13,7 @@
 
   <properties>
     <regent.distribution>${project.basedir}/../../target/regent</regent.distribution>
+    <sbom.phase>package</sbom.phase>
   </properties>
 
   <dependencies>
@@ -98,6 +99,30 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>begin-sbom</id>
+            <phase>${sbom.phase}</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <projectType>application</projectType>
+              <schemaVersion>1.6</schemaVersion>
+              <!-- It would be the same for all builds of a release. -->
+              <includeBomSerialNumber>false</includeBomSerialNumber>
+              <includeProvidedScope>false</includeProvidedScope>
+              <skipAttach>true</skipAttach>
+              <outputFormat>json</outputFormat>
+              <outputName>sbom</outputName>
+              <outputDirectory>${regent.distribution}/share</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -125,6 +150,7 @@
       <id>demo</id>
       <properties>
         <license.skipAddThirdParty>true</license.skipAddThirdParty>
+        <sbom.phase>none</sbom.phase>
       </properties>
       <build>
         <plugins>

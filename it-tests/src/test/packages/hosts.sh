@@ -31,10 +31,8 @@ fail() {
     exit 1
 }
 
-# commands STEP: what the manual has the reader type in the step or section with those words in its first line
-commands() {
-    awk -v step="$1" '/^([0-9]+\.|##) / { here = index($0, step) } here && sub(/^     */, "")' "$manual"
-}
+# shellcheck source=manual.sh
+. "$(dirname "${BASH_SOURCE[0]}")/manual.sh"
 
 # process_one HOST
 process_one() { pgrep --parent "${supervisor[$1]}" --exact systemd; }

@@ -66,17 +66,14 @@ debian_mirror() {
 
 # private_apt RELEASE ARGUMENT...: apt-get on another Debian release, from the mirror that this machine uses, as if nothing were installed. It keeps lists of its own: the machine's configuration stays as it is.
 # Experimental holds only what goes beyond sid; PostgreSQL is taken from there, everything else from sid.
-# With kinds="deb deb-src" it knows sources, too.
 private_apt() {
-    local release=$1 dir=$cache/apt/$1 mirror kind suite
+    local release=$1 dir=$cache/apt/$1 mirror suite
     shift
     mkdir -p "$dir/lists/partial" "$dir/cache/archives/partial"
     mirror=$(debian_mirror)
     [ -n "$mirror" ] || return
-    for kind in ${kinds:-deb}; do
-        for suite in ${release/#experimental/sid experimental}; do
-            echo "$kind [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main"
-        done
+    for suite in ${release/#experimental/sid experimental}; do
+        echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main"
     done >"$dir/sources.list"
     printf '%s\n' 'Package: src:postgresql-*' 'Pin: release a=experimental' 'Pin-Priority: 500' >"$dir/preferences"
     : >"$dir/nothing-installed"

@@ -41,7 +41,7 @@ final class RealApiServer implements KubernetesUnderTest {
     private final StoreProcess process = new StoreProcess("kube-apiserver");
     private final HttpServers client;
 
-    /** Whether this machine has what the tests need; {@code .ci/kube-apiserver} builds it. */
+    /** Whether this machine has what the tests need; {@code .ci/kube-apiserver} unpacks it. */
     static boolean isInstalled() {
         return EtcdServer.isInstalled()
                 && StoreProcess.program("kube-apiserver").isPresent();
@@ -63,6 +63,9 @@ final class RealApiServer implements KubernetesUnderTest {
                         StoreProcess.program("kube-apiserver").orElseThrow().toString(),
                         "--etcd-servers=http://" + etcd.address(),
                         "--bind-address=127.0.0.1",
+                        // Otherwise it needs a default route to find an address of its own.
+                        "--advertise-address=127.0.0.1",
+                        "--endpoint-reconciler-type=none",
                         "--secure-port=" + port,
                         "--cert-dir=" + process.folder(),
                         "--token-auth-file=" + tokens,

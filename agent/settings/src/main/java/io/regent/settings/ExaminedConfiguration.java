@@ -45,13 +45,15 @@ public record ExaminedConfiguration(
         var root = new Section("", revealed.document(), problems);
         AgentSettings settings = AgentSettings.from(root, revealed);
         problems.insist();
-        firstDocument(root);
+        var examined =
+                new ExaminedConfiguration(rawConfiguration, settings, problems, environment.containsKey(STARTS_NEXT));
+        examined.firstDocument(root);
         tags(root.section("tags"));
         superuser(root.section("postgresql").section("authentication"));
         address(root.section("postgresql"), settings.postgresql().connectAddress());
         address(root.section("restapi"), settings.restapi().connectAddress());
         unsupported(settings, problems);
-        return new ExaminedConfiguration(rawConfiguration, settings, problems, environment.containsKey(STARTS_NEXT));
+        return examined;
     }
 
     /**
@@ -66,10 +68,12 @@ public record ExaminedConfiguration(
         }
     }
 
-    /** A cluster should not begin with values that every agent has to correct. */
-    private static void firstDocument(Section root) {
+    /** A cluster should not begin with values that every agent has to correct. One whose agent is replaced has begun already. */
+    private void firstDocument(Section root) {
         Problems document = ClusterSettings.firstDocument(root);
-        document.insist();
+        if (!startsNext) {
+            document.insist();
+        }
         document.faults().forEach(root.problems()::fault);
         document.warnings().forEach(root.problems()::warn);
     }

@@ -191,6 +191,18 @@ class ValidationTest {
         assertThat(validatedHost.findings(yaml)).singleElement().asString().contains("error: postgresql.listen: ");
     }
 
+    /** Version 0.2.0 writes this for {@code regent init --ttl 20}. */
+    @Test
+    void a_bootstrap_value_that_agents_correct_does_not_stop_an_update() throws IOException {
+        String yaml = changed("ttl: \\d+", "ttl: 20");
+
+        assertThat(validatedHost.findings(yaml)).singleElement().asString().contains("error: bootstrap.dcs.ttl: ");
+        assertThat(validatedHost.findings(yaml, Ports.MAY_BE_IN_USE, Map.of("REGENT_STARTS_NEXT", "1")))
+                .singleElement()
+                .asString()
+                .contains("warning: bootstrap.dcs.ttl: ");
+    }
+
     @Test
     void with_the_port_ignored_an_address_may_come_later_unless_an_agent_is_replaced_or_postgresql_is_running()
             throws IOException {

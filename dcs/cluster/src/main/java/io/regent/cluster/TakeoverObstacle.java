@@ -114,9 +114,15 @@ public sealed interface TakeoverObstacle {
     }
 
     /** Too much of the received WAL is not replayed for a switchover. */
-    static Optional<TakeoverObstacle> replayLag(Lsn received, Lsn replayed) {
+    static Optional<ReplayLag> replayLag(Lsn received, Lsn replayed) {
         long bytes = replayed.bytesBehind(received);
         return bytes > ReplayLag.LIMIT ? Optional.of(new ReplayLag(bytes)) : Optional.empty();
+    }
+
+    /** The same by the LSNs in the member key. */
+    static Optional<ReplayLag> replayLag(Member member) {
+        return member.receiveLsn()
+                .flatMap(received -> member.replayLsn().flatMap(replayed -> replayLag(received, replayed)));
     }
 
     /** Present if the member's WAL stops short of {@code end}. */

@@ -285,7 +285,8 @@ public final class Switchover {
         var failed = new Sentence(503, rules.action().word() + " failed");
         String lagging = rules.candidates().stream()
                 .flatMap(candidate -> now.member(candidate.name()).stream())
-                .flatMap(member -> replayLag(member).map(lag -> member.name() + ": " + lag.words()).stream())
+                .flatMap(member ->
+                        TakeoverObstacle.replayLag(member).map(lag -> member.name() + ": " + lag.words()).stream())
                 .collect(Collectors.joining("; "));
         return now.leader()
                 .flatMap(now::rewindInProgressFrom)
@@ -293,12 +294,6 @@ public final class Switchover {
                 .filter(_ -> rules.action() == FailoverAction.SWITCHOVER)
                 .map(failed::because)
                 .orElse(failed);
-    }
-
-    private static Optional<TakeoverObstacle> replayLag(Member member) {
-        return member.receiveLsn()
-                .flatMap(received ->
-                        member.replayLsn().flatMap(replayed -> TakeoverObstacle.replayLag(received, replayed)));
     }
 
     private static String capitalized(String words) {

@@ -67,12 +67,9 @@ record UpgradeMoves(UpgradeRecord state, Facts facts) {
     }
 
     private Optional<Move<UpgradeRecord>> awaitReplay(Member standby) {
-        long lag = standby.replayLsn()
-                .orElse(Lsn.NONE)
-                .bytesBehind(standby.receiveLsn().orElse(Lsn.NONE));
-        return lag > TakeoverObstacle.ReplayLag.LIMIT
-                ? Optional.of(waitFor("%s has a replay lag of %s".formatted(standby.name(), ByteCount.words(lag))))
-                : Optional.empty();
+        return TakeoverObstacle.replayLag(standby)
+                .map(lag ->
+                        waitFor("%s has a replay lag of %s".formatted(standby.name(), ByteCount.words(lag.bytes()))));
     }
 
     /** It only shortens the outage, so a failure stops nothing. */

@@ -10,6 +10,10 @@ import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,59 @@ class UpgradeStandbysIT {
 
     @Test
     @FullRun.Only
+    void a_delayed_standby_that_lacks_a_library_or_cannot_replicate_is_refused() throws Exception {
+        var members = prepared(clusters, 15, 2);
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        cluster.execute("CREATE EXTENSION adminpack");
+        cluster.assertHealthy(15);
+        Node delayed = members.replicas().getFirst();
+        delay(cluster, delayed);
+        // Only the primary's catalogs have these changes.
+        cluster.execute("DROP EXTENSION adminpack; CREATE FUNCTION autoinc() RETURNS trigger LANGUAGE c AS 'autoinc'");
+
+        alterSystem(delayed, "SET dynamic_library_path = '/nowhere'");
+        assertRefused(cluster, "PostgreSQL 18 cannot load the library 'autoinc'");
+        alterSystem(delayed, "RESET dynamic_library_path");
+
+        cluster.execute("ALTER ROLE replicator NOLOGIN");
+        assertRefused(cluster, delayed + ": This standby cannot replicate from " + members.awaitLeader());
+        cluster.execute("ALTER ROLE replicator LOGIN");
+        cluster.planTo18().orFail();
+
+        cluster.execute("CREATE DATABASE closed");
+        Path hba = members.awaitLeader().dataDirectory().resolve("pg_hba.conf");
+        Files.writeString(hba, "host closed all all reject\n" + Files.readString(hba));
+        cluster.ask("SELECT pg_reload_conf()");
+        assertThat(cluster.planTo18().output())
+                .containsSubsequence("Cannot upgrade", delayed + ": Extension adminpack", "cannot be queried");
+    }
+
+    private static void assertRefused(UpgradedCluster cluster, String cause) throws SQLException {
+        String started = cluster.ask("SELECT pg_postmaster_start_time()");
+
+        assertThat(cluster.planTo18().output()).containsSubsequence("Cannot upgrade", cause);
+        assertThat(cluster.runTo18().output()).containsSubsequence("was aborted", cause);
+        assertThat(cluster.ask("SELECT pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
+    private static void alterSystem(Node node, String change) throws SQLException {
+        try (var session = Sql.connect(node)) {
+            Sql.execute(session, "ALTER SYSTEM " + change);
+            Sql.query(session, "SELECT pg_reload_conf()");
+        }
+    }
+
+    private static void delay(UpgradedCluster cluster, Node delayed) throws IOException {
+        UpgradedCluster.edit(delayed, "  pgpass: ", "  recovery_conf: {recovery_min_apply_delay: 1h}\n  pgpass: ");
+        delayed.sendAgent(Pid.Signal.HUP);
+        WaitFor.until(
+                "the plan to know the delay",
+                WaitFor.PATIENCE,
+                () -> cluster.planTo18().output().contains(delayed + ": has recovery_min_apply_delay = 1h"));
+    }
+
+    @Test
+    @FullRun.Only
     void a_delayed_standby_is_announced_and_cloned_and_holds_nothing_up() throws Exception {
         var members = prepared(clusters, 15, 3);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
@@ -62,12 +119,7 @@ class UpgradeStandbysIT {
         try (var session = Sql.connect(delayed)) {
             Sql.execute(session, "ALTER SYSTEM SET recovery_min_apply_delay = '1h'");
         }
-        UpgradedCluster.edit(delayed, "  pgpass: ", "  recovery_conf: {recovery_min_apply_delay: 1h}\n  pgpass: ");
-        delayed.sendAgent(Pid.Signal.HUP);
-        WaitFor.until(
-                "the plan to know the delay",
-                WaitFor.PATIENCE,
-                () -> cluster.planTo18().output().contains(delayed + ": has recovery_min_apply_delay = 1h"));
+        delay(cluster, delayed);
         cluster.execute("DROP EXTENSION adminpack; DROP TABLE handlers");
 
         assertThat(cluster.underLoad(() -> cluster.runTo18().orFail()))

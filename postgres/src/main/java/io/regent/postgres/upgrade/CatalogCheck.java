@@ -63,7 +63,8 @@ record CatalogCheck(Databases live, int version) {
     }
 
     /** {@code pg_upgrade} checks only libraries, and would let an extension without one pass. */
-    List<String> extensions(List<String> available) throws SQLException {
+    List<String> extensions(Sandbox started) throws SQLException, InterruptedException, UpgradeFailure {
+        List<String> available = started.query("template1", "SELECT name FROM pg_available_extensions");
         var obstacles = new ArrayList<String>();
         for (String database : live.names()) {
             live.column(database, "SELECT extname FROM pg_extension ORDER BY 1").stream()

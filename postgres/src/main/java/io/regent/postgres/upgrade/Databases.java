@@ -1,9 +1,12 @@
 package io.regent.postgres.upgrade;
 
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.Upstream;
 import io.regent.postgres.backup.LibpqVariables;
 import io.regent.postgres.sql.Sessions;
+import io.regent.postgres.sql.SqlSession;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,8 +15,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Queries on the member's running server. */
-record Databases(PostgresSettings settings) {
+/** Queries on the member's running server, or on the {@code remote} one. */
+record Databases(PostgresSettings settings, Optional<Upstream> remote) {
+
+    private static final Duration REMOTE_TIMEOUT = Duration.ofMinutes(1);
+
+    Databases(PostgresSettings settings) {
+        this(settings, Optional.empty());
+    }
 
     List<String> names() throws SQLException {
         return column("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1");
@@ -44,7 +53,7 @@ record Databases(PostgresSettings settings) {
     }
 
     void execute(String database, String command) throws SQLException {
-        try (var session = Sessions.local(settings, database, Optional.empty());
+        try (var session = connect(database);
                 var statement = session.createStatement()) {
             statement.setEscapeProcessing(false);
             statement.execute(command);
@@ -60,7 +69,7 @@ record Databases(PostgresSettings settings) {
 
     /** All columns, of which none may be null. */
     List<List<String>> table(String database, String query) throws SQLException {
-        try (var session = Sessions.local(settings, database, Optional.empty());
+        try (var session = connect(database);
                 var statement = session.createStatement();
                 var rows = statement.executeQuery(query)) {
             var table = new ArrayList<List<String>>();
@@ -73,6 +82,13 @@ record Databases(PostgresSettings settings) {
             }
             return table;
         }
+    }
+
+    private SqlSession connect(String database) throws SQLException {
+        return remote.isPresent()
+                ? Sessions.remote(
+                        remote.get(), database, settings.authentication().superuser(), Optional.of(REMOTE_TIMEOUT))
+                : Sessions.local(settings, database, Optional.empty());
     }
 
     /** How PostgreSQL's programs log in as the superuser. */

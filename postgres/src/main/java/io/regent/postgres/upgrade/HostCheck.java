@@ -285,8 +285,7 @@ final class HostCheck {
                 inCatalogs.add(ErrorText.of(e));
             }
             sandbox.startNew();
-            inCatalogs.addAll(
-                    catalogs.extensions(sandbox.query("template1", "SELECT name FROM pg_available_extensions")));
+            inCatalogs.addAll(catalogs.extensions(sandbox));
             indexes(sandbox);
             if (sandbox.query("template1", "SELECT name FROM pg_settings WHERE name = 'composite_type_mismatch'")
                     .isEmpty()) {

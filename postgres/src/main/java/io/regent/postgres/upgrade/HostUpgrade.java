@@ -55,6 +55,9 @@ public interface HostUpgrade {
     /** Checks this host while its server runs, and changes nothing. */
     Findings check(UpgradeOrder order) throws UpgradeFailure, InterruptedException;
 
+    /** On a running standby: an obstacle for each extension and library that the primary uses, and that the new version lacks on this host. */
+    List<String> missingLibraries(UpgradeOrder order, Upstream primary) throws UpgradeFailure, InterruptedException;
+
     /**
      * Upgrades a base backup of the running local server, checks it and removes it.
      *
@@ -114,8 +117,8 @@ public interface HostUpgrade {
     /** On the running primary: has a WAL segment archived, and fails if the archiver does. Returns notes for the operator. */
     List<String> verifyArchiving() throws UpgradeFailure, InterruptedException;
 
-    /** On a standby: fails unless the upstream accepts its replication connection. */
-    void verifyReplication(Upstream upstream) throws UpgradeFailure, InterruptedException;
+    /** On a standby: why the upstream does not accept its replication connection. */
+    Optional<String> replicationFault(Upstream upstream) throws InterruptedException;
 
     /** On the new primary: {@code ALTER EXTENSION … UPDATE} in every database. Returns notes for the operator. */
     List<String> updateExtensions(UpgradeOrder order) throws UpgradeFailure, InterruptedException;

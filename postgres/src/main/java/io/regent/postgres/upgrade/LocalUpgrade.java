@@ -93,6 +93,12 @@ public final class LocalUpgrade implements HostUpgrade {
     }
 
     @Override
+    public List<String> missingLibraries(UpgradeOrder order, Upstream primary)
+            throws UpgradeFailure, InterruptedException {
+        return answer(() -> new LibraryCheck(member.settings(), order).obstacles(primary));
+    }
+
+    @Override
     public Rehearsed rehearse(UpgradeOrder order, Optional<String> script, Consumer<String> progress)
             throws UpgradeFailure, InterruptedException {
         return answer(() -> new Rehearsal(member.settings(), order, nanos, progress).run(script));
@@ -304,14 +310,12 @@ public final class LocalUpgrade implements HostUpgrade {
     }
 
     @Override
-    public void verifyReplication(Upstream upstream) throws UpgradeFailure {
+    public Optional<String> replicationFault(Upstream upstream) {
         try {
             new LeaderProbe(member.settings()).log(upstream);
+            return Optional.empty();
         } catch (SQLException e) {
-            throw new UpgradeFailure(
-                    "This standby cannot replicate from %s: %s. Fix the cause, and run regentctl upgrade resume"
-                            .formatted(upstream.name(), ErrorText.of(e)),
-                    e);
+            return Optional.of("This standby cannot replicate from %s: %s".formatted(upstream.name(), ErrorText.of(e)));
         }
     }
 

@@ -2,7 +2,6 @@ package io.regent.postgres.local;
 
 import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.Script;
 import io.regent.postgres.directory.FileMoves;
@@ -57,10 +56,12 @@ record UpgradedStandbys(Path folder, Path oldBinaries, Path newBinaries) {
             until(() -> equal.sql("postgres", "SELECT sum(n) FROM logins").equals("3"));
             assertThat(primary.sql("postgres", "SELECT sum(n) FROM logins")).isEqualTo("3");
 
-            equal.host().verifyReplication(primary.upstream());
+            assertThat(equal.host().replicationFault(primary.upstream())).isEmpty();
             primary.sql("postgres", "ALTER ROLE replicator NOLOGIN");
-            assertThatThrownBy(() -> equal.host().verifyReplication(primary.upstream()))
-                    .hasMessageContainingAll("cannot replicate from primary", "not permitted to log in");
+            assertThat(equal.host().replicationFault(primary.upstream()))
+                    .get()
+                    .asString()
+                    .contains("cannot replicate from primary", "not permitted to log in");
         }
     }
 

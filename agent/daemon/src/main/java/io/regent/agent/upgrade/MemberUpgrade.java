@@ -51,6 +51,7 @@ public final class MemberUpgrade implements AutoCloseable {
     private Optional<UpgradeDuty.NeedsClone> needsClone = Optional.empty();
     private Optional<SystemIdentifier> binariesFor = Optional.empty();
     private Optional<String> dataFailure = Optional.empty();
+    private Optional<View> latest = Optional.empty();
     private int inPlaceFailures;
 
     public MemberUpgrade(AgentComponents components, HostUpgrade host, Backups backups) {
@@ -75,6 +76,7 @@ public final class MemberUpgrade implements AutoCloseable {
     }
 
     private synchronized View reconcile(View view, boolean changing) {
+        latest = Optional.of(view);
         UpgradeRecord upgrade = UpgradeRecord.in(view.cluster());
         quickCycles.next(view, upgrade).ifPresent(components.turnTimer()::wakeAt);
         steps.host().resolveRecoveryConflicts(UpgradeDuty.resolvesRecoveryConflicts(view, upgrade));
@@ -212,8 +214,10 @@ public final class MemberUpgrade implements AutoCloseable {
         if (job.isEmpty()) {
             switch (request) {
                 case UpgradeRequest.Result _ -> components.turnTimer().wake();
-                case UpgradeRequest.Check(String ticket, var goal) ->
-                    dryRun(ticket, _ -> steps.check(UpgradeSteps.order("plan", goal)));
+                case UpgradeRequest.Check(String ticket, var goal) -> {
+                    Optional<View> view = latest;
+                    dryRun(ticket, _ -> steps.check(UpgradeSteps.order("plan", goal), view));
+                }
                 case UpgradeRequest.Rehearse(String ticket, var goal, var script) ->
                     dryRun(ticket, running -> steps.rehearse(UpgradeSteps.order("rehearsal", goal), script, running));
             }

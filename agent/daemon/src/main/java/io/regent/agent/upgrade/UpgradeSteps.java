@@ -12,6 +12,7 @@ import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.operation.upgrade.UpgradePlan;
 import io.regent.operation.upgrade.UpgradeReply;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.upgrade.HostUpgrade;
@@ -33,7 +34,7 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
         UpgradeOrder order = order(upgrade.id(), upgrade.goal());
         switch (duty.work()) {
             case CHECK -> {
-                return check(order);
+                return check(order, Optional.of(view));
             }
             case REPORT_CHECKPOINT -> {
                 return reportCheckpoint(upgrade, view);
@@ -94,14 +95,30 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
                 goal.binDir());
     }
 
-    UpgradeReply check(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
+    /** @param view empty before the first HA cycle */
+    UpgradeReply check(UpgradeOrder order, Optional<View> view) throws UpgradeFailure, InterruptedException {
         if (settings.file().citus().isPresent()) {
             return UpgradeReply.checked(
                     List.of("All groups of a Citus cluster have to be upgraded together; " + UpgradePlan.BY_HAND),
                     List.of());
         }
         HostUpgrade.Findings findings = host.check(order);
-        return UpgradeReply.checked(findings.obstacles(), findings.notes());
+        boolean held = view.flatMap(UpgradeSteps::heldReplay).isPresent();
+        return UpgradeReply.checked(
+                held && findings.obstacles().isEmpty()
+                        ? obstaclesToClone(order, view.orElseThrow())
+                        : findings.obstacles(),
+                findings.notes());
+    }
+
+    /** The upgrade deletes the data of a delayed or paused standby, so its clone has to work. */
+    private List<String> obstaclesToClone(UpgradeOrder order, View view) throws UpgradeFailure, InterruptedException {
+        Upstream primary = FollowTarget.historySource(view)
+                .flatMap(source -> UpstreamChoice.of(source, view))
+                .orElseThrow(() -> new UpgradeFailure("This standby knows no primary; see regentctl explain"));
+        var obstacles = new ArrayList<>(host.missingLibraries(order, primary));
+        replicationFault(view).ifPresent(obstacles::add);
+        return obstacles;
     }
 
     UpgradeReply rehearse(UpgradeOrder order, Optional<String> script, UpgradeJob job)
@@ -147,17 +164,25 @@ record UpgradeSteps(HostUpgrade host, LiveSettings settings, Backups backups) {
 
     /** A delayed or paused standby connects only when it has replayed its local WAL, so the runner cannot wait until it streams. */
     private void verifyHeldStandby(View view) throws UpgradeFailure, InterruptedException {
-        boolean held = view.postgres() instanceof PostgresState.Running(var facts)
-                && facts.replay()
-                        .filter(replay -> !replay.streaming()
-                                && (replay.paused() || replay.delay().isPresent()))
-                        .isPresent();
-        Optional<Upstream> upstream = held
-                ? FollowTarget.of(view).upstream().flatMap(source -> UpstreamChoice.of(source, view))
-                : Optional.empty();
-        if (upstream.isPresent()) {
-            host.verifyReplication(upstream.get());
+        if (heldReplay(view).filter(replay -> !replay.streaming()).isPresent()) {
+            Optional<String> fault = replicationFault(view);
+            if (fault.isPresent()) {
+                throw new UpgradeFailure(fault.get() + ". Fix the cause, and run regentctl upgrade resume");
+            }
         }
+    }
+
+    private static Optional<ReplayProgress> heldReplay(View view) {
+        return view.postgres() instanceof PostgresState.Running(var facts)
+                ? facts.replay()
+                        .filter(replay -> replay.paused() || replay.delay().isPresent())
+                : Optional.empty();
+    }
+
+    private Optional<String> replicationFault(View view) throws InterruptedException {
+        Optional<Upstream> upstream =
+                FollowTarget.of(view).upstream().flatMap(source -> UpstreamChoice.of(source, view));
+        return upstream.isPresent() ? host.replicationFault(upstream.get()) : Optional.empty();
     }
 
     private static String originOfData(UpgradeRecord upgrade, UpgradeDuty.Local local) {

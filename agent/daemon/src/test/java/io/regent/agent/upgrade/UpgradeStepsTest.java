@@ -43,7 +43,9 @@ class UpgradeStepsTest {
                         new RestoreOrders(node.agentComponents, new LocalRestoreFiles(settings, node.clock)),
                         Clocks.system()));
 
-        assertThat(steps.check(UpgradeSteps.order("plan", new UpgradeRecord.Goal(17, 18, "link", Optional.empty())))
+        assertThat(steps.check(
+                                UpgradeSteps.order("plan", new UpgradeRecord.Goal(17, 18, "link", Optional.empty())),
+                                Optional.empty())
                         .obstacles())
                 .asString()
                 .contains("Citus", "Upgrade by hand");

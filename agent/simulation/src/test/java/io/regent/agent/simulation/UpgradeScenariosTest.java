@@ -18,11 +18,15 @@ import io.regent.dcs.operation.Execution;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.dcs.operation.UpgradeRecord.Step;
 import io.regent.operation.model.Order;
+import io.regent.operation.upgrade.UpgradeText;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.Role;
 import io.regent.postgres.SlotName;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -194,6 +198,37 @@ class UpgradeScenariosTest {
             assertThat(delayed.upgradeDirectories().discards()).isOne();
             assertThat(messages(stage))
                     .contains(delayed.name() + " was cloned: it has not stopped at the shutdown checkpoint");
+        });
+    }
+
+    @Test
+    void a_delayed_standby_that_cannot_replicate_keeps_its_data() {
+        assertAbortedForDelayedStandby(
+                "This standby cannot replicate from",
+                (primary, _) -> primary.server().refuseNewLogins(Set.of(LoginRole.REPLICATION)));
+    }
+
+    @Test
+    void a_delayed_standby_that_lacks_a_library_keeps_its_data() {
+        assertAbortedForDelayedStandby(
+                "cannot load postgis",
+                (_, delayed) -> delayed.upgradeDirectories().removeLibrary("postgis"));
+    }
+
+    private static void assertAbortedForDelayedStandby(String cause, BiConsumer<SimulatedNode, SimulatedNode> fault) {
+        play(new Equipped() {}, stage -> {
+            SimulatedNode primary = Play.leader(stage);
+            long postmaster = primary.server().incarnation();
+            SimulatedNode delayed = Play.standby(stage);
+            delayed.replay().delayBy("1h");
+            stage.runFor(Play.TTL);
+            fault.accept(primary, delayed);
+
+            order(stage, START, Step.ABORTED);
+
+            assertThat(UpgradeText.status(upgrade(stage), "demo")).contains(delayed.name() + ": " + cause);
+            assertThat(delayed.upgradeDirectories().discards()).isZero();
+            assertThat(primary.server().incarnation()).isEqualTo(postmaster);
         });
     }
 

@@ -10,6 +10,7 @@ import io.regent.agent.simulation.server.UpgradedData;
 import io.regent.agent.simulation.server.Wal;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.ControlData;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.upgrade.HostUpgrade;
 import io.regent.postgres.upgrade.UpgradeFailure;
@@ -48,6 +49,15 @@ final class SimulatedHostUpgrade implements HostUpgrade {
     public HostUpgrade.Findings check(UpgradeOrder order) throws UpgradeFailure, InterruptedException {
         onRunningServer();
         return new HostUpgrade.Findings(List.of(), List.of());
+    }
+
+    @Override
+    public List<String> missingLibraries(UpgradeOrder order, Upstream primary)
+            throws UpgradeFailure, InterruptedException {
+        onRunningServer();
+        return node.upgradeDirectories().missingLibraries.stream()
+                .map("cannot load "::concat)
+                .toList();
     }
 
     @Override
@@ -227,11 +237,13 @@ final class SimulatedHostUpgrade implements HostUpgrade {
     }
 
     @Override
-    public void verifyReplication(Upstream upstream) throws UpgradeFailure {
+    public Optional<String> replicationFault(Upstream upstream) {
         SimulatedNode source = world.node(new MemberName(upstream.name()));
-        if (!source.server().accepts() || !world.network().connects(source.name(), node.name())) {
-            throw new UpgradeFailure("This standby cannot replicate from " + upstream.name());
-        }
+        return source.server().accepts()
+                        && !source.server().refusesNewLoginsOf(LoginRole.REPLICATION)
+                        && world.network().connects(source.name(), node.name())
+                ? Optional.empty()
+                : Optional.of("This standby cannot replicate from " + upstream.name());
     }
 
     @Override

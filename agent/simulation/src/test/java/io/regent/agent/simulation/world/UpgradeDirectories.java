@@ -4,6 +4,7 @@ import io.regent.agent.simulation.server.Data;
 import io.regent.agent.simulation.server.UpgradedData;
 import io.regent.postgres.upgrade.HostUpgrade;
 import io.regent.postgres.wal.SystemIdentifier;
+import java.util.List;
 import java.util.Optional;
 
 /** What a major upgrade keeps beside the data directory of a host. It outlives agents and power cuts. */
@@ -17,6 +18,12 @@ public final class UpgradeDirectories {
 
     Optional<SystemIdentifier> binariesFor = Optional.empty();
     int discards;
+    List<String> missingLibraries = List.of();
+
+    /** The new binaries of this host lack a library that the primary uses. */
+    public void removeLibrary(String name) {
+        missingLibraries = List.of(name);
+    }
 
     /** The system whose major version the selected binaries have; empty for those of the configuration file. */
     public Optional<SystemIdentifier> binariesFor() {

@@ -35,7 +35,8 @@ run_lanes() {
         # Alone on the machine, because the default cluster has a ttl of 5 s.
         if [[ " $* " == *" -Dregent.test.all=true "* ]]; then
             lane lives normal "build,simulation,$last" - ./test life --lives 2
-            last+=,lives
+            lane update normal build,lives -            ./test update
+            last+=,lives,update
         fi
     fi
     # after all that use the distribution, because it builds that again when a source has changed meanwhile

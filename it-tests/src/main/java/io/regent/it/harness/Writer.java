@@ -26,6 +26,7 @@ public final class Writer implements AutoCloseable {
     private final Connector primary;
     private final Thread thread = new Thread(this::run, "writer");
     private final Set<Long> acknowledged = new ConcurrentSkipListSet<>();
+    private final Set<String> failures = new ConcurrentSkipListSet<>();
     private volatile boolean stopped;
     private volatile long lastAcknowledgement = System.nanoTime();
     private volatile long longestWait;
@@ -52,6 +53,7 @@ public final class Writer implements AutoCloseable {
         writer.thread.start();
         writer.awaitProgress();
         writer.forgetWaits();
+        writer.failures.clear();
         return writer;
     }
 
@@ -63,6 +65,11 @@ public final class Writer implements AutoCloseable {
     /** The numbers of these rows. */
     public Set<Long> acknowledged() {
         return new TreeSet<>(acknowledged);
+    }
+
+    /** The errors of transactions and connections since {@code start} has returned. */
+    public Set<String> failures() {
+        return new TreeSet<>(failures);
     }
 
     /** The longest time between two acknowledgements since the last call of {@link #forgetWaits}. */
@@ -116,6 +123,7 @@ public final class Writer implements AutoCloseable {
                     LockSupport.parkNanos(betweenRows.toNanos());
                 }
             } catch (SQLException outage) {
+                failures.add(outage.toString());
                 // a row in doubt is not written again: it may be there, and nobody was promised anything
                 LockSupport.parkNanos(betweenAttempts.toNanos());
             }

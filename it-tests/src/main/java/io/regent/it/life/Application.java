@@ -61,6 +61,11 @@ final class Application implements AutoCloseable {
         writer.orElseThrow().awaitProgress();
     }
 
+    /** The errors since the last start. */
+    Set<String> failures() {
+        return writer.orElseThrow().failures();
+    }
+
     Set<Long> acknowledged() {
         var rows = new TreeSet<>(ofEarlierWriters);
         writer.ifPresent(running -> rows.addAll(running.acknowledged()));

@@ -52,7 +52,7 @@ final class Checks {
         }
     }
 
-    private void standbysStream() {
+    void standbysStream() {
         String standbys = Integer.toString(life.cluster().hosts().size() - 1);
         WaitFor.until(
                 standbys + " quorum standbys",

@@ -15,6 +15,8 @@ final class Life {
 
     private static final int TASKS_PER_POWER_CUT = 3;
 
+    private record Origin(boolean adopted, int version) {}
+
     final Lab lab;
     final Random chance;
     final Application application;
@@ -29,37 +31,44 @@ final class Life {
     private Cluster cluster = new Cluster("main", List.of());
 
     /** @param only the tasks in their order; if empty, the seed draws them */
-    Life(Lab lab, long seed, Optional<Integer> ttl, List<Task> only) {
+    static Life drawn(Lab lab, long seed, Optional<Integer> ttl, List<Task> only) {
+        // Random's first values hardly differ between consecutive seeds.
+        var chance = new Random(new Random(seed).nextLong());
+        boolean adopted = chance.nextBoolean();
+        int version = chance.nextBoolean() || only.stream().anyMatch(Task::needsOldVersion) ? OLD_VERSION : NEW_VERSION;
+        return new Life(lab, chance, ttl, only, new Origin(adopted, version));
+    }
+
+    /** Its cluster is the default one, on the old version of PostgreSQL. */
+    static Life beforeUpdate(Lab lab, long seed, Optional<Integer> ttl) {
+        return new Life(lab, new Random(seed), ttl, List.of(), new Origin(false, OLD_VERSION));
+    }
+
+    private Life(Lab lab, Random chance, Optional<Integer> ttl, List<Task> only, Origin origin) {
         this.lab = lab;
+        this.chance = chance;
         this.ttl = ttl;
         this.only = only;
-        // Random's first values hardly differ between consecutive seeds.
-        chance = new Random(new Random(seed).nextLong());
-        adopted = chance.nextBoolean();
-        firstVersion =
-                chance.nextBoolean() || only.stream().anyMatch(Task::needsOldVersion) ? OLD_VERSION : NEW_VERSION;
+        adopted = origin.adopted();
+        firstVersion = origin.version();
         application = lab.workspace().closing(new Application(lab.shared().resolve("ca.crt"), serverSslmode()));
         subscriber = new Subscriber(lab);
         monitoring = new Monitoring(lab.workspace(), lab.shared());
     }
 
     void live(int tasks) throws Exception {
-        try {
-            begin();
-            for (int done = 0; done < tasks; done++) {
-                Task task = only.isEmpty() ? draw() : only.get(done % only.size());
-                perform(task);
-                if (chance.nextInt(TASKS_PER_POWER_CUT) == 0 && !task.cutsPower()) {
-                    perform(Task.POWER_CUT);
-                }
+        begin();
+        for (int done = 0; done < tasks; done++) {
+            Task task = only.isEmpty() ? draw() : only.get(done % only.size());
+            perform(task);
+            if (chance.nextInt(TASKS_PER_POWER_CUT) == 0 && !task.cutsPower()) {
+                perform(Task.POWER_CUT);
             }
-        } catch (Exception | AssertionError failure) {
-            checks.recordState();
-            throw failure;
         }
     }
 
-    private void begin() throws Exception {
+    /** Three members and the client. */
+    void createCluster() {
         lab.transcript().heading("%s, PostgreSQL %d".formatted(adopted ? "adoption" : "init", firstVersion));
         List<Host> hosts = lab.newHosts(lab.newSite(), 3);
         Host first = hosts.getFirst();
@@ -67,8 +76,12 @@ final class Life {
         application.useServers(cluster.hosts());
         String printed = adopted ? adopt(first) : create(first);
         cluster.join(hosts.subList(1, 3), printed);
+    }
+
+    private void begin() throws Exception {
+        createCluster();
         subscriber.start(cluster);
-        Poolers.install(this, hosts);
+        Poolers.install(this, cluster.hosts());
         Poolers.enable(this);
         monitoring.watch(cluster);
         Backups.setUp(this);

@@ -65,6 +65,12 @@ public final class Lives implements Callable<Integer> {
     private Optional<Path> deb = Optional.empty();
 
     @Option(
+            names = "--update-from",
+            paramLabel = "DEB",
+            description = "instead of tasks, update a cluster of this older package; ./test update builds it")
+    private Optional<Path> oldDeb = Optional.empty();
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "this text")
@@ -91,11 +97,15 @@ public final class Lives implements Callable<Integer> {
                 Files.isDirectory(system.resolve("usr/lib/systemd")),
                 "--system: %s is not allowed, it must be the root directory of a system with systemd"
                         .formatted(system));
+        require(
+                oldDeb.isEmpty() || (deb.isPresent() && tasks.isEmpty() && only.isEmpty()),
+                "--update-from needs --package, and allows neither --tasks nor --only");
         require(Network.isEmpty(), "this network namespace is in use; start the program with ./test life");
         Network.create();
         int failed = 0;
         try (var workspace = new Workspace(LOGS)) {
-            Path installed = deb.map(file -> Lab.install(file, system.toAbsolutePath(), workspace))
+            Path installed = oldDeb.or(() -> deb)
+                    .map(file -> Lab.install(file, system.toAbsolutePath(), workspace))
                     .orElse(system.toAbsolutePath());
             for (int life = 0; life < lives; life++) {
                 failed += passes(seed + life, count, installed) ? 0 : 1;
@@ -115,14 +125,21 @@ public final class Lives implements Callable<Integer> {
         Path logs = LOGS.resolve(Long.toString(lifeSeed));
         try (var workspace = new Workspace(logs)) {
             var lab = new Lab(installed, workspace);
+            Life life =
+                    oldDeb.isPresent() ? Life.beforeUpdate(lab, lifeSeed, ttl) : Life.drawn(lab, lifeSeed, ttl, only);
             try {
                 lab.transcript().heading("life " + lifeSeed);
-                new Life(lab, lifeSeed, ttl, only).live(count);
+                if (oldDeb.isPresent()) {
+                    new Update(life, deb.orElseThrow()).perform();
+                } else {
+                    life.live(count);
+                }
                 lab.transcript().heading("life %d passed".formatted(lifeSeed));
                 return true;
             } catch (Exception | AssertionError failure) {
                 if (!workspace.ended()) {
                     lab.transcript().failure(failure);
+                    life.checks.recordState();
                     System.out.printf("%nRepeat it with: %s%nLogs: %s%n", repetition(lifeSeed, count), logs);
                 }
                 return false;
@@ -131,7 +148,7 @@ public final class Lives implements Callable<Integer> {
     }
 
     private String repetition(long lifeSeed, int count) {
-        return "./test life --seed %d --tasks %d".formatted(lifeSeed, count)
+        return (oldDeb.isPresent() ? "./test update" : "./test life --seed %d --tasks %d".formatted(lifeSeed, count))
                 + ttl.map(seconds -> " --ttl " + seconds).orElse("")
                 + (only.isEmpty()
                         ? ""

@@ -16,7 +16,7 @@ final class Maintenance {
         switchOverTo(life, life.oneOf(life.cluster().standbys()));
     }
 
-    private static void switchOverTo(Life life, Host candidate) {
+    static void switchOverTo(Life life, Host candidate) {
         life.regentctl("switchover %s --candidate %s --force", life.cluster().name(), candidate);
         assertThat(life.cluster().primary()).isEqualTo(candidate);
     }

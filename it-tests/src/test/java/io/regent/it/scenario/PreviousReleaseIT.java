@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class PreviousReleaseIT {
 
     /** Built by {@code .ci/previous-release}. */
-    private static final Path OLD_AGENT = ToolCache.folder("regent-f7a8a057").resolve("bin/regent");
+    private static final Path OLD_AGENT = ToolCache.folder("release-f7a8a057").resolve("bin/regent");
 
     private static final Path OLD_REGENTCTL = OLD_AGENT.resolveSibling("regentctl");
     private static final Path NEW_REGENTCTL = Product.REGENT.commandLine();
@@ -49,6 +49,7 @@ class PreviousReleaseIT {
 
             writer.awaitProgress();
             assertThat(writer.missingOn(cluster.awaitLeader())).isEmpty();
+            assertThat(writer.failures()).isEmpty();
             assertThat(plan(cluster)).contains("Nothing to do");
             awaitHealthyDiagnosis(cluster);
             awaitHealthyReports(OLD_REGENTCTL, cluster);

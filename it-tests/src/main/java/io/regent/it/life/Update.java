@@ -75,7 +75,7 @@ final class Update {
         life.checks.standbysStream();
         life.checks.ledger();
         cluster.hosts().forEach(Checks::amcheck);
-        life.checks.recordState();
+        life.checks.doctorReports("no-backup");
     }
 
     private void addApiUser(Host primary) {

@@ -58,6 +58,10 @@ class UpgradeStandbysIT {
     @FullRun.Only
     void a_delayed_standby_that_lacks_a_library_or_cannot_replicate_is_refused() throws Exception {
         var members = prepared(clusters, 15, 2);
+        // So that pg_hba can tell a member's own agent from the other one.
+        for (Node node : members.nodes()) {
+            UpgradedCluster.edit(node, "  pgpass: ", "  use_unix_socket: true\n  pgpass: ");
+        }
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         cluster.execute("CREATE EXTENSION adminpack");
         cluster.assertHealthy(15);

@@ -20,6 +20,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.MemberData;
+import io.regent.postgres.ReplicationSlot;
 import io.regent.transport.json.JsonBinding;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -40,13 +41,17 @@ final class TraceForm extends NopAnnotationIntrospector {
     static final String CASE = "@";
 
     private static final long serialVersionUID = 1;
-    private static final Map<Class<?>, Object> CONVERTERS = Map.of(
+    private static final Map<Class<?>, Object> WRITERS = Map.of(
             DynamicConfig.class,
             new WithoutConfig(),
             Cluster.class,
             new WithoutPki(),
             MemberData.class,
-            new ToMemberKey());
+            new ToMemberKey(),
+            ReplicationSlot.class,
+            new TracedSlot.FromSlot());
+    private static final Map<Class<?>, Object> READERS =
+            Map.of(MemberData.class, new FromMemberKey(), ReplicationSlot.class, new TracedSlot.ToSlot());
 
     /** The only component of a record that just gives a type to one value. */
     static Optional<RecordComponent> wrapped(Class<?> type) {
@@ -105,12 +110,12 @@ final class TraceForm extends NopAnnotationIntrospector {
 
     @Override
     public @Nullable Object findSerializationConverter(Annotated type) {
-        return type instanceof AnnotatedClass ? CONVERTERS.get(type.getRawType()) : null;
+        return type instanceof AnnotatedClass ? WRITERS.get(type.getRawType()) : null;
     }
 
     @Override
     public @Nullable Object findDeserializationConverter(Annotated type) {
-        return type instanceof AnnotatedClass && type.getRawType() == MemberData.class ? new FromMemberKey() : null;
+        return type instanceof AnnotatedClass ? READERS.get(type.getRawType()) : null;
     }
 
     /** Operators may keep secrets in the dynamic configuration. What it sets is among the view's settings. */

@@ -12,6 +12,7 @@ import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Tags;
 import io.regent.dcs.Versioned;
+import io.regent.postgres.ReplicationSlot;
 import io.regent.transport.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,24 @@ class TraceJsonTest {
         assertThat(text(new DcsView.Seen(cluster)))
                 .contains("\"config\":{\"value\":{\"document\":{}},\"revision\":7}", "public")
                 .doesNotContain("secret");
+    }
+
+    @Test
+    void the_traits_of_a_slot_are_only_those_that_version_0_2_0_can_read() {
+        var slot = ReplicationSlot.physical("pg_2", Optional.empty(), ReplicationSlot.Trait.values());
+
+        assertThat(TraceJson.plain(slot))
+                .containsEntry(
+                        "traits",
+                        List.of(
+                                "ACTIVE",
+                                "TEMPORARY",
+                                "LOST",
+                                "HOLDS_ROWS",
+                                "LEFT_TO_SERVER",
+                                "IN_THE_WAY",
+                                "EXPIRING"));
+        assertThat(thereAndBack(slot)).isEqualTo(slot);
     }
 
     enum Level {

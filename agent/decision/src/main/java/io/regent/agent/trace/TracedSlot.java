@@ -1,0 +1,55 @@
+package io.regent.agent.trace;
+
+import com.fasterxml.jackson.databind.util.StdConverter;
+import io.regent.postgres.Decoder;
+import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.ReplicationSlot.Trait;
+import io.regent.postgres.wal.Lsn;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** A replication slot in a trace. The {@code regentctl} of 0.2.0 refuses an unknown trait but ignores an unknown field, so later traits stand apart. */
+record TracedSlot(
+        String name,
+        Optional<Decoder> decoder,
+        SortedSet<Trait> traits,
+        SortedSet<Trait> laterTraits,
+        Optional<Lsn> restartLsn,
+        Optional<Lsn> confirmed,
+        Optional<Long> xminAge,
+        Optional<String> invalidation) {
+
+    private static final Trait FIRST_LATER_TRAIT = Trait.FAILOVER;
+
+    static final class FromSlot extends StdConverter<ReplicationSlot, TracedSlot> {
+        @Override
+        public TracedSlot convert(ReplicationSlot slot) {
+            return new TracedSlot(
+                    slot.name(),
+                    slot.decoder(),
+                    slot.traits().headSet(FIRST_LATER_TRAIT),
+                    slot.traits().tailSet(FIRST_LATER_TRAIT),
+                    slot.restartLsn(),
+                    slot.confirmed(),
+                    slot.xminAge(),
+                    slot.invalidation());
+        }
+    }
+
+    static final class ToSlot extends StdConverter<TracedSlot, ReplicationSlot> {
+        @Override
+        public ReplicationSlot convert(TracedSlot slot) {
+            var all = new TreeSet<>(slot.traits());
+            all.addAll(slot.laterTraits());
+            return new ReplicationSlot(
+                    slot.name(),
+                    slot.decoder(),
+                    all,
+                    slot.restartLsn(),
+                    slot.confirmed(),
+                    slot.xminAge(),
+                    slot.invalidation());
+        }
+    }
+}

@@ -50,7 +50,7 @@ replace() {
         [0-9]s* | *ms | *us | 0) ;;
         *) refuse "--replace: $service has RestartSec=$(shown RestartUSec); it must be below 10 s, or the leader lease may expire before the new agent starts" ;;
     esac
-    accepts_configuration "$old" || refuse "--replace: the agent was not replaced, because this version rejects its configuration (see regent --validate-config)"
+    accepts_configuration "$old" || refuse "--replace: the agent was not replaced, because of the errors above"
 
     skip_restart_delay /run/systemd/system
     relay_health_checks "$old"

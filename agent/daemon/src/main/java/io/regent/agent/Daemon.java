@@ -186,7 +186,8 @@ final class Daemon {
         return new Agent.Entrance.Open() {
             @Override
             public void turned() {
-                readyToBeReplaced = settings.leaseChoice().isBeingReplaced();
+                readyToBeReplaced = settings.leaseChoice()
+                        .isReadyToBeReplaced(clocks.monotonic().nanos());
                 firstCycle.complete(true);
                 report.isUp();
                 memory.keep(settings.cluster().shortLease().isPresent());

@@ -48,7 +48,7 @@ class ShortLeaseIT {
                 "the leader to say why not",
                 PATIENCE,
                 () -> first.logText()
-                        .contains("until all members support a short lease; waiting for: [" + second.name()));
+                        .contains("until all members can keep a short lease; waiting for: [" + second.name()));
         awaitLease(cluster, 20);
 
         second.changeAgent(REGENT);

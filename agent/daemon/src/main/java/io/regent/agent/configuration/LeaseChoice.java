@@ -33,7 +33,8 @@ public final class LeaseChoice {
     private volatile boolean watchdog;
     private volatile boolean replacementRequested;
     private Optional<Deadline> notBefore = Optional.empty();
-    private boolean beingReplaced;
+    private volatile boolean beingReplaced;
+    private Deadline noticedBy = new Deadline(0);
     private boolean vipLapses;
     private String lastLogged = "";
 
@@ -50,9 +51,17 @@ public final class LeaseChoice {
         replacementRequested = true;
     }
 
-    /** Whether the current HA cycle follows {@link #prepareForReplacement}. For the HA loop only. */
-    public boolean isBeingReplaced() {
-        return beingReplaced;
+    /**
+     * What the member key says. While this agent is being replaced, all members use the ordinary lease, because the embedded DCS may lack its leader
+     * or its quorum meanwhile.
+     */
+    public boolean offersShortLease(ClusterSettings cluster) {
+        return cluster.shortLease().isPresent() && !beingReplaced;
+    }
+
+    /** Whether the current HA cycle follows {@link #prepareForReplacement}, and the leader has had a cycle since then, too. For the HA loop only. */
+    public boolean isReadyToBeReplaced(long now) {
+        return beingReplaced && noticedBy.passedAt(now);
     }
 
     /**
@@ -62,6 +71,12 @@ public final class LeaseChoice {
      * @param now in monotonic nanoseconds
      */
     public void saw(Cluster seen, MemberName me, ClusterSettings cluster, boolean hasWatchdog, long now) {
+        if (replacementRequested && !beingReplaced) {
+            // a short lease is renewed after a third of its time
+            noticedBy = Deadline.after(
+                    now,
+                    cluster.shortLease().map(lease -> lease.ttl().dividedBy(2)).orElse(Duration.ZERO));
+        }
         if (replacementRequested || notBefore.isEmpty()) {
             beingReplaced = replacementRequested;
             replacementRequested = false;
@@ -97,7 +112,7 @@ public final class LeaseChoice {
             return lease + (beingReplaced ? " while this agent is being replaced" : " while this agent starts");
         }
         if (!unable.isEmpty()) {
-            return lease + " until all members support a short lease; waiting for: " + unable;
+            return lease + " until all members can keep a short lease; waiting for: " + unable;
         }
         return "%s%s: loop_wait %s s, retry_timeout %s s"
                 .formatted(

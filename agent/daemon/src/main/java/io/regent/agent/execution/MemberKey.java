@@ -113,7 +113,7 @@ public final class MemberKey {
                 /* regent= */ Optional.of(RegentVersion.own()),
                 /* site= */ view.settings().site(),
                 /* knowsSurvive= */ SurvivalGoal.of(view.cluster()).isPresent(),
-                /* shortLease= */ settings.cluster().shortLease().isPresent(),
+                /* shortLease= */ settings.leaseChoice().offersShortLease(settings.cluster()),
                 /* xlogLocation= */ settled.map(facts -> facts.position().lsn()),
                 /* receiveLsn= */ replay.map(ReplayProgress::received),
                 /* replayLsn= */ replay.map(ReplayProgress::replayed),

@@ -46,7 +46,7 @@ public final class ObservationEffects implements ImmediateEffects {
         switch (reading.dcs()) {
             case DcsView.Seen(Cluster cluster) -> {
                 status.dcsRead(cluster);
-                agentComponents.turnTimer().answered();
+                measureDelay();
                 Duration ttl = agentComponents.settings().cluster().timing().ttl();
                 agentComponents.voter().saw(cluster, ttl, reading.asked());
                 agentComponents.settings().cloneKey(cluster.others().containsKey(ClusterKey.CLONE));
@@ -121,5 +121,13 @@ public final class ObservationEffects implements ImmediateEffects {
                 .checkVip(
                         settings.cluster(),
                         vip.leader().isPresent() || vip.replica().isPresent());
+    }
+
+    /** While a short lease is suspended, as for the replacement of an agent, delays are expected and harmless. */
+    private void measureDelay() {
+        LiveSettings settings = agentComponents.settings();
+        if (settings.cluster().shortLease().isEmpty() || settings.lease().isShort()) {
+            agentComponents.turnTimer().answered();
+        }
     }
 }

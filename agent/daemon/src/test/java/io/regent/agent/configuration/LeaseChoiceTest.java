@@ -72,13 +72,19 @@ class LeaseChoiceTest {
         LeaseChoice choice = node.settings.leaseChoice();
         ttlAfter(Duration.ZERO);
         choice.prepareForReplacement();
-        assertThat(choice.isBeingReplaced()).isFalse();
+        assertThat(choice.isReadyToBeReplaced(node.clock.nanos())).isFalse();
 
         ttlAfter(WARM);
-        assertThat(choice.isBeingReplaced()).isTrue();
+        assertThat(choice.isReadyToBeReplaced(node.clock.nanos()))
+                .as("before the leader has noticed")
+                .isFalse();
+
+        choice.prepareForReplacement();
+        ttlAfter(Duration.ofSeconds(2));
+        assertThat(choice.isReadyToBeReplaced(node.clock.nanos())).isTrue();
 
         ttlAfter(Duration.ofSeconds(61));
-        assertThat(choice.isBeingReplaced()).isFalse();
+        assertThat(choice.isReadyToBeReplaced(node.clock.nanos())).isFalse();
     }
 
     @Test

@@ -92,7 +92,7 @@ record DcsClient(DcsSection section, DcsStore store) implements AutoCloseable {
 
     /** Empty for an external DCS. */
     Optional<Quorum> awaitVoters() {
-        if (!isEmbedded()) {
+        if (!isEmbedded(section)) {
             return Optional.empty();
         }
         RaftSettings raft = RaftSettings.of(section.settings());
@@ -105,7 +105,7 @@ record DcsClient(DcsSection section, DcsStore store) implements AutoCloseable {
 
     /** Whether this host takes part in the embedded DCS, with or without a vote. */
     boolean isParticipant() {
-        if (!isEmbedded()) {
+        if (!isEmbedded(section)) {
             return false;
         }
         RaftSettings raft = RaftSettings.of(section.settings());
@@ -129,7 +129,7 @@ record DcsClient(DcsSection section, DcsStore store) implements AutoCloseable {
         }
     }
 
-    private boolean isEmbedded() {
+    static boolean isEmbedded(DcsSection section) {
         return section.name().equals(RaftSettings.SECTION);
     }
 

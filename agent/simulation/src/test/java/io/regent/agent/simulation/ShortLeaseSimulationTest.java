@@ -76,6 +76,26 @@ class ShortLeaseSimulationTest {
     }
 
     @Test
+    void the_primary_outlasts_a_dcs_that_is_down_while_the_agent_of_a_standby_is_replaced() {
+        play(new FailsafeThreeSeconds(), stage -> {
+            var leader = stage.leader().orElseThrow();
+            var standby = stage.world().nodes().stream()
+                    .filter(node -> !node.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            standby.agent().orElseThrow().announceReplacement();
+            stage.runFor(Duration.ofSeconds(2));
+
+            standby.killAgent();
+            stage.happen(Kind.STORE_DOWN, leader.name(), Duration.ofSeconds(6));
+
+            assertThat(stage.runUntil(() -> !leader.canCommit(), LENGTH))
+                    .describedAs(stage.story())
+                    .isFalse();
+        });
+    }
+
+    @Test
     void the_watchdog_alone_ends_a_primary_in_time() {
         assertSound(PAUSES, new ThreeSeconds() {
             @Override

@@ -290,6 +290,11 @@ public final class SimulatedAgent {
         agent.ifPresentOrElse(running -> process.thread("signal", running::stop).start(), () -> node.ended(this, true));
     }
 
+    /** The signal of {@code regent --replace}. */
+    public void announceReplacement() {
+        agent.ifPresent(running -> process.thread("signal", running::makeWay).start());
+    }
+
     /** Asks this member for something, as an operator does through the API. */
     public void ask(OperatorRequest wanted) {
         world.chronicle().note(node.name(), "asked for " + wanted);

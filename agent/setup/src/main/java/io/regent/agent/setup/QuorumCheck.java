@@ -1,0 +1,47 @@
+package io.regent.agent.setup;
+
+import io.regent.dcs.Quorum;
+import io.regent.dcs.raft.RaftAdmin;
+import io.regent.dcs.raft.RaftFailure;
+import io.regent.dcs.raft.RaftSettings;
+import io.regent.settings.DcsSection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Whether the embedded DCS can spare this host's voter while {@code regent --replace} restarts it. */
+public final class QuorumCheck {
+
+    private static final Duration LIMIT = Duration.ofSeconds(15);
+
+    private QuorumCheck() {}
+
+    /** Why it cannot; empty if it can, and for an external DCS. */
+    public static Optional<String> obstacle(DcsSection section) {
+        if (!DcsClient.isEmbedded(section)) {
+            return Optional.empty();
+        }
+        RaftSettings raft = RaftSettings.of(section.settings());
+        try (var admin = RaftAdmin.open(raft, LIMIT)) {
+            return admin.status(LIMIT)
+                    .quorum()
+                    .flatMap(quorum -> raft.self().flatMap(self -> obstacle(quorum, self.text())));
+        } catch (RaftFailure e) {
+            return Optional.of("cannot check the voters: " + e.problem());
+        }
+    }
+
+    /** With one or two voters no moment is better than when all are up. The normal lease then bridges the restart. */
+    static Optional<String> obstacle(Quorum quorum, String self) {
+        boolean votes = quorum.voters().contains(self) && !quorum.missing().containsKey(self);
+        boolean needed = quorum.toleratedFailures() < (votes ? 1 : 0);
+        List<String> others = quorum.missing().keySet().stream()
+                .filter(voter -> !voter.equals(self))
+                .toList();
+        return needed && !others.isEmpty()
+                ? Optional.of(
+                        "the DCS would have no quorum while this agent starts, which can stop the primary. First start or remove: %s. See regentctl raft status"
+                                .formatted(String.join(", ", others)))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,40 @@
+package io.regent.agent.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.dcs.Quorum;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class QuorumCheckTest {
+
+    /** Each letter is a voter, and this host is {@code a}. */
+    @ParameterizedTest
+    @CsvSource({
+        "abc,'',false",
+        "abc,b,true",
+        "abc,a,false",
+        "abc,ab,true",
+        "abcde,b,false",
+        "abcde,bc,true",
+        "a,'',false",
+        "ab,'',false",
+        "bcd,b,false",
+        "bcd,bc,true"
+    })
+    void an_agent_is_not_replaced_while_the_quorum_depends_on_it(String voters, String down, boolean refused) {
+        var missing = new TreeMap<String, Quorum.Absence>();
+        letters(down).forEach(voter -> missing.put(voter, new Quorum.Absence.Unreachable()));
+
+        assertThat(QuorumCheck.obstacle(new Quorum(letters(voters), missing, Map.of()), "a")
+                        .isPresent())
+                .isEqualTo(refused);
+    }
+
+    private static List<String> letters(String text) {
+        return text.chars().mapToObj(Character::toString).toList();
+    }
+}

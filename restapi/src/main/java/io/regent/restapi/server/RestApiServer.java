@@ -70,29 +70,16 @@ public final class RestApiServer implements AutoCloseable {
             Operations operations,
             MonotonicClock clock,
             InstantSource time) {
-        return start(settings, status, decisions, operations, AuditTrail.NONE, clock, time);
-    }
-
-    /** The same with an audit log. */
-    public static RestApiServer start(
-            RestApiSettings settings,
-            PresentStatusSource status,
-            DecisionSource decisions,
-            Operations operations,
-            AuditTrail audit,
-            MonotonicClock clock,
-            InstantSource time) {
-        RestApiServer server = create(settings, status, decisions, operations, audit, clock, time);
+        RestApiServer server = create(settings, status, decisions, operations, AuditTrail.NONE, clock, time);
         try {
-            server.listen();
-            return server;
+            return server.listen();
         } catch (ListenFailed e) {
             server.close();
             throw e;
         }
     }
 
-    /** The same, but it opens no port before {@link #listen}. */
+    /** The same with an audit log, but it opens no port before {@link #listen}. */
     public static RestApiServer create(
             RestApiSettings settings,
             PresentStatusSource status,
@@ -111,8 +98,9 @@ public final class RestApiServer implements AutoCloseable {
      *
      * @throws ListenFailed when the address cannot be used; the call may be repeated
      */
-    public synchronized void listen() {
+    public synchronized RestApiServer listen() {
         httpListener = Optional.of(listeners.open(settings));
+        return this;
     }
 
     /** The port that is listened on, also when the system chose it. */

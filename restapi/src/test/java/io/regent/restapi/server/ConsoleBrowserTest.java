@@ -75,14 +75,15 @@ class ConsoleBrowserTest {
     private final Instant began = Instant.now();
     private boolean ended;
     private final FakeAudit audit = new FakeAudit();
-    private final RestApiServer server = RestApiServer.start(
-            TestSettings.PLAIN.settings(),
-            FakeStatus.of(() -> node.snapshot()),
-            decisions,
-            agent,
-            audit,
-            nanos::get,
-            InstantSource.system());
+    private final RestApiServer server = RestApiServer.create(
+                    TestSettings.PLAIN.settings(),
+                    FakeStatus.of(() -> node.snapshot()),
+                    decisions,
+                    agent,
+                    audit,
+                    nanos::get,
+                    InstantSource.system())
+            .listen();
 
     @BeforeAll
     static void startBrowser() {

@@ -32,14 +32,15 @@ class RolesTest {
 
     private final FakeOperations agent = new FakeOperations();
     private final FakeAudit audit = new FakeAudit();
-    private final RestApiServer server = RestApiServer.start(
-            TestSettings.PLAIN.withUsers(true),
-            FakeStatus.of(() -> TestNode.leader().snapshot()),
-            new FakeDecisions(),
-            agent,
-            audit,
-            () -> TestNode.NOW,
-            InstantSource.system());
+    private final RestApiServer server = RestApiServer.create(
+                    TestSettings.PLAIN.withUsers(true),
+                    FakeStatus.of(() -> TestNode.leader().snapshot()),
+                    new FakeDecisions(),
+                    agent,
+                    audit,
+                    () -> TestNode.NOW,
+                    InstantSource.system())
+            .listen();
     private final RawClient client = new RawClient(server.port());
 
     @AfterEach

@@ -50,7 +50,7 @@ replace() {
         [0-9]s* | *ms | *us | 0) ;;
         *) refuse "--replace: $service has RestartSec=$(shown RestartUSec); it must be below 10 s, or the leader lease may expire before the new agent starts" ;;
     esac
-    accepts_configuration "$old" || refuse "--replace: the agent was not replaced, because of the errors above"
+    accepts_configuration "$old" && keeps_quorum "$old" || refuse "--replace: the agent was not replaced, because of the errors above"
 
     skip_restart_delay /run/systemd/system
     relay_health_checks "$old"
@@ -105,7 +105,7 @@ as_agent() (
         user=$1 source=$2
         shift 2
         exec setsid -w runuser -u "$user" -- env -i "$@" env -u NOTIFY_SOCKET REGENT_STARTS_NEXT=1 '"$2"' ${source:+"$source"}' \
-        "$home/bin/regent" "${user:-root}" "$(source_of "$1")" 2>&1 </dev/null
+        "$home/bin/regent" "${user:-root}" "$(source_of "$1" | grep -vx raft-witness)" 2>&1 </dev/null
 )
 
 # relay_health_checks PROCESS: returns when a process is ready to answer load balancers until the new agent does (HealthRelay.java).
@@ -117,6 +117,13 @@ relay_health_checks() {
         *ready) ;;
         *) printf '%s\n' "$said" "regent: --replace: health checks fail until the new agent has started" >&2 ;;
     esac
+}
+
+# keeps_quorum PROCESS: whether the embedded DCS can spare that voter (QuorumCheck.java). This also loads a witness's configuration.
+keeps_quorum() {
+    said=$(as_agent "$1" "\"\$0\" $(source_of "$1" | grep -x raft-witness) --check-quorum") && return
+    printf '%s\n' "$said" >&2
+    return 1
 }
 
 accepts_configuration() {

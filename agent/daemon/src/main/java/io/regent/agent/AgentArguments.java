@@ -30,6 +30,9 @@ record AgentArguments(
     /** For {@code regent --replace} only, and so not in the help. */
     static final String RELAY_HEALTH_CHECKS = "--relay-health-checks";
 
+    /** Likewise; it also goes with {@code raft-witness}. */
+    static final String CHECK_QUORUM = "--check-quorum";
+
     /** What is done in place of running the agent. */
     private static final List<String> TASKS = List.of(
             "--validate-config",
@@ -89,6 +92,7 @@ record AgentArguments(
                     .addOption(flag("--print", "-p"))
                     .addOption(flag("--check"))
                     .addOption(flag(RELAY_HEALTH_CHECKS))
+                    .addOption(flag(CHECK_QUORUM))
                     .addOption(OptionSpec.builder("--to")
                             .arity("1")
                             .paramLabel("a recovery target")

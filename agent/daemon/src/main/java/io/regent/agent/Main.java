@@ -6,6 +6,7 @@ import io.regent.agent.logging.Logging;
 import io.regent.agent.recovery.HostRecovery;
 import io.regent.agent.service.Hangup;
 import io.regent.agent.service.Signals;
+import io.regent.agent.setup.QuorumCheck;
 import io.regent.agent.setup.SetupCommand;
 import io.regent.agent.startup.CannotStart;
 import io.regent.agent.startup.HeadStart;
@@ -175,6 +176,10 @@ public final class Main {
             Logging.off();
             return guarded(() -> relayHealthChecks(agentArguments.file(), environment, out), err);
         }
+        if (agentArguments.has(AgentArguments.CHECK_QUORUM)) {
+            Logging.off();
+            return guarded(() -> checkQuorum(agentArguments, environment, err), err);
+        }
         Optional<String> command = commandOfAnother(agentArguments.file());
         if (command.isPresent()) {
             err.println(
@@ -234,6 +239,17 @@ public final class Main {
                         Clocks.system().monotonic())
                 .run(() -> out.println("ready"));
         return 0;
+    }
+
+    private static int checkQuorum(AgentArguments arguments, Map<String, String> environment, PrintStream err) {
+        Optional<String> obstacle = QuorumCheck.obstacle(
+                arguments.has("raft-witness")
+                        ? WitnessSettings.load(arguments.file(), environment)
+                                .value()
+                                .store()
+                        : loadForData(arguments.file(), environment).value().dcs());
+        obstacle.ifPresent(reason -> err.println("regent: " + reason));
+        return obstacle.isPresent() ? FAILED : 0;
     }
 
     private static int recover(AgentArguments arguments, Map<String, String> environment, PrintStream out) {

@@ -117,6 +117,9 @@ class SystemdIT {
         awaitStatus("regent", "leader, timeline 1, no standby streaming");
         assertThat(postmaster()).isEqualTo(server);
 
+        host.run("regent", "--replace", "regent-witness").orFail();
+        assertThat(host.property("regent-witness", "NRestarts")).isEqualTo("1");
+
         host.cutPower();
         host.boot();
         awaitStatus("regent", "leader, .*");
@@ -128,6 +131,7 @@ class SystemdIT {
         assertThat(host.property("regent", "Result")).isEqualTo("success");
         assertThat(host.property("regent", "StatusText")).isEmpty();
         assertThat(host.run("pgrep", "postgres").output()).isEmpty();
+        assertWitnessIsNotReplacedWithoutTheOtherVoter();
     }
 
     /** Debian's, and that of the Patroni whose place Regent takes, which waits to be notified. */
@@ -154,6 +158,12 @@ class SystemdIT {
             assertThat(host.property("patroni", "Result")).isEqualTo("success");
             assertThat(host.run("pgrep", "postgres").output()).isEmpty();
         }
+    }
+
+    private void assertWitnessIsNotReplacedWithoutTheOtherVoter() {
+        String witness = host.property("regent-witness", "MainPID");
+        assertThat(host.run("regent", "--replace", "regent-witness").output()).contains("quorum", "was not replaced");
+        assertThat(host.property("regent-witness", "MainPID")).isEqualTo(witness);
     }
 
     private void assertWitnessIsConfined() {

@@ -3,7 +3,6 @@ package io.regent.agent.validation;
 import io.regent.agent.address.AddressCheck;
 import io.regent.agent.configuration.Backends;
 import io.regent.agent.configuration.DynamicConfigFile;
-import io.regent.agent.setup.QuorumCheck;
 import io.regent.agent.startup.HostChecks;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.DynamicConfig;
@@ -71,10 +70,7 @@ public final class ValidateConfig {
             if (problems.faults().isEmpty()) {
                 LoginCheck.run(settings, environment, problems);
             }
-            if (problems.faults().isEmpty() && examinedConfiguration.startsNext()) {
-                QuorumCheck.obstacle(settings.dcs())
-                        .ifPresent(obstacle -> problems.fault(settings.dcs().name(), obstacle));
-            }
+
             ValidationReport.lines(problems).forEach(err::println);
             boolean valid = problems.faults().isEmpty();
             if (valid && print) {

@@ -4,6 +4,7 @@ import io.regent.dcs.Quorum;
 import io.regent.dcs.raft.RaftAdmin;
 import io.regent.dcs.raft.RaftFailure;
 import io.regent.dcs.raft.RaftSettings;
+import io.regent.dcs.raft.RaftStatus;
 import io.regent.settings.DcsSection;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +24,19 @@ public final class QuorumCheck {
         }
         RaftSettings raft = RaftSettings.of(section.settings());
         try (var admin = RaftAdmin.open(raft, LIMIT)) {
-            return admin.status(LIMIT)
-                    .quorum()
-                    .flatMap(quorum -> raft.self().flatMap(self -> obstacle(quorum, self.text())));
+            RaftStatus status = admin.status(LIMIT);
+            return raft.self().flatMap(self -> obstacle(status, self.text()));
         } catch (RaftFailure e) {
             return Optional.of("cannot check the voters: " + e.problem());
         }
+    }
+
+    static Optional<String> obstacle(RaftStatus status, String self) {
+        return status.quorum()
+                .map(quorum -> obstacle(quorum, self))
+                .orElse(
+                        Optional.of(
+                                "cannot check the quorum: too few voters of the DCS answer this host. See regentctl raft status"));
     }
 
     /** With one or two voters no moment is better than when all are up. The normal lease then bridges the restart. */

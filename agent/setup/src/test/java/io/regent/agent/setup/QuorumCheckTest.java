@@ -3,9 +3,12 @@ package io.regent.agent.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.dcs.Quorum;
+import io.regent.dcs.raft.RaftStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,6 +35,13 @@ class QuorumCheckTest {
         assertThat(QuorumCheck.obstacle(new Quorum(letters(voters), missing, Map.of()), "a")
                         .isPresent())
                 .isEqualTo(refused);
+    }
+
+    @Test
+    void an_agent_is_not_replaced_while_the_quorum_is_unknown() {
+        var unanswered = new RaftStatus(Optional.empty(), 0, List.of(), Map.of());
+
+        assertThat(QuorumCheck.obstacle(unanswered, "a")).get().asString().contains("cannot check the quorum");
     }
 
     private static List<String> letters(String text) {

@@ -214,7 +214,12 @@ final class Daemon {
 
     /** Empty unless the DCS has answered so recently that most of a lease is left. */
     private Optional<Cluster> recentCluster(PresentStatusSource status) {
-        long margin = settings.cluster().timing().ttl().toNanos() / 4 * 3;
+        // a read is valid for the normal ttl, even under a short lease
+        long margin = settings.cluster()
+                .timing()
+                .ttl()
+                .minus(settings.lease().ttl().dividedBy(4))
+                .toNanos();
         return status.snapshot().dcs().viewAt(clocks.monotonic().nanos() + margin);
     }
 

@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 final class BackgroundQueue implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundQueue.class);
-    private static final Duration LAST_WORK = Duration.ofSeconds(2);
 
     private final BlockingQueue<Runnable> queue;
     private final AtomicLong dropped = new AtomicLong();
     private final Thread worker;
+    private final Duration closeTimeout;
     private volatile boolean closing;
 
     /**
@@ -26,7 +26,8 @@ final class BackgroundQueue implements AutoCloseable {
      *
      * @param capacity how many things may wait
      */
-    BackgroundQueue(String name, int capacity) {
+    BackgroundQueue(String name, int capacity, Duration closeTimeout) {
+        this.closeTimeout = closeTimeout;
         queue = new ArrayBlockingQueue<>(capacity);
         worker = Thread.ofPlatform().daemon().name(name).start(this::work);
     }
@@ -49,7 +50,7 @@ final class BackgroundQueue implements AutoCloseable {
         closing = true;
         offer(() -> {});
         try {
-            if (!worker.join(LAST_WORK)) {
+            if (!worker.join(closeTimeout)) {
                 worker.interrupt();
             }
         } catch (InterruptedException e) {

@@ -45,10 +45,13 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
     /** An agent that is killed forgets no more of its curves. */
     private static final Duration SAVED_EVERY = Duration.ofMinutes(5);
 
+    /** A hung disk must not delay the agent's exit. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
     private static final String STATE_DIRECTORY = "STATE_DIRECTORY";
 
-    private final BackgroundQueue explaining = new BackgroundQueue("journal", CYCLES_WAITING);
-    private final BackgroundQueue writing = new BackgroundQueue("journal-file", LINES_WAITING);
+    private final BackgroundQueue explaining;
+    private final BackgroundQueue writing;
     private final Optional<JournalFile> file;
     private final Optional<HistoryFile> historyFile;
     private final RecentDecisions recentDecisions = new RecentDecisions();
@@ -65,6 +68,12 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
      * @param path of the file; empty for memory only
      */
     public DecisionJournal(Optional<Path> path) {
+        this(path, CLOSE_TIMEOUT);
+    }
+
+    DecisionJournal(Optional<Path> path, Duration closeTimeout) {
+        this.explaining = new BackgroundQueue("journal", CYCLES_WAITING, closeTimeout);
+        this.writing = new BackgroundQueue("journal-file", LINES_WAITING, closeTimeout);
         this.file = path.map(place -> new JournalFile(place, JournalFile.LIMIT));
         this.historyFile = path.map(HistoryFile::beside);
         historyFile.ifPresent(known -> explaining.offer(() -> known.read().ifPresent(kept -> history = kept)));

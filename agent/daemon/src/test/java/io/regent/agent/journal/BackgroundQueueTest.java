@@ -2,6 +2,7 @@ package io.regent.agent.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -11,7 +12,7 @@ class BackgroundQueueTest {
 
     @Test
     void nobody_waits_for_work_that_stands_still_and_what_finds_no_room_is_counted() throws InterruptedException {
-        var backgroundQueue = new BackgroundQueue("test", 1);
+        var backgroundQueue = new BackgroundQueue("test", 1, Duration.ofMinutes(1));
         var begun = new CountDownLatch(1);
         var released = new CountDownLatch(1);
         var done = new CopyOnWriteArrayList<Integer>();
@@ -35,7 +36,7 @@ class BackgroundQueueTest {
     @Test
     void work_that_fails_stops_nothing() {
         var done = new CopyOnWriteArrayList<Integer>();
-        var backgroundQueue = new BackgroundQueue("test", 10);
+        var backgroundQueue = new BackgroundQueue("test", 10, Duration.ofMinutes(1));
         backgroundQueue.offer(() -> {
             throw new IllegalStateException("on purpose");
         });

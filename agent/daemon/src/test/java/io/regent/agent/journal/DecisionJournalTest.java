@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,7 +83,7 @@ class DecisionJournalTest {
 
     @Test
     void a_turn_that_was_broken_off_does_not_run_into_the_next() {
-        try (var journal = new DecisionJournal(Optional.of(file))) {
+        try (var journal = new DecisionJournal(Optional.of(file), Duration.ofMinutes(1))) {
             View first = node.view();
             journal.append(first, new Decision(new Action.RenewLease(), Rule.CONFIRM_LEASE));
             View second = later(first);
@@ -157,7 +158,7 @@ class DecisionJournalTest {
 
     @Test
     void the_last_cycle_is_told_in_full_also_when_it_changed_nothing() {
-        try (var journal = new DecisionJournal(Optional.empty())) {
+        try (var journal = new DecisionJournal(Optional.empty(), Duration.ofMinutes(1))) {
             assertThat(journal.lastInFull()).isEmpty();
             View view = node.view().with(theirs("pg-1"));
             journal.append(view, Decider.decide(view));
@@ -168,7 +169,7 @@ class DecisionJournalTest {
 
     @Test
     void how_often_a_rule_spoke_is_counted() {
-        var journal = new DecisionJournal(Optional.empty());
+        var journal = new DecisionJournal(Optional.empty(), Duration.ofMinutes(1));
         View view = node.view().with(theirs("pg-1"));
         journal.append(view, new Decision(new Action.Wait(), Rule.STANDBY));
         journal.append(later(view), new Decision(new Action.Wait(), Rule.STANDBY));
@@ -182,7 +183,7 @@ class DecisionJournalTest {
 
     /** What is in memory after a journal was told of cycles and closed. */
     private List<DecisionEntry> after(View... cycles) {
-        var journal = new DecisionJournal(Optional.of(file));
+        var journal = new DecisionJournal(Optional.of(file), Duration.ofMinutes(1));
         for (View view : cycles) {
             journal.append(view, Decider.decide(view));
         }

@@ -93,11 +93,12 @@ final class DoctorCommand implements Command {
                         json
                                 ? json(doctorReport, trial)
                                 : trial.map(BackupTrial::text).orElse("") + doctorReport.text());
-        // The backup status was read before the test, and would show the previous result.
-        if (!json && trial.isEmpty()) {
+        if (!json) {
             seen.cluster()
                     .seen()
                     .map(cluster -> BackupText.of(cluster, Instant.now()))
+                    // The status was read before the test, and has the previous result.
+                    .map(backups -> trial.isPresent() ? BackupText.withoutRestoreTest(backups) : backups)
                     .filter(backups -> !backups.isEmpty())
                     .ifPresent(backups -> commandContext.terminal().print("\n" + backups));
         }

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 /** What the members say of the backups and the archive, each line ended; nothing where none has a section {@code backup}. */
 public final class BackupText {
 
+    private static final String RESTORE_TEST = "Restore test: ";
+
     private BackupText() {}
 
     /** Of each group of a Citus cluster with its number. */
@@ -55,7 +57,7 @@ public final class BackupText {
         lines.add("Backups: %smanaged by %s"
                 .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "no member" : who));
         catalogue.ifPresent(known -> lines.addAll(catalogue(known, listed, isStuck, now)));
-        backups.restoreTests().ifPresent(tests -> lines.add("Restore test: " + tests(tests, now)));
+        backups.restoreTests().ifPresent(tests -> lines.add(RESTORE_TEST + tests(tests, now)));
         ClusterBackups.restoreObstacles(cluster)
                 .forEach(obstacle ->
                         lines.add("Restore with the backup tool itself; regentctl restore refuses " + obstacle));
@@ -65,6 +67,11 @@ public final class BackupText {
         backups.archive()
                 .ifPresent(archive -> lines.add("Archive: " + archive(archive, UpgradeRecord.in(cluster), now)));
         return lines.stream().map(line -> " " + line + "\n").collect(Collectors.joining());
+    }
+
+    /** A status from {@link #of} without the result of the last restore test. */
+    public static String withoutRestoreTest(String status) {
+        return status.replaceFirst("(?m)^ " + RESTORE_TEST + ".*\n", "");
     }
 
     /** One row for each base backup. Programs get sizes in bytes, and times in ISO 8601. */

@@ -88,7 +88,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
                 && tools.configured("archive_mode").equals(Optional.of("on"))
                 && !discards()) {
             LOG.warn(
-                    "{} WAL files of this former primary are not archived (see the .ready files in {}), and a standby does not archive them. The archive may keep a gap that point-in-time recovery cannot pass. Fix WAL archiving, then take a new base backup",
+                    "This former primary has not archived {} WAL files (see the .ready files in {}), and a standby does not archive them. The archive has a gap unless the new primary has done so. Check with: regentctl backup list",
                     backlog,
                     status());
         }

@@ -16,6 +16,7 @@ import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.Monitor;
 import io.regent.postgres.sql.SessionFailure;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -152,10 +153,10 @@ final class Observation {
 
     /** A shutdown can begin, and even end, during the query. Only a clean exit removes the file. */
     private static boolean hasBegunToStop(PostgresSettings settings) {
-        return new DataDirectory(settings.dataDir())
-                .postmasterFile()
+        var data = new DataDirectory(settings.dataDir());
+        return data.postmasterFile()
                 .map(PostmasterFile::isStopping)
-                .orElse(true);
+                .orElseGet(() -> Files.notExists(data.file("postmaster.pid")));
     }
 
     private PostgresState unresponsive(

@@ -91,7 +91,7 @@ class LocalPostgresServerTest {
                 .contains("its consumer has not confirmed all WAL")
                 .contains("its client has read no WAL")
                 .contains("Crash recovery follows")
-                .contains("WAL files of this former primary are not archived")
+                .contains("This former primary has not archived")
                 .containsPattern("immediate mode: process [0-9]+ \\(demo: archiver");
     }
 

@@ -117,6 +117,10 @@ final class CatalogueWatch {
             return Optional.empty();
         }
         if (stock.isPresent()) {
+            if (stock.get().lacksBackupAfterFork(taken)) {
+                LOG.info(
+                        "A base backup is due outside the schedule, because the archive has WAL that the cluster abandoned in a restore or a failover");
+            }
             return stock.get().due(schedule, taken, situation.time());
         }
         return Stream.concat(told.flatMap(Catalogue::newest).stream(), taken.map(Taken::at).stream())

@@ -130,6 +130,10 @@ record Stock(
         return Optional.of(hasBase ? BackupKind.INCR : BackupKind.FULL);
     }
 
+    boolean lacksBackupAfterFork(Optional<Taken> taken) {
+        return dueAfterFork(onHistory(taken)).isPresent();
+    }
+
     private Optional<Taken> onHistory(Optional<Taken> taken) {
         return taken.filter(last -> log.history().contains(new WalPosition(last.timeline(), last.lsn())));
     }

@@ -112,7 +112,8 @@ public final class LeaseChoice {
             return lease + (beingReplaced ? " while this agent is being replaced" : " while this agent starts");
         }
         if (!unable.isEmpty()) {
-            return lease + " until all members can keep a short lease; waiting for: " + unable;
+            return lease + " until all members can keep a short lease; waiting for: " + unable
+                    + " (Patroni, an older Regent, or an agent that is being replaced)";
         }
         return "%s%s: loop_wait %s s, retry_timeout %s s"
                 .formatted(

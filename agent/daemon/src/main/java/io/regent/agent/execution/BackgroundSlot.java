@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs one long task on PostgreSQL at a time, like Patroni's async executor. A new task interrupts and replaces the current one.
@@ -53,6 +54,9 @@ public final class BackgroundSlot implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSlot.class);
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Part of planned work: the next HA cycle decides again, on the new data. */
+    private static final String DATA_REPLACED = "a restore or an upgrade has replaced the data directory";
 
     private final MachineClock clock;
     private final Runnable wakeLoop;
@@ -226,7 +230,8 @@ public final class BackgroundSlot implements AutoCloseable {
     /** A postponed task is retried in every HA cycle, so the reason is logged only when it changes. */
     private BackgroundWork notReady(Task task, String reason) {
         if (!reason.equals(awaited)) {
-            LOG.warn("{} is postponed: {}", task.words(), reason);
+            LOG.atLevel(reason.equals(DATA_REPLACED) ? Level.INFO : Level.WARN)
+                    .log("{} is postponed: {}", task.words(), reason);
         }
         awaited = reason;
         return new BackgroundWork.NotReady(task, reason);
@@ -290,7 +295,7 @@ public final class BackgroundSlot implements AutoCloseable {
             try {
                 awaitEnd(before);
                 if (dataChanged.isPresent() && dataChanged.get().get()) {
-                    return new Outcome.NotReady("a restore or an upgrade has replaced the data directory");
+                    return new Outcome.NotReady(DATA_REPLACED);
                 }
                 return work.run(this);
             } catch (InterruptedException e) {

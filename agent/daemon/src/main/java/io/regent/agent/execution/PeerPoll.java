@@ -22,9 +22,11 @@ import io.regent.restapi.client.PeerStatus;
 import io.regent.restapi.client.RestAnswer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,6 +52,9 @@ public final class PeerPoll {
     private final MachineClock clock;
     private final LeaseKeeper keeper;
     private final Supplier<MemberApi> client;
+
+    /** Members that have not reported an LSN since they were logged. For the HA loop only. */
+    private final Set<MemberName> silentBefore = new HashSet<>();
 
     public PeerPoll(MachineClock clock, LeaseKeeper keeper, Supplier<MemberApi> client) {
         this.clock = clock;
@@ -124,6 +129,7 @@ public final class PeerPoll {
                                         told.dcsStable());
                             case PeerStatus.Silent silent -> unreached(view, name, silent);
                         }));
+        silentBefore.removeIf(name -> answers.get(name) instanceof PeerAnswer.Reached);
         return Peers.asked(answers);
     }
 
@@ -158,13 +164,14 @@ public final class PeerPoll {
 
     /**
      * Logs the member, so that the agent log shows whose LSN a leader race could not compare. That is a warning only if its agent is unexpectedly
-     * unreachable. A primary asks in every HA cycle while a standby restarts, and its decisions name the members that matter.
+     * unreachable. A primary asks in every HA cycle while a standby restarts, and logs that once.
      */
-    private static PeerAnswer unreached(View view, MemberName name, PeerStatus.Silent silent) {
+    private PeerAnswer unreached(View view, MemberName name, PeerStatus.Silent silent) {
         boolean hasShutDown = view.failover().flatMap(FailoverRequest::shutDown).equals(Optional.of(name));
-        if (hasShutDown || view.isPrimary()) {
+        boolean repeats = !silentBefore.add(name);
+        if (hasShutDown || (view.isPrimary() && repeats)) {
             LOG.debug("{} reports no LSN: {}", name, silent.cause());
-        } else if (silent.agentAnswered()) {
+        } else if (view.isPrimary() || silent.agentAnswered()) {
             LOG.info("{} reports no LSN: {}", name, silent.cause());
         } else {
             LOG.warn(

@@ -2,8 +2,10 @@ package io.regent.agent.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.regent.Await;
 import io.regent.Spec;
+import io.regent.agent.fake.LogLines;
 import io.regent.agent.fake.ManualClock;
 import io.regent.agent.fake.Samples;
 import io.regent.agent.view.BackgroundWork;
@@ -43,7 +45,10 @@ class BackgroundSlotTest {
     void work_that_was_decided_before_the_data_were_exchanged_is_not_done() {
         slot.reserve().orElseThrow().complete(true);
 
-        assertThat(started().join()).isInstanceOf(Outcome.NotReady.class);
+        try (var warnings = new LogLines(BackgroundSlot.class, Level.WARN)) {
+            assertThat(started().join()).isInstanceOf(Outcome.NotReady.class);
+            assertThat(warnings.texts()).isEmpty();
+        }
         slot.look();
         assertThat(started().join()).isEqualTo(new Outcome.Done());
     }

@@ -7,6 +7,7 @@ import io.regent.Await;
 import io.regent.Spec;
 import io.regent.agent.fake.FakeNode;
 import io.regent.agent.fake.LogLines;
+import io.regent.agent.fake.Samples;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.dcs.ClusterKey;
@@ -105,6 +106,20 @@ class PeerPollTest {
                 .ask(List.of(new MemberName("node-20"), new MemberName("node-21")), node.view());
 
         assertThat(log.texts()).singleElement().asString().contains("node-21");
+    }
+
+    @Test
+    void a_primary_logs_an_unreachable_member_once() {
+        node.member("node-20", "{\"api_url\":\"http://node-20/patroni\"}");
+        node.postgres.is(Samples.primary(1));
+        var poll = new PeerPoll(node.clock, node.agentComponents.keeper(), () -> new Members(1));
+
+        try (var lines = new LogLines(PeerPoll.class, Level.INFO)) {
+            poll.ask(List.of(new MemberName("node-20")), node.view());
+            poll.ask(List.of(new MemberName("node-20")), node.view());
+
+            assertThat(lines.texts()).singleElement().asString().startsWith("node-20 reports no LSN");
+        }
     }
 
     /** No member is given up before all have been asked. {@code MemberClientTest} covers the timeouts of real connections. */

@@ -3,6 +3,7 @@ package io.regent.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.ctl.Cli.Outcome;
+import io.regent.dcs.RegentVersion;
 import io.regent.transport.json.Json;
 import java.io.IOException;
 import java.util.List;
@@ -401,6 +402,18 @@ class RolloutTest {
         assertThat(cli.answering("n").run("rollout", "run", "demo").errors())
                 .containsOnlyOnce("is absent")
                 .contains("slot pg_4");
+    }
+
+    @Test
+    void an_absent_member_is_named_when_there_is_nothing_to_do() {
+        cli.put("status", "{\"optime\":9,\"retain_slots\":[\"pg_1\",\"pg_2\",\"pg_3\",\"pg_4\"]}");
+        List.of("pg-1", "pg-2", "pg-3")
+                .forEach(member -> cli.patch("members/" + member, "\"regent\":\"%s\"".formatted(RegentVersion.own())));
+
+        Outcome outcome = cli.run("rollout", "run", "demo", "--agents");
+
+        assertThat(outcome.output()).contains("Nothing to do: all running");
+        assertThat(outcome.errors()).contains("pg_4 is absent. It was not checked");
     }
 
     @Test

@@ -89,7 +89,7 @@ public record RolloutPreview(
         if (steps.isEmpty()) {
             return "Nothing to do: "
                     + goal.agents()
-                            .map("all Regent agents have version "::concat)
+                            .map("all running Regent agents have version "::concat)
                             .orElse("no member has a pending restart");
         }
         Rollouts past = Rollouts.in(facts.cluster());
@@ -108,7 +108,7 @@ public record RolloutPreview(
     public List<String> warnings() {
         var toAny = new FailoverRequest(facts.cluster().leader(), Optional.empty(), Optional.empty());
         return steps().isEmpty()
-                ? List.of()
+                ? AbsentMembers.warnings(facts.cluster(), "It was not checked; repeat this command when it returns.")
                 : Stream.concat(
                                 AbsentMembers.warnings(
                                         facts.cluster(), "It is skipped; check it with regentctl list when it returns.")

@@ -106,16 +106,28 @@ class BackupTest {
 
     @Test
     void the_list_is_for_people_or_for_programs() {
+        listsABackupOfTimelineTwo(2);
+
+        assertThat(cli.run("backup", "list", "demo").output())
+                .contains("2 kB", "Newest backup: 1F, 2027-01-03 01:00:09 UTC")
+                .doesNotContain("0F");
+        assertThat(cli.run("backup", "list", "demo", "-f", "json").output()).contains("2027-01-03T01:00:09Z", "2048");
+    }
+
+    @Test
+    void a_backup_that_a_restore_has_abandoned_is_not_the_newest() {
+        listsABackupOfTimelineTwo(3);
+
+        assertThat(cli.run("backup", "list", "demo").output()).contains("1F", "Newest backup: 0F");
+    }
+
+    private void listsABackupOfTimelineTwo(int leaderTimeline) {
+        cli.patch("members/pg-1", "\"timeline\":" + leaderTimeline);
         members.answering(ROUTE, 200, """
                 {"result": {"backups": [{"name": "1F", "finished": "2027-01-03T01:00:09Z", "timeline": 2, "bytes": 2048}]}}""");
 
         cli.patch("members/pg-1", """
                 "backup": {"claims": true, "catalogue": {"tool": "pgBackRest", "asked_at": "2027-01-02T01:00:00Z",
                  "newest": "2027-01-02T00:30:00Z", "newest_name": "0F"}}""");
-
-        assertThat(cli.run("backup", "list", "demo").output())
-                .contains("2 kB", "Newest backup: 1F, 2027-01-03 01:00:09 UTC")
-                .doesNotContain("0F");
-        assertThat(cli.run("backup", "list", "demo", "-f", "json").output()).contains("2027-01-03T01:00:09Z", "2048");
     }
 }

@@ -4,12 +4,14 @@ import io.regent.cluster.finding.BackupFindings;
 import io.regent.dcs.BackupNote.Archiving;
 import io.regent.dcs.Catalogue;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.RestoreTests;
 import io.regent.dcs.backup.ClusterBackups;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.operation.restore.BackupResult;
 import io.regent.postgres.wal.ByteCount;
+import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,7 +58,7 @@ public final class BackupText {
         Optional<Catalogue> catalogue = backups.catalogue();
         lines.add("Backups: %smanaged by %s"
                 .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "no member" : who));
-        catalogue.ifPresent(known -> lines.addAll(catalogue(known, listed, isStuck, now)));
+        catalogue.ifPresent(known -> lines.addAll(catalogue(known, onCurrentTimeline(listed, cluster), isStuck, now)));
         backups.restoreTests().ifPresent(tests -> lines.add(RESTORE_TEST + tests(tests, now)));
         ClusterBackups.restoreObstacles(cluster)
                 .forEach(obstacle ->
@@ -67,6 +69,14 @@ public final class BackupText {
         backups.archive()
                 .ifPresent(archive -> lines.add("Archive: " + archive(archive, UpgradeRecord.in(cluster), now)));
         return lines.stream().map(line -> " " + line + "\n").collect(Collectors.joining());
+    }
+
+    /** A restore or a failover may have abandoned any other backup; only the members' catalogue knows. */
+    private static List<BackupResult.Entry> onCurrentTimeline(List<BackupResult.Entry> listed, Cluster cluster) {
+        Optional<Timeline> current = cluster.leaderMember().flatMap(Member::timeline);
+        return listed.stream()
+                .filter(backup -> current.equals(Optional.of(backup.timeline())))
+                .toList();
     }
 
     /** A status from {@link #of} without the result of the last restore test. */

@@ -41,7 +41,7 @@ replace() {
     [ "$(id -u)" = 0 ] || refuse "--replace: run this command as root"
     old=$(shown MainPID)
     [ "$(shown ActiveState)" = active ] && [ "${old:-0}" != 0 ] || refuse "--replace: $service is not running. Start it with: systemctl start $service"
-    [ "$(shown KillMode)" = process ] || refuse "--replace: $service has KillMode=$(shown KillMode); it must be process, or systemd kills PostgreSQL together with the agent"
+    is_witness "$old" || [ "$(shown KillMode)" = process ] || refuse "--replace: $service has KillMode=$(shown KillMode); it must be process, or systemd kills PostgreSQL together with the agent"
     case $(shown Restart) in
         on-failure | on-abnormal | on-abort | always) ;;
         *) refuse "--replace: $service has Restart=$(shown Restart); it must be on-failure, or systemd does not start the new agent" ;;
@@ -50,8 +50,10 @@ replace() {
         [0-9]s* | *ms | *us | 0) ;;
         *) refuse "--replace: $service has RestartSec=$(shown RestartUSec); it must be below 10 s, or the leader lease may expire before the new agent starts" ;;
     esac
+    echo "Checking the configuration and the DCS"
     accepts_configuration "$old" && keeps_quorum "$old" || refuse "--replace: the agent was not replaced, because of the errors above"
 
+    echo "Replacing the agent"
     skip_restart_delay /run/systemd/system
     relay_health_checks "$old"
     await_normal_lease

@@ -59,7 +59,7 @@ public final class ResidentMemory {
         } else {
             LOG.warn(
                     "Cannot lock the agent's memory: the limit is {} bytes. Paging can make a short leader lease expire."
-                            + " Set LimitMEMLOCK=infinity in the systemd unit, or ulimit -l unlimited",
+                            + " Set LimitMEMLOCK=infinity in the systemd unit, or ulimit -l unlimited. In a container, raise the container's limit, too",
                     limits[0]);
         }
     }

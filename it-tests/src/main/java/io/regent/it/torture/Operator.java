@@ -2,6 +2,7 @@ package io.regent.it.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.it.harness.Account;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Somebody with the command line, who does not know what else is going on. */
 final class Operator {
@@ -30,6 +32,15 @@ final class Operator {
 
     private static final Pattern RESULT =
             Pattern.compile("([Ss]witched over to \"|Success: restart on member )(h\\d)\"?");
+
+    /** Raises the CPU priority with and without the kernel's autogroups. */
+    private static final List<String> PRIORITY = List.of(
+            "setsid",
+            "--wait",
+            "sh",
+            "-c",
+            "[ ! -e /proc/self/autogroup ] || echo -10 >/proc/self/autogroup; exec nice -n -10 \"$@\"",
+            "sh");
 
     private final Product product;
     private final List<Host> hosts;
@@ -117,9 +128,9 @@ final class Operator {
         }
     }
 
-    /** Writes down what the command line shows of the cluster, and returns it. */
+    /** Logs and returns the extended list. It has priority: on a busy machine it would start after a state of a few seconds has passed. */
     String list() {
-        return run("list", "--extended").output();
+        return run(PRIORITY, "list", "--extended").output();
     }
 
     /** The prediction for the loss of a site. */
@@ -215,13 +226,18 @@ final class Operator {
     }
 
     private Shell.Result run(String command, String... arguments) {
+        return run(List.of(), command, arguments);
+    }
+
+    private Shell.Result run(List<String> wrapper, String command, String... arguments) {
         var full = new ArrayList<>(
                 List.of("timeout", PATIENCE, product.commandLine().toString(), "-c", file.toString(), command));
         full.add(MemberFile.SCOPE);
         full.addAll(List.of(arguments));
         double begun = log.now();
-        var result = Shell.runUnprivileged(
-                full,
+        var result = Shell.run(
+                Stream.concat(wrapper.stream(), Account.unprivileged(full).stream())
+                        .toList(),
                 Map.of(
                         "COLUMNS", "250",
                         "HOME", "/tmp",

@@ -197,7 +197,8 @@ class ContainerIT {
                 "the dead to be reaped",
                 PATIENCE,
                 () -> member.run(ALL_STATUS + " | grep -c '^State:.Z'").equals("0"));
-        assertThat(member.run("cat /proc/[0-9]*/maps | grep -c regent-raft.aot")).isNotEqualTo("0");
+        assertThat(member.run("cat /proc/[0-9]*/maps | grep -c regent-raft.aot"))
+                .isNotEqualTo("0");
     }
 
     @Test

@@ -154,7 +154,8 @@ class RestoreManualIT {
 
     /** Every question is answered with yes. */
     private static String type(ProcessCluster cluster, String line) {
-        String command = line.replaceFirst("^regentctl", String.join(" ", cluster.commandLine(Product.REGENT)));
+        String command = line.replace(" main", " " + cluster.scope())
+                .replaceFirst("^regentctl", String.join(" ", cluster.commandLine(Product.REGENT)));
         String output = Shell.runUnprivileged(
                         List.of("sh", "-c", "echo y | " + command), ProcessCluster.environment(Product.REGENT))
                 .orFail();

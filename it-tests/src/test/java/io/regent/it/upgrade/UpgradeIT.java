@@ -55,7 +55,7 @@ class UpgradeIT {
         List<String> steps = page.replaceFirst("(?s).*?\n## Major version upgrade\n(.*?)\n#.*", "$1")
                 .lines()
                 .filter(line -> line.matches(" {4,}regentctl .*"))
-                .map(String::strip)
+                .map(line -> line.strip().replace(" main", " " + members.scope()))
                 .toList();
         assertThat(steps).map(line -> line.split(" ", -1)[2]).containsSubsequence("plan", "rehearse", "run", "finish");
 

@@ -38,7 +38,7 @@ class SimulationTest {
     private static final Histories THREE = new Histories(3, LENGTH, Kind.random(), Wiring.whole());
 
     /** Run once for all tests that look at them. */
-    private static final Supplier<List<Histories.Ended>> KNOWN = once(() -> THREE.all(seeds(1, 200)));
+    private static final Supplier<List<Histories.Ended>> KNOWN = once(() -> THREE.all(seeds(1, 220)));
 
     @Test
     void the_known_seeds_keep_every_promise() {

@@ -17,12 +17,18 @@ public final class AbsentMembers {
      * @param consequence what the operation means for such a member
      */
     public static List<String> warnings(Cluster cluster, String consequence) {
+        return slots(cluster).stream()
+                .map(slot -> "The member with the replication slot %s is absent. %s".formatted(slot, consequence))
+                .toList();
+    }
+
+    /** The names of their replication slots. */
+    public static List<String> slots(Cluster cluster) {
         Set<String> present = cluster.members().stream()
                 .map(member -> SlotName.of(member.name().value()))
                 .collect(Collectors.toSet());
         return cluster.status().retainSlots().stream()
                 .filter(slot -> !present.contains(slot))
-                .map(slot -> "The member with the replication slot %s is absent. %s".formatted(slot, consequence))
                 .toList();
     }
 }

@@ -87,9 +87,10 @@ public record RolloutPreview(
     public String text() {
         List<RolloutStep> steps = steps();
         if (steps.isEmpty()) {
+            String checked = AbsentMembers.slots(facts.cluster()).isEmpty() ? "all" : "all running";
             return "Nothing to do: "
                     + goal.agents()
-                            .map("all running Regent agents have version "::concat)
+                            .map(version -> checked + " Regent agents have version " + version)
                             .orElse("no member has a pending restart");
         }
         Rollouts past = Rollouts.in(facts.cluster());

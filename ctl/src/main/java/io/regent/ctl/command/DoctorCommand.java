@@ -96,9 +96,10 @@ final class DoctorCommand implements Command {
         if (!json) {
             seen.cluster()
                     .seen()
-                    .map(cluster -> BackupText.of(cluster, Instant.now()))
                     // The status was read before the test, and has the previous result.
-                    .map(backups -> trial.isPresent() ? BackupText.withoutRestoreTest(backups) : backups)
+                    .map(cluster -> trial.isPresent()
+                            ? BackupText.withoutRestoreTest(cluster, Instant.now())
+                            : BackupText.of(cluster, Instant.now()))
                     .filter(backups -> !backups.isEmpty())
                     .ifPresent(backups -> commandContext.terminal().print("\n" + backups));
         }

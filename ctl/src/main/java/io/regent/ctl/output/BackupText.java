@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 /** What the members say of the backups and the archive, each line ended; nothing where none has a section {@code backup}. */
 public final class BackupText {
 
-    private static final String RESTORE_TEST = "Restore test: ";
-
     private BackupText() {}
 
     /** Of each group of a Citus cluster with its number. */
@@ -48,6 +46,16 @@ public final class BackupText {
 
     /** The same below a table of the backups, which may have a newer one than the members have published. */
     public static String of(Cluster cluster, List<BackupResult.Entry> listed, Instant now) {
+        return status(cluster, listed, ClusterBackups.of(cluster).restoreTests(), now);
+    }
+
+    /** Of one cluster, without the result of the last restore test. */
+    public static String withoutRestoreTest(Cluster cluster, Instant now) {
+        return status(cluster, List.of(), Optional.empty(), now);
+    }
+
+    private static String status(
+            Cluster cluster, List<BackupResult.Entry> listed, Optional<RestoreTests> restoreTests, Instant now) {
         var backups = ClusterBackups.of(cluster);
         if (backups.notes().isEmpty()) {
             return "";
@@ -59,7 +67,7 @@ public final class BackupText {
         lines.add("Backups: %smanaged by %s"
                 .formatted(catalogue.map(known -> known.tool() + ", ").orElse(""), who.isEmpty() ? "no member" : who));
         catalogue.ifPresent(known -> lines.addAll(catalogue(known, onCurrentTimeline(listed, cluster), isStuck, now)));
-        backups.restoreTests().ifPresent(tests -> lines.add(RESTORE_TEST + tests(tests, now)));
+        restoreTests.ifPresent(tests -> lines.add("Restore test: " + tests(tests, now)));
         ClusterBackups.restoreObstacles(cluster)
                 .forEach(obstacle ->
                         lines.add("Restore with the backup tool itself; regentctl restore refuses " + obstacle));
@@ -77,11 +85,6 @@ public final class BackupText {
         return listed.stream()
                 .filter(backup -> current.equals(Optional.of(backup.timeline())))
                 .toList();
-    }
-
-    /** A status from {@link #of} without the result of the last restore test. */
-    public static String withoutRestoreTest(String status) {
-        return status.replaceFirst("(?m)^ " + RESTORE_TEST + ".*\n", "");
     }
 
     /** One row for each base backup. Programs get sizes in bytes, and times in ISO 8601. */

@@ -87,6 +87,9 @@ class BackupTextTest {
         assertThat(BackupText.of(cluster(passed, "{}"), NOW)).contains(" Restore test: " + success + "\n");
         assertThat(BackupText.of(cluster(passed, failed), NOW))
                 .contains("failed 2027-01-03 04:00:00 UTC (8 hours ago) on pg-2; last " + success + ": torn page");
+        assertThat(BackupText.withoutRestoreTest(cluster(passed, failed), NOW))
+                .contains("Backups:")
+                .doesNotContain("Restore test");
     }
 
     @Test

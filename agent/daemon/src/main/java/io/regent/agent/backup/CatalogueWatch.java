@@ -119,7 +119,7 @@ final class CatalogueWatch {
         if (stock.isPresent()) {
             if (stock.get().lacksBackupAfterFork(taken)) {
                 LOG.info(
-                        "A base backup is due outside the schedule, because the archive has WAL that the cluster abandoned in a restore or a failover");
+                        "A base backup is due, because the archive has WAL that the cluster abandoned in a restore or a failover");
             }
             return stock.get().due(schedule, taken, situation.time());
         }

@@ -2,8 +2,10 @@ package io.regent.agent.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.dcs.HostPort;
 import io.regent.dcs.Quorum;
 import io.regent.dcs.raft.RaftStatus;
+import io.regent.dcs.raft.member.RaftMemberState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,26 @@ class QuorumCheckTest {
         var unanswered = new RaftStatus(Optional.empty(), 0, List.of(), Map.of());
 
         assertThat(QuorumCheck.obstacle(unanswered, "a")).get().asString().contains("cannot check the quorum");
+    }
+
+    @Test
+    void an_agent_is_not_replaced_while_it_reaches_too_few_voters_of_a_working_dcs() {
+        List<RaftStatus.Member> voters = List.of(voter("a", true), voter("b", false), voter("c", false));
+        var status = new RaftStatus(Optional.of(new HostPort("b", 5010)), 1, voters, Map.of());
+
+        assertThat(QuorumCheck.obstacle(status, "a:5010")).get().asString().contains("cannot check the quorum");
+    }
+
+    private static RaftStatus.Member voter(String host, boolean reachable) {
+        return new RaftStatus.Member(
+                new HostPort(host, 5010),
+                true,
+                reachable,
+                Optional.empty(),
+                0,
+                0,
+                List.of(),
+                RaftMemberState.Placement.MANUAL);
     }
 
     private static List<String> letters(String text) {

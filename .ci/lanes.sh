@@ -10,9 +10,7 @@ lanes=()
 
 # run_lanes quick|full MAVEN-ARGUMENT...: returns when all lanes have ended
 run_lanes() {
-    local phase=package goals=(surefire:test failsafe:integration-test failsafe:verify) last=clusters before_simulation=build
-    # Beside all clusters, the simulation gets so little processor time for an hour that its tests time out.
-    if [[ " $* " == *" -Dregent.test.all=true "* ]]; then before_simulation=build,clusters; fi
+    local phase=package goals=(surefire:test failsafe:integration-test failsafe:verify) last=clusters
     if [ "$1" = quick ]; then phase=test-compile goals=(surefire:test) last=architecture; fi
     local tests=(test_modules "${goals[@]}" "${@:2}")
     rm -rf "$LANES"
@@ -27,16 +25,27 @@ run_lanes() {
     lane postgres   low       -         watchdog        "${tests[@]}" -Dskip.postgres=false -pl postgres
     lane dcs        normal    -         agent-settings  "${tests[@]}" -Dskip.dcs=false -T 3 -pl dcs,restapi,watchdog -am
     lane agent      normal    postgres  distribution    "${tests[@]}" -Dskip.agent=false -T 2 -pl agent/distribution -am
-    lane "$last"    normal    build     -               "${tests[@]}"
-    lane simulation low       "$before_simulation" -    "${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am
-    if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then
-        lane packages normal  build,dcs -               check_packages
-        last+=,packages
-        # Alone on the machine, because the default cluster has a ttl of 5 s.
-        if [[ " $* " == *" -Dregent.test.all=true "* ]]; then
-            lane lives normal "build,simulation,$last" - ./test life --lives 2
-            lane update normal build,lives -            ./test update
-            last+=,lives,update
+    local simulation=("${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am) before=build
+    if [[ " $* " == *" -Dregent.test.all=true "* ]]; then
+        # One default cluster at a time, because it has a ttl of 5 s. The simulation takes the CPU time that the lives leave;
+        # beside the other clusters it gets so little that its tests time out.
+        if [ "$(id -u)" = 0 ]; then
+            lane packages normal build,dcs,agent -      ./package --no-build --check
+            lane lives    normal build,packages  -      with_package ./test life --lives 2
+            lane update   normal build,lives     -      with_package ./test update
+            lane simulation low  build,packages  -      "${simulation[@]}"
+            before+=,update
+        else
+            lane simulation low  build           -      "${simulation[@]}"
+        fi
+        # The longest classes, in the packages upgrade and setup, begin.
+        lane clusters normal "$before,simulation" -     "${tests[@]}" -Dfailsafe.runOrder=reversealphabetical
+    else
+        lane "$last"    normal build -                  "${tests[@]}"
+        lane simulation low    build -                  "${simulation[@]}"
+        if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then
+            lane packages normal build,dcs -            check_packages
+            last+=,packages
         fi
     fi
     # after all that use the distribution, because it builds that again when a source has changed meanwhile
@@ -44,6 +53,9 @@ run_lanes() {
     wait
     trap - INT
 }
+
+# with_package COMMAND...: adds the deb of the lane packages, whose name is not known before that has run
+with_package() { "$@" --package target/packages/regent_*.deb; }
 
 # test_modules MAVEN-ARGUMENT...: runs tests on the classes that the build has left; see the profile "lane" in pom.xml.
 # Maven 3.8 finds the classes of other modules only after the phase test-compile, in which the profile leaves nothing to do.

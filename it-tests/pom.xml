@@ -9,6 +9,11 @@
   </parent>
   <artifactId>regent-it-tests</artifactId>
 
+  <properties>
+    <!-- the same classes run side by side on every machine -->
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
@@ -183,8 +188,6 @@
         <configuration>
           <!-- a class at a time in each; most of their time goes by while they wait for a lease to end -->
           <forkCount>5</forkCount>
-          <!-- the longest are in the package interop: they begin, or all others would be done long before them -->
-          <runOrder>alphabetical</runOrder>
           <environmentVariables>
             <!-- what it would clear up ends with the engine of the tests, and its image could not be had -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>

@@ -4,6 +4,7 @@
 readonly LANES=target/lanes
 # How Surefire, Failsafe and the package checks report a failed test.
 readonly FAILED_TEST='^\[ERROR\] Tests run:|^[a-z-]+: FAILED'
+readonly TORTURE='**/torture/*IT.java'
 
 # The names of the lanes of this run.
 lanes=()
@@ -27,7 +28,7 @@ run_lanes() {
     lane agent      normal    postgres  distribution    "${tests[@]}" -Dskip.agent=false -T 2 -pl agent/distribution -am
     local simulation=("${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am) before=build
     if [[ " $* " == *" -Dregent.test.all=true "* ]]; then
-        # One default cluster at a time, because it has a ttl of 5 s. The simulation takes the CPU time that the lives leave;
+        # These lanes take turns, because the default cluster has a ttl of 5 s. The simulation takes the CPU time that the lives leave;
         # beside the other clusters it gets so little that its tests time out.
         if [ "$(id -u)" = 0 ]; then
             lane packages normal build,dcs,agent -      ./package --no-build --check
@@ -38,8 +39,10 @@ run_lanes() {
         else
             lane simulation low  build           -      "${simulation[@]}"
         fi
+        # Beside the other clusters, the torture's clients and regentctl starve.
+        lane torture  normal "$before" -                test_modules failsafe:integration-test failsafe:verify "${@:2}" "-Dfailsafe.includes=$TORTURE"
         # The longest classes, in the packages upgrade and setup, begin.
-        lane clusters normal "$before,simulation" -     "${tests[@]}" -Dfailsafe.runOrder=reversealphabetical
+        lane clusters normal build,simulation,torture - "${tests[@]}" "-Dfailsafe.excludes=$TORTURE" -Dfailsafe.runOrder=reversealphabetical
     else
         lane "$last"    normal build -                  "${tests[@]}"
         lane simulation low    build -                  "${simulation[@]}"

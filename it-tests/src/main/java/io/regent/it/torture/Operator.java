@@ -33,7 +33,10 @@ final class Operator {
     private static final Pattern RESULT =
             Pattern.compile("([Ss]witched over to \"|Success: restart on member )(h\\d)\"?");
 
-    /** Raises the CPU priority with and without the kernel's autogroups. */
+    /**
+     * Raises the CPU priority with and without the kernel's autogroups. Among the clients, a command would miss a state of a few seconds, or its
+     * time limit.
+     */
     private static final List<String> PRIORITY = List.of(
             "setsid",
             "--wait",
@@ -128,9 +131,9 @@ final class Operator {
         }
     }
 
-    /** Logs and returns the extended list. It has priority: on a busy machine it would start after a state of a few seconds has passed. */
+    /** Logs and returns the extended list. */
     String list() {
-        return run(PRIORITY, "list", "--extended").output();
+        return run("list", "--extended").output();
     }
 
     /** The prediction for the loss of a site. */
@@ -226,17 +229,13 @@ final class Operator {
     }
 
     private Shell.Result run(String command, String... arguments) {
-        return run(List.of(), command, arguments);
-    }
-
-    private Shell.Result run(List<String> wrapper, String command, String... arguments) {
         var full = new ArrayList<>(
                 List.of("timeout", PATIENCE, product.commandLine().toString(), "-c", file.toString(), command));
         full.add(MemberFile.SCOPE);
         full.addAll(List.of(arguments));
         double begun = log.now();
         var result = Shell.run(
-                Stream.concat(wrapper.stream(), Account.unprivileged(full).stream())
+                Stream.concat(PRIORITY.stream(), Account.unprivileged(full).stream())
                         .toList(),
                 Map.of(
                         "COLUMNS", "250",

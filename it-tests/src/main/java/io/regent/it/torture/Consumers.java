@@ -137,15 +137,16 @@ final class Consumers implements AutoCloseable {
         return allowed ? Optional.empty() : Optional.of("not announced: " + what);
     }
 
-    /** A slot delivers in commit order, so a consumer that has a new marker will get no earlier row any more. */
+    /**
+     * A slot delivers in commit order, so a consumer that has a new marker from it will get no earlier row any more. The first marker may instead
+     * come from a snapshot, which has no order: Debezium repeats one that was interrupted. The second is committed after that snapshot.
+     */
     private Optional<String> difference(SlotConsumer consumer, Host primary, Duration patience) throws SQLException {
         int first = markers + 1;
         String stall = "";
         try {
-            WaitFor.until(consumer.slot() + " to catch up", patience, () -> {
-                mark(primary, "on");
-                return consumer.newest(MARKER) >= first;
-            });
+            awaitNewMarker(consumer, primary, patience);
+            awaitNewMarker(consumer, primary, patience);
         } catch (AssertionError late) {
             stall = "has received nothing new for %d s, ".formatted(patience.toSeconds());
         }
@@ -160,6 +161,14 @@ final class Consumers implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of("%slacks %d rows %s, and has %d that the primary lacks %s"
                         .formatted(stall, missing.size(), some(missing), discarded.size(), some(discarded)));
+    }
+
+    private void awaitNewMarker(SlotConsumer consumer, Host primary, Duration patience) {
+        int first = markers + 1;
+        WaitFor.until(consumer.slot() + " to catch up", patience, () -> {
+            mark(primary, "on");
+            return consumer.newest(MARKER) >= first;
+        });
     }
 
     private static List<Row> some(Set<Row> rows) {

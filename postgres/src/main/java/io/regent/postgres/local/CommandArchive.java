@@ -88,7 +88,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
                 && tools.configured("archive_mode").equals(Optional.of("on"))
                 && !discards()) {
             LOG.warn(
-                    "This former primary has not archived {} WAL files (see the .ready files in {}), and a standby does not archive them. The archive has a gap unless the new primary has done so. Check the archive, and take a new base backup if they are missing",
+                    "This former primary has not archived {} WAL files (see the .ready files in {}), and a standby does not archive them. The archive has a gap unless the new primary has done so. If the archive lacks these WAL files, take a new base backup",
                     backlog,
                     status());
         }

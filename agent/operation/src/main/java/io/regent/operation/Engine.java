@@ -12,7 +12,6 @@ import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.operation.clusterswitch.ClusterSwitch;
 import io.regent.operation.clusterswitch.SwitchAdmission;
 import io.regent.operation.model.Facts;
-import io.regent.operation.model.MemberStatuses;
 import io.regent.operation.model.Operation;
 import io.regent.operation.model.OperationFailure;
 import io.regent.operation.model.Order;
@@ -176,7 +175,7 @@ public record Engine(EngineHost host) {
     }
 
     private IntSupplier majorVersion(Cluster cluster) {
-        return () -> new MemberCalls(host).probe(cluster, MemberStatuses.NONE).majorVersion(cluster);
+        return () -> new MemberCalls(host).probeLeader(cluster).majorVersion(cluster);
     }
 
     private Facts facts(Cluster cluster) {

@@ -89,12 +89,22 @@ public record MemberCalls(EngineHost host) {
 
     /** Asks all members for their status, as the next probe of a wait. */
     public MemberStatuses probe(Cluster cluster, MemberStatuses before) {
+        return before.updated(statuses(cluster.members(), PROMPTLY), cluster);
+    }
+
+    /** Asks the leader for its status. No further probe follows, so the timeout allows for a busy host. */
+    public MemberStatuses probeLeader(Cluster cluster) {
+        List<Member> leader = cluster.leaderMember().stream().toList();
+        return MemberStatuses.NONE.updated(statuses(leader, POLL_TIMEOUT), cluster);
+    }
+
+    private Map<MemberName, MemberStatuses.Status> statuses(List<Member> members, Duration timeout) {
         var answers = new HashMap<MemberName, MemberStatuses.Status>();
-        for (Member member : cluster.members()) {
-            MemberStatus.in(send(member, MemberRequest::status, PROMPTLY))
+        for (Member member : members) {
+            MemberStatus.in(send(member, MemberRequest::status, timeout))
                     .ifPresent(status -> answers.put(member.name(), MemberStatuses.Status.of(status)));
         }
-        return before.updated(answers, cluster);
+        return answers;
     }
 
     /** What each member reports of itself as a place for a restore. */

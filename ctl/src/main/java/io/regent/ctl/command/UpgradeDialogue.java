@@ -11,7 +11,6 @@ import io.regent.dcs.operation.UpgradeRecord.Step;
 import io.regent.operation.Engine;
 import io.regent.operation.MemberCalls;
 import io.regent.operation.model.Facts;
-import io.regent.operation.model.MemberStatuses;
 import io.regent.operation.model.Order;
 import io.regent.operation.model.SlotFates;
 import io.regent.operation.restore.OrderReply;
@@ -173,7 +172,7 @@ final class UpgradeDialogue extends OperationDialogue {
         var order = new Order.RollBackUpgrade(named);
         client.check(order, cluster);
         Lsn end = new MemberCalls(host)
-                .probe(cluster, MemberStatuses.NONE).marks().values().stream()
+                .probeLeader(cluster).marks().values().stream()
                         .map(Lsn::new)
                         .reduce(cluster.status().optime(), Lsn::max);
         terminal.say(UpgradeText.loss(

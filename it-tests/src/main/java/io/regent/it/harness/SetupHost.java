@@ -73,7 +73,7 @@ public final class SetupHost implements AutoCloseable {
 
     /** With further variables in its environment. */
     public Shell.Result init(Map<String, String> variables, String... options) {
-        return Shell.run(command(List.of("init"), options), environmentWith(variables));
+        return Shell.runDetached(command(List.of("init"), options), environmentWith(variables));
     }
 
     private static Map<String, String> environmentWith(Map<String, String> variables) {
@@ -83,7 +83,7 @@ public final class SetupHost implements AutoCloseable {
     }
 
     public Shell.Result join(SetupHost member, String token, String... options) {
-        return Shell.run(joinCommand(member, token, options), Product.REGENT.environment());
+        return Shell.runDetached(joinCommand(member, token, options), Product.REGENT.environment());
     }
 
     /** Returns at once; the output goes to the workspace's log {@code join}. */
@@ -104,7 +104,7 @@ public final class SetupHost implements AutoCloseable {
         var command = new ArrayList<>(List.of(
                 Product.REGENT.commandLine().toString(), "-c", configuration().toString()));
         command.addAll(List.of(arguments));
-        return Shell.run(command, environmentWith(variables));
+        return Shell.runDetached(command, environmentWith(variables));
     }
 
     public String newToken() {

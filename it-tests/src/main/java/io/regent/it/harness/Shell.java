@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Commands that end by themselves, run to their end. */
 public final class Shell {
@@ -35,6 +36,15 @@ public final class Shell {
 
     public static Result run(List<String> command, Map<String, String> environment) {
         return execute(command, environment);
+    }
+
+    /**
+     * Runs a command in an autogroup of its own, as after a DBA's login. The kernel shares the CPU among autogroups, and each agent and each
+     * PostgreSQL backend has one; otherwise all tests and their commands together get as much as one backend.
+     */
+    static Result runDetached(List<String> command, Map<String, String> environment) {
+        return execute(
+                Stream.concat(Stream.of("setsid", "--wait"), command.stream()).toList(), environment);
     }
 
     /** Runs a command as the user who runs the servers. */

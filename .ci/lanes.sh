@@ -26,18 +26,16 @@ run_lanes() {
     lane postgres   low       -         watchdog        "${tests[@]}" -Dskip.postgres=false -pl postgres
     lane dcs        normal    -         agent-settings  "${tests[@]}" -Dskip.dcs=false -T 3 -pl dcs,restapi,watchdog -am
     lane agent      normal    postgres  distribution    "${tests[@]}" -Dskip.agent=false -T 2 -pl agent/distribution -am
-    local simulation=("${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am) before=build
+    lane simulation low       build     -               "${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am
     if [[ " $* " == *" -Dregent.test.all=true "* ]]; then
-        # These lanes take turns, because the default cluster has a ttl of 5 s. The simulation takes the CPU time that the lives leave;
-        # beside the other clusters it gets so little that its tests time out.
+        # These lanes take turns, because the default cluster has a ttl of 5 s. The simulation takes the CPU time that they leave;
+        # beside the lane clusters it gets so little that its tests time out.
+        local before=build
         if [ "$(id -u)" = 0 ]; then
             lane packages normal build,dcs,agent -      ./package --no-build --check
             lane lives    normal build,packages  -      with_package ./test life --lives 2
             lane update   normal build,lives     -      with_package ./test update
-            lane simulation low  build,packages  -      "${simulation[@]}"
             before+=,update
-        else
-            lane simulation low  build           -      "${simulation[@]}"
         fi
         # Beside the other clusters, the torture's clients and regentctl starve.
         lane torture  normal "$before" -                test_modules failsafe:integration-test failsafe:verify "${@:2}" "-Dfailsafe.includes=$TORTURE"
@@ -45,7 +43,6 @@ run_lanes() {
         lane clusters normal build,simulation,torture - "${tests[@]}" "-Dfailsafe.excludes=$TORTURE" -Dfailsafe.runOrder=reversealphabetical
     else
         lane "$last"    normal build -                  "${tests[@]}"
-        lane simulation low    build -                  "${simulation[@]}"
         if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then
             lane packages normal build,dcs -            check_packages
             last+=,packages

@@ -6,7 +6,9 @@ import io.regent.agent.trace.DecisionStep;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.Initialization;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.wal.Timeline;
 import java.util.Optional;
 
@@ -15,6 +17,7 @@ public final class Sightings {
 
     private final World world;
     private long revision;
+    private Initialization system = new Initialization.Absent();
     private Optional<Timeline> newest = Optional.empty();
     private Optional<MemberName> leader = Optional.empty();
     private long leaders;
@@ -53,6 +56,15 @@ public final class Sightings {
         return pardoned;
     }
 
+    /** A major upgrade and its rollback delete the timeline history, and then record the system identifier of the other data. */
+    private boolean beginsNewHistory(Cluster cluster) {
+        UpgradeRecord upgrade = UpgradeRecord.in(cluster);
+        return upgrade.isAt(UpgradeRecord.Step.SWITCHING, UpgradeRecord.Step.REVERTING)
+                || (cluster.initialization() instanceof Initialization.Done done
+                        && system instanceof Initialization.Done before
+                        && !done.equals(before));
+    }
+
     private void saw(Cluster cluster) {
         if (!cluster.leader().equals(leader)) {
             leader = cluster.leader();
@@ -64,10 +76,11 @@ public final class Sightings {
         Optional<Timeline> current = cluster.history().current();
         boolean back = newest.isPresent()
                 && current.filter(now -> !now.isBefore(newest.orElseThrow())).isEmpty();
-        if (back && !isPardoned()) {
+        if (back && !isPardoned() && !beginsNewHistory(cluster)) {
             step = Optional.of("a history up to %s after one up to %s".formatted(current, newest.orElseThrow()));
         }
         revision = cluster.revision();
+        system = cluster.initialization();
         newest = current;
     }
 }

@@ -216,6 +216,7 @@ public final class ActionExecutor implements Performer {
     private void release(View view, Optional<Lsn> endOfLog) {
         leadership.failLeaderChecks();
         publishServerStopped(view);
+        endOfTurnWrites.publishHistoryBeforeExit(view);
         Optional<WriteAnswer> published = endOfLog.map(end -> endOfTurnWrites.publishEnd(view, end));
         if (published.orElse(null) instanceof WriteAnswer.Rejected(String cause)
                 && isSuccessorNamed(view)

@@ -139,6 +139,26 @@ final class EndOfTurnWrites {
         return publish(view, view.cluster().status().at(endOfLog));
     }
 
+    /**
+     * A primary that is shut down right after its promotion has not published its timeline yet. A member that starts before it would then be
+     * promoted without its commits, and possibly to the same timeline ID, which {@code pg_rewind} cannot repair.
+     */
+    void publishHistoryBeforeExit(View view) {
+        EndOfTurnTasks.historyAtShutdown(view).ifPresent(timeline -> {
+            Duration limit = view.settings().unhurried().retryTimeout();
+            var publishing = TimeLimitedCall.ask(agentComponents.clocks().monotonic(), () -> {
+                publishHistory(view, timeline);
+                return true;
+            });
+            if (!publishing.within(limit, false)) {
+                LOG.warn(
+                        "Timeline {} was not recorded in the DCS within {} s. Start this member before the others",
+                        timeline,
+                        limit.toSeconds());
+            }
+        });
+    }
+
     /** A write that fails, as after an operator's, is due again in the next HA cycle. */
     private void publish(View view, SlotRegistry registry) {
         if (store.write(ClusterKey.LOGICAL_SLOTS, registry.text(), SlotRegistry.unchanged(view.cluster()))

@@ -71,6 +71,32 @@ class HandOverScenariosTest {
         });
     }
 
+    /** An operator stops the cluster host by host, the primary first, and starts it in the same order. */
+    @Test
+    @Spec("LES-023")
+    void a_former_primary_waits_for_a_successor_that_was_shut_down_right_after_its_promotion() {
+        play(2, Wiring.whole(), stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode successor = standby(stage);
+            first.agent().orElseThrow().tellToStop();
+            assertThat(stage.runUntil(() -> !first.agentAnswers(), MINUTES)).isTrue();
+            first.cutPower();
+            assertThat(stage.runUntil(successor::canCommit, MINUTES)).isTrue();
+            assertThat(stage.world().cluster().history().current()).isEmpty();
+            successor.agent().orElseThrow().tellToStop();
+            assertThat(stage.runUntil(() -> !successor.agentAnswers(), MINUTES)).isTrue();
+            successor.cutPower();
+
+            first.restorePower();
+            boolean promoted = stage.runUntil(first::canCommit, TTL.multipliedBy(2));
+            successor.restorePower();
+
+            assertThat(promoted).describedAs(stage.story()).isFalse();
+            assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
+            assertThat(leader(stage)).isSameAs(successor);
+        });
+    }
+
     /** The members answer, and their servers get nothing from the primary. */
     @Test
     @Spec("HA-073")

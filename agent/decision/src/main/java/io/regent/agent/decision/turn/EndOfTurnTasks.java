@@ -83,6 +83,17 @@ public record EndOfTurnTasks(
                 followsPrimary(view) && replayStandsStill(view, facts));
     }
 
+    /**
+     * The timeline that a leader has to publish before its agent exits: that of its cleanly stopped primary, if the history key lacks it. A leader
+     * that steps down after a fault publishes none, because that would bar the other members from the failover.
+     */
+    public static Optional<Timeline> historyAtShutdown(View view) {
+        Timeline published = view.cluster().history().current().orElse(Timeline.FIRST);
+        return view.stopping() && view.isOfThisCluster() && view.endOfLog().isPresent()
+                ? view.timeline().filter(published::isBefore)
+                : Optional.empty();
+    }
+
     /** A standby leader follows the remote primary, whose parameters can exceed its own like those of a leader. */
     private static boolean followsPrimary(View view) {
         return view.lease() instanceof Lease.Theirs || (view.lease() instanceof Lease.Mine && view.isStandbyCluster());

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a lease changes hands only when somebody can make use of it, and does not stay with a member that cannot. */
 class HandOverScenariosTest {
@@ -72,20 +73,13 @@ class HandOverScenariosTest {
     }
 
     /** An operator stops the cluster host by host, the primary first, and starts it in the same order. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @Spec("LES-023")
-    void a_former_primary_waits_for_a_successor_that_was_shut_down_right_after_its_promotion() {
-        play(2, Wiring.whole(), stage -> {
+    void a_former_primary_waits_for_a_successor_that_was_shut_down_right_after_its_promotion(boolean likeInit) {
+        play(2, likeInit ? LikeInit.DEFAULT : Wiring.whole(), stage -> {
             SimulatedNode first = leader(stage);
-            SimulatedNode successor = standby(stage);
-            first.agent().orElseThrow().tellToStop();
-            assertThat(stage.runUntil(() -> !first.agentAnswers(), MINUTES)).isTrue();
-            first.cutPower();
-            assertThat(stage.runUntil(successor::canCommit, MINUTES)).isTrue();
-            assertThat(stage.world().cluster().history().current()).isEmpty();
-            successor.agent().orElseThrow().tellToStop();
-            assertThat(stage.runUntil(() -> !successor.agentAnswers(), MINUTES)).isTrue();
-            successor.cutPower();
+            SimulatedNode successor = shutDownLeaderAndSuccessor(stage);
 
             first.restorePower();
             boolean promoted = stage.runUntil(first::canCommit, TTL.multipliedBy(2));
@@ -95,6 +89,40 @@ class HandOverScenariosTest {
             assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
             assertThat(leader(stage)).isSameAs(successor);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Spec("LES-023")
+    void a_third_member_takes_over_from_a_successor_that_was_shut_down_right_after_its_promotion(boolean likeInit) {
+        play(likeInit ? LikeInit.DEFAULT : Wiring.whole(), stage -> {
+            SimulatedNode first = leader(stage);
+            SimulatedNode successor = shutDownLeaderAndSuccessor(stage);
+
+            first.restorePower();
+            boolean promoted = stage.runUntil(() -> writer(stage).isPresent(), MINUTES);
+            successor.restorePower();
+
+            assertThat(promoted).describedAs(stage.story()).isTrue();
+            assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
+        });
+    }
+
+    /** Returns the successor, which is told to stop before it has published its timeline. */
+    private static SimulatedNode shutDownLeaderAndSuccessor(Stage stage) {
+        stage.runFor(TTL);
+        shutDown(stage, leader(stage));
+        assertThat(stage.runUntil(() -> writer(stage).isPresent(), MINUTES)).isTrue();
+        assertThat(stage.world().cluster().history().current()).isEmpty();
+        SimulatedNode successor = writer(stage).orElseThrow();
+        shutDown(stage, successor);
+        return successor;
+    }
+
+    private static void shutDown(Stage stage, SimulatedNode node) {
+        node.agent().orElseThrow().tellToStop();
+        assertThat(stage.runUntil(() -> !node.agentAnswers(), MINUTES)).isTrue();
+        node.cutPower();
     }
 
     /** The members answer, and their servers get nothing from the primary. */

@@ -146,15 +146,12 @@ final class EndOfTurnWrites {
     void publishHistoryBeforeExit(View view) {
         EndOfTurnTasks.historyAtShutdown(view).ifPresent(timeline -> {
             Duration limit = view.settings().unhurried().retryTimeout();
-            var publishing = TimeLimitedCall.ask(agentComponents.clocks().monotonic(), () -> {
-                publishHistory(view, timeline);
-                return true;
-            });
+            var publishing =
+                    TimeLimitedCall.ask(agentComponents.clocks().monotonic(), () -> publishHistory(view, timeline));
             if (!publishing.within(limit, false)) {
                 LOG.warn(
-                        "Timeline {} was not recorded in the DCS within {} s. Start this member before the others",
-                        timeline,
-                        limit.toSeconds());
+                        "Could not record timeline {} in the DCS. If the whole cluster is stopped, start this member first",
+                        timeline);
             }
         });
     }
@@ -261,20 +258,24 @@ final class EndOfTurnWrites {
         }
     }
 
-    /** The lease is looked at once more, because reading the history may have taken its time. */
-    private void publishHistory(View view, Timeline timeline) {
-        postgres.history()
-                .filter(local -> local.current().equals(timeline) && leadership.isHeld())
-                .ifPresent(local -> {
-                    var history = PublishedHistory.of(
-                            local,
-                            view.cluster().history(),
-                            view.me(),
-                            agentComponents.clocks().timeOfDay(),
-                            view.settings().maximumTimelinesHistory());
-                    if (!history.equals(view.cluster().history())) {
-                        store.write(ClusterKey.HISTORY, Wire.history(history), new Precondition.Anything());
-                    }
-                });
+    /**
+     * The lease is checked again, because reading the history file can take long.
+     *
+     * @return whether the history key is known to be up to date
+     */
+    private boolean publishHistory(View view, Timeline timeline) {
+        var local = postgres.history().filter(read -> read.current().equals(timeline));
+        if (local.isEmpty() || !leadership.isHeld()) {
+            return false;
+        }
+        var history = PublishedHistory.of(
+                local.get(),
+                view.cluster().history(),
+                view.me(),
+                agentComponents.clocks().timeOfDay(),
+                view.settings().maximumTimelinesHistory());
+        return history.equals(view.cluster().history())
+                || store.write(ClusterKey.HISTORY, Wire.history(history), new Precondition.Anything())
+                        instanceof WriteAnswer.Done;
     }
 }

@@ -4,18 +4,60 @@
 readonly LANES=target/lanes
 # How Surefire, Failsafe and the package checks report a failed test.
 readonly FAILED_TEST='^\[ERROR\] Tests run:|^[a-z-]+: FAILED'
+# How ./test life reports a failed life, before it begins the next one.
+readonly FAILED_LIFE='^Repeat it'
+# The sources of a run that can be resumed.
+readonly RESUMABLE=$LANES/sources
 readonly TORTURE='**/torture/*IT.java'
 
 # The names of the lanes of this run.
 lanes=()
+
+new_run() {
+    forget_reports
+    rm -rf "$LANES"
+    mkdir -p "$LANES"
+}
+
+forget_reports() {
+    find . -path '*/target/*-reports/TEST-*.xml' -delete
+    rm -f it-tests/target/spec-coverage.txt "$RESUMABLE"
+}
+
+# Modification times count, because a change that was built and then reverted is still in the classes.
+list_sources() {
+    git rev-parse HEAD 2>/dev/null
+    find . \( -name target -o -name .git -o -name .idea -o -name .jqwik-database \) -prune -o -type f -printf '%p %s %T@\n' | LC_ALL=C sort
+}
+
+new_resumable_run() {
+    new_run
+    list_sources >"$RESUMABLE"
+}
+
+# Keeps the verdicts of the last run, and lets its interrupted lanes start again. This is no retry: a lane that has reported a failure has failed.
+resume_run() {
+    local log name
+    [ -r "$RESUMABLE" ] || die "There is no run to resume: the last tests in this checkout were not those of ./test all."
+    list_sources | cmp -s - "$RESUMABLE" || die "The run cannot be resumed: the commit or a source file has changed since it began. Run ./test all."
+    SECONDS=$(cat "$LANES"/*.result 2>/dev/null | awk '$3 > last { last = $3 } END { print last + 0 }')
+    for log in "$LANES"/*.log; do
+        name=$(basename "$log" .log)
+        if has_ended "$name"; then
+            continue
+        elif grep -qsE "$FAILED_TEST|$FAILED_LIFE" "$log"; then
+            echo "FAILED $SECONDS $SECONDS" >"$LANES/$name.result"
+        else
+            rm -f "$log"
+        fi
+    done
+}
 
 # run_lanes quick|full MAVEN-ARGUMENT...: returns when all lanes have ended
 run_lanes() {
     local phase=package goals=(surefire:test failsafe:integration-test failsafe:verify) last=clusters
     if [ "$1" = quick ]; then phase=test-compile goals=(surefire:test) last=architecture; fi
     local tests=(test_modules "${goals[@]}" "${@:2}")
-    rm -rf "$LANES"
-    mkdir -p "$LANES"
     # Ctrl-C reaches every lane, because all are in this process group
     trap 'wait; exit 130' INT
 
@@ -70,6 +112,10 @@ test_modules() {
 lane() {
     local name=$1 priority=$2 log=$LANES/$1.log verdict='not-run' begun=0
     lanes+=("$name")
+    if has_ended "$name"; then
+        say "$name: $(cut -d ' ' -f 1 "$LANES/$name.result") before the run was resumed"
+        return
+    fi
     (
         # without a trap, bash has background commands ignore these signals, and tests send them to their servers
         trap 'exit 130' INT QUIT

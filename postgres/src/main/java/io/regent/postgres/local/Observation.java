@@ -115,12 +115,15 @@ final class Observation {
     }
 
     private PostgresState withoutPostmaster(PostgresSettings settings, DataDirectory data) throws InterruptedException {
+        // The logger outlives the postmaster after every shutdown. Only a clean exit removes the file.
+        boolean expected = Files.notExists(data.file("postmaster.pid")) && !process.sessionsAlive();
         int orphans = process.endOrphans();
         if (orphans > 0) {
-            LOG.warn(
-                    "Terminated {} orphaned PostgreSQL processes of {}: their postmaster has exited",
-                    orphans,
-                    settings.dataDir());
+            LOG.atLevel(expected ? Level.INFO : Level.WARN)
+                    .log(
+                            "Terminated {} orphaned PostgreSQL processes of {}: their postmaster has exited",
+                            orphans,
+                            settings.dataDir());
         }
         ConditionWait.of(A_MOMENT)
                 .await(() ->

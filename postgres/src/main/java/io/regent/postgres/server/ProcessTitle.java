@@ -17,7 +17,8 @@ final class ProcessTitle {
                     "(background )?writer( process)?",
                     "wal ?writer( process)?",
                     "stats collector( process)?",
-                    "logger( .*)?",
+                    // PostgreSQL 19 calls it syslogger
+                    "(sys)?logger( .*)?",
                     "archiver( .*)?",
                     "startup( .*)?",
                     "wal ?receiver( .*)?",
@@ -36,7 +37,7 @@ final class ProcessTitle {
 
     /** Processes that a fast shutdown keeps until the shutdown checkpoint is written. */
     private static final Pattern EXITS_LAST =
-            Pattern.compile("(checkpointer|archiver|wal ?sender|logger|stats collector|io worker)( .*)?");
+            Pattern.compile("(checkpointer|archiver|wal ?sender|(sys)?logger|stats collector|io worker)( .*)?");
 
     /** The end of a physical WAL sender's title, once it has sent WAL. */
     private static final Pattern STREAMING = Pattern.compile(" streaming ([0-9A-F]{1,8}/[0-9A-F]{1,8})$");

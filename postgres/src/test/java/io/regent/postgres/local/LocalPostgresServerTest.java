@@ -73,6 +73,17 @@ class LocalPostgresServerTest {
         lives(PlacedCopies.class, PostgresVersions.present().lastKey());
     }
 
+    @ParameterizedTest
+    @MethodSource("versions")
+    void a_leftover_logger_is_warned_of_after_a_crash_and_not_after_a_shutdown(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
+        String log = lives(LeftoverLogger.class, version);
+        int crash = log.indexOf(LeftoverLogger.CRASH);
+
+        assertThat(log.substring(0, crash)).containsPattern("INFO.*orphaned").doesNotContainPattern("WARN.*orphaned");
+        assertThat(log.substring(crash)).containsPattern("WARN.*orphaned");
+    }
+
     /** Its logger ends after it, which is nothing to warn of. */
     @Test
     @Spec("HA-156")

@@ -43,4 +43,11 @@ class ProcessTitleTest {
     void everybody_else_may_commit(String title) {
         assertThat(ProcessTitle.isAuxiliary(title)).isFalse();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgres: logger process", "postgres: demo: logger ", "postgres: demo: syslogger "})
+    void the_logger_is_no_session_and_blocks_no_shutdown(String title) {
+        assertThat(ProcessTitle.isAuxiliary(title)).isTrue();
+        assertThat(ProcessTitle.exitsFirst(title)).isFalse();
+    }
 }

@@ -1,0 +1,58 @@
+package io.regent.postgres.local;
+
+import static io.regent.postgres.local.Watching.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.postgres.BootstrapPlan;
+import io.regent.postgres.Outcome;
+import io.regent.postgres.Postgres;
+import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.PostgresState;
+import io.regent.postgres.ProgramOption;
+import io.regent.postgres.ServerProcess.Signal;
+import io.regent.postgres.StartAs;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The HA cycle finds the logger without its postmaster: after a shutdown, then after a crash. Started by {@code LocalPostgresServerTest}. */
+final class LeftoverLogger {
+
+    static final String CRASH = "The postmaster is killed";
+
+    private LeftoverLogger() {}
+
+    /** The arguments: an empty folder, and the directory of PostgreSQL's programs. */
+    public static void main(String... arguments) throws Exception {
+        PostgresSettings settings = LocalServerSettings.of(Path.of(arguments[0]), "a", Path.of(arguments[1]))
+                .withParameters(Map.of(
+                        "logging_collector", "on", "shared_buffers", "16MB", "unix_socket_directories", arguments[0]));
+        Postgres server = LocalPostgres.of(settings);
+        try {
+            var initdb = new BootstrapPlan.Initdb(List.of(new ProgramOption("auth-local", Optional.of("trust"))));
+            assertThat(server.bootstrap(new BootstrapPlan(initdb, List.of(), Optional.empty())))
+                    .isEqualTo(new Outcome.Done());
+            endPostmaster(server, "INT");
+
+            assertThat(server.start(new StartAs.Primary())).isEqualTo(new Outcome.Done());
+            System.out.println(CRASH);
+            endPostmaster(server, "KILL");
+        } finally {
+            server.process().signal(Signal.KILL);
+            server.close();
+        }
+        System.out.println("ALL IS WELL");
+    }
+
+    private static void endPostmaster(Postgres server, String signal) throws Exception {
+        until(() -> server.process().titles().stream().anyMatch(title -> title.contains("logger")));
+        server.endSessions();
+        // fails for a version that has renamed one of its processes
+        until(() -> !server.process().sessionsAlive());
+        Processes.signal("STOP", Processes.titled(server, "logger"));
+        Processes.signal(signal, List.of(Processes.of(server).getFirst()));
+        until(() -> !server.process().isAlive());
+        until(() -> server.observe() instanceof PostgresState.Stopped);
+    }
+}

@@ -181,7 +181,8 @@ class RegentctlProgramTest {
                 .refusing("no quorum")
                 .run("list", "demo");
 
-        assertThat(outcome.errors()).contains("curl https://HOST:8443/patroni", "regentctl raft recover");
+        assertThat(outcome.errors())
+                .contains("curl https://HOST:8443/patroni", "start those that are stopped", "regentctl raft recover");
     }
 
     @Spec("CTL-010")

@@ -48,7 +48,7 @@ public final class RecordedCluster implements AutoCloseable {
     private static final Pattern USER_IN_URL = Pattern.compile("//([^:@/]+)(:[^@/]*)?@");
 
     private static final String QUORUM_ADVICE =
-            ". Check the voters with regentctl raft status. If half of them or more are permanently lost and powered off, run regentctl raft recover";
+            ". Check the voters with regentctl raft status, and start those that are stopped. Only if half of them or more are permanently lost and powered off, run regentctl raft recover";
 
     private final ClusterPath path;
     private final Optional<Integer> group;

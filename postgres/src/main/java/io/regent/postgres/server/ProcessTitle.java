@@ -25,7 +25,7 @@ final class ProcessTitle {
                     "wal ?sender( .*)?",
                     "walsummarizer",
                     "autovacuum launcher( process)?",
-                    "logical replication launcher",
+                    "(bgworker: )?logical replication launcher",
                     "slotsync worker( .*)?",
                     "io worker [0-9]+")));
 
@@ -45,7 +45,7 @@ final class ProcessTitle {
     /** With {@code update_process_title = off} a title ends with the client's address. */
     private static final Pattern WITHOUT_ACTIVITY = Pattern.compile(".*(\\([0-9]+\\)|\\[local])");
 
-    private static final Pattern PREFIX = Pattern.compile("^postgres: (bgworker: )?");
+    private static final Pattern PREFIX = Pattern.compile("^postgres: ");
 
     private ProcessTitle() {}
 

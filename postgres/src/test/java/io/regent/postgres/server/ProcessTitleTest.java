@@ -20,6 +20,7 @@ class ProcessTitleTest {
                 "postgres: demo: walsender replicator 127.0.0.1(34872) streaming 0/3000148",
                 "postgres: logical replication launcher",
                 "postgres: bgworker: logical replication launcher",
+                "postgres: demo: bgworker: logical replication launcher",
                 "postgres: startup recovering 000000010000000000000003",
                 "postgres: io worker 2",
                 "postgres: stats collector process",

@@ -55,6 +55,16 @@ class ResumedRunTest {
         assertRefused("a source file has changed");
     }
 
+    @Test
+    void another_commit_with_the_same_files_is_refused() {
+        String commit = "git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change";
+        shell("git init -q && " + commit).orFail();
+        interruptSecondLane("true", "Running");
+        shell(commit).orFail();
+
+        assertRefused("the commit or a source file has changed");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"new_run", "forget_reports"})
     void a_run_whose_reports_were_replaced_is_refused(String otherTests) {
@@ -92,13 +102,15 @@ class ResumedRunTest {
                 echo $failed failed""");
     }
 
+    /** A Git hook that runs the tests sets variables which name the project's own repository. */
     private Shell.Result shell(String script) {
         return Shell.run(
                 List.of(
                         "bash",
                         "-uc",
-                        "cd \"$0\" || exit; . \"$SCRIPTS/tools.sh\"; . \"$SCRIPTS/lanes.sh\"\n" + script,
+                        "unset $(git rev-parse --local-env-vars); cd \"$0\" || exit; . \"$SCRIPTS/tools.sh\"; . \"$SCRIPTS/lanes.sh\"\n"
+                                + script,
                         checkout.toString()),
-                Map.of("SCRIPTS", SourceTree.TOP.resolve(".ci").toString()));
+                Map.of("SCRIPTS", SourceTree.TOP.resolve(".ci").toString(), "GIT_CONFIG_GLOBAL", "/dev/null"));
     }
 }

@@ -89,7 +89,9 @@ public final class ContainerEngine implements AutoCloseable {
                 System.getProperty("java.io.tmpdir"),
                 "regent-podman-%d.sock".formatted(ProcessHandle.current().pid()));
         var log = workspace.log("engine");
+        // In the autogroup of the tests, the image build would take most of their CPU share.
         var builder = new ProcessBuilder(
+                        "setsid",
                         "unshare",
                         "--mount",
                         "--net",

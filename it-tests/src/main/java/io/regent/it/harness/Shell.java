@@ -42,14 +42,14 @@ public final class Shell {
      * Runs a command in an autogroup of its own, as after a DBA's login. The kernel shares the CPU among autogroups, and each agent and each
      * PostgreSQL backend has one; otherwise all tests and their commands together get as much as one backend.
      */
-    static Result runDetached(List<String> command, Map<String, String> environment) {
+    public static Result runDetached(List<String> command, Map<String, String> environment) {
         return execute(
                 Stream.concat(Stream.of("setsid", "--wait"), command.stream()).toList(), environment);
     }
 
-    /** Runs a command as the user who runs the servers. */
+    /** Runs a command as the user who runs the servers, {@linkplain #runDetached in an autogroup of its own}. */
     public static Result runUnprivileged(List<String> command, Map<String, String> environment) {
-        return execute(Account.unprivileged(command), environment);
+        return runDetached(Account.unprivileged(command), environment);
     }
 
     private static Result execute(List<String> command, Map<String, String> environment) {

@@ -172,7 +172,7 @@ public final class SystemdHost implements AutoCloseable {
 
     /** Runs a command there as root, to its end. */
     public Shell.Result run(String... command) {
-        return Shell.run(inside(command), Map.of());
+        return Shell.runDetached(inside(command), Map.of());
     }
 
     private List<String> inside(String... command) {

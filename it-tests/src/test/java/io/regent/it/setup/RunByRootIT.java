@@ -230,7 +230,7 @@ class RunByRootIT {
     }
 
     private Shell.Result run(Path program, String... arguments) {
-        return Shell.run(
+        return Shell.runDetached(
                 Stream.concat(Stream.of(program.toString()), Stream.of(arguments))
                         .toList(),
                 Map.of(

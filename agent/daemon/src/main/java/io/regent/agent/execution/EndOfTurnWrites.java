@@ -148,10 +148,12 @@ final class EndOfTurnWrites {
             Duration limit = view.settings().unhurried().retryTimeout();
             var publishing =
                     TimeLimitedCall.ask(agentComponents.clocks().monotonic(), () -> publishHistory(view, timeline));
-            if (!publishing.within(limit, false)) {
+            var timeout = new Outcome.Failed("timed out after %d s".formatted(limit.toSeconds()));
+            if (publishing.within(limit, timeout) instanceof Outcome.Failed(String reason)) {
                 LOG.warn(
-                        "Could not record timeline {} in the DCS. If the whole cluster is stopped, start this member first",
-                        timeline);
+                        "Could not record timeline {} in the DCS: {}. If the whole cluster is stopped, start this member first",
+                        timeline,
+                        reason);
             }
         });
     }
@@ -258,15 +260,14 @@ final class EndOfTurnWrites {
         }
     }
 
-    /**
-     * The lease is checked again, because reading the history file can take long.
-     *
-     * @return whether the history key is known to be up to date
-     */
-    private boolean publishHistory(View view, Timeline timeline) {
+    /** The lease is checked again, because reading the history file can take long. */
+    private Outcome publishHistory(View view, Timeline timeline) {
         var local = postgres.history().filter(read -> read.current().equals(timeline));
-        if (local.isEmpty() || !leadership.isHeld()) {
-            return false;
+        if (local.isEmpty()) {
+            return new Outcome.Failed("its history file cannot be read");
+        }
+        if (!leadership.isHeld()) {
+            return new Outcome.Failed("this member has lost the leader lease");
         }
         var history = PublishedHistory.of(
                 local.get(),
@@ -274,8 +275,14 @@ final class EndOfTurnWrites {
                 view.me(),
                 agentComponents.clocks().timeOfDay(),
                 view.settings().maximumTimelinesHistory());
-        return history.equals(view.cluster().history())
-                || store.write(ClusterKey.HISTORY, Wire.history(history), new Precondition.Anything())
-                        instanceof WriteAnswer.Done;
+        if (history.equals(view.cluster().history())) {
+            return new Outcome.Done();
+        }
+        return switch (store.write(ClusterKey.HISTORY, Wire.history(history), new Precondition.Anything())) {
+            case WriteAnswer.Done _ -> new Outcome.Done();
+            case WriteAnswer.Conflict _ -> new Outcome.Failed("the history key was changed concurrently");
+            case WriteAnswer.Rejected(String cause) -> new Outcome.Failed("the write was rejected: " + cause);
+            case WriteAnswer.Unreachable(String cause) -> new Outcome.Failed("the DCS is unreachable: " + cause);
+        };
     }
 }

@@ -22,8 +22,6 @@ class TimelineAtShutdownTest extends PerformerUnderTest {
     private static final TimelineHistory HISTORY = new TimelineHistory(
             new Timeline(2),
             List.of(new TimelineHistory.Fork(Timeline.FIRST, Samples.END, "no recovery target specified")));
-    private static final String WARNING =
-            "Could not record timeline 2 in the DCS. If the whole cluster is stopped, start this member first";
 
     @AutoClose
     private final LogLines log = new LogLines(EndOfTurnWrites.class, Level.WARN);
@@ -46,7 +44,7 @@ class TimelineAtShutdownTest extends PerformerUnderTest {
 
         release(view);
 
-        assertThat(log.texts()).containsExactly(WARNING);
+        assertWarned("the write was rejected: ");
     }
 
     @Test
@@ -57,15 +55,46 @@ class TimelineAtShutdownTest extends PerformerUnderTest {
 
         release(view);
 
-        assertThat(log.texts()).containsExactly(WARNING);
+        assertWarned("the DCS is unreachable: ");
     }
 
     @Test
     void it_warns_and_releases_the_lease_when_the_history_file_is_unreadable() {
         release(stoppingLeader());
 
-        assertThat(log.texts()).containsExactly(WARNING);
+        assertWarned("its history file cannot be read");
         assertThat(node.key("leader")).isEmpty();
+    }
+
+    @Test
+    void it_warns_and_releases_the_lease_when_the_disk_hangs() {
+        var disk = node.postgres.hangsInTheDisk("history");
+
+        release(stoppingLeader());
+        disk.countDown();
+
+        assertWarned("timed out after 10 s");
+        assertThat(node.key("leader")).isEmpty();
+    }
+
+    @Test
+    void it_warns_and_records_nothing_after_its_lease_has_expired() {
+        node.postgres.hasHistory(HISTORY);
+        View view = stoppingLeader();
+        node.clock.advance(view.settings().ttl().plusSeconds(1));
+
+        release(view);
+
+        assertWarned("this member has lost the leader lease");
+        assertThat(node.key("history")).isEmpty();
+    }
+
+    private void assertWarned(String cause) {
+        assertThat(log.texts())
+                .singleElement()
+                .asString()
+                .startsWith("Could not record timeline 2 in the DCS: " + cause)
+                .endsWith(". If the whole cluster is stopped, start this member first");
     }
 
     private View stoppingLeader() {

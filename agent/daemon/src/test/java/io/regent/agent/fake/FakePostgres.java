@@ -489,6 +489,7 @@ public final class FakePostgres implements Postgres {
 
     @Override
     public Optional<TimelineHistory> history() {
+        passGate("history");
         return history;
     }
 

@@ -111,8 +111,9 @@ final class ApiServer implements AutoCloseable {
         if (System.nanoTime() - knownNanos < CURRENT.toNanos()) {
             return;
         }
-        knownNanos = System.nanoTime();
+        // In this order, because a concurrent request that sees the new time does not read the token itself.
         servers.headers(apiAccess.headers().get());
+        knownNanos = System.nanoTime();
         if (settings.bypassesService()) {
             try {
                 servers.servers(ApiNodes.behind(apiAccess.server(), servers, atMost));

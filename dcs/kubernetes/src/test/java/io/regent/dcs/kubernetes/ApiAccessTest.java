@@ -9,7 +9,10 @@ import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
 import io.regent.dcs.InvalidDcsSettings;
 import io.regent.dcs.ReadAnswer;
+import io.regent.dcs.adapter.Budget;
+import io.regent.dcs.adapter.StoreSection;
 import io.regent.dcs.kubernetes.ApiServerStandIn.Trouble;
+import io.regent.transport.http.HttpCall;
 import io.regent.transport.tls.Identity;
 import io.regent.transport.tls.PemFile;
 import java.io.IOException;
@@ -23,6 +26,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +65,34 @@ class ApiAccessTest {
             api.token("next");
             Files.writeString(token, "next\n");
             assertThat(store.read()).isInstanceOf(ReadAnswer.Seen.class);
+        }
+    }
+
+    @Test
+    void a_request_has_the_token_while_the_first_one_is_still_reading_it() throws Exception {
+        var reading = new CompletableFuture<Boolean>();
+        var mayFinish = new CompletableFuture<Boolean>();
+        var access = new ApiAccess(URI.create(api.address()), Optional.empty(), () -> {
+            if (reading.complete(true)) {
+                mayFinish.join();
+            }
+            return TokenFile.bearer(api.token());
+        });
+        var settings = KubernetesSettings.parse(new StoreSection(KubernetesBackend.SECTION, Map.of()));
+        var pods = HttpCall.get(ApiObjects.path("default", "pods") + "?labelSelector=");
+
+        try (var server = new ApiServer(access, settings);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var first = threads.submit(() -> server.ask(pods, Budget.of(Duration.ofSeconds(30))));
+            try {
+                reading.get();
+                server.ask(pods, Budget.of(Duration.ofSeconds(30)));
+
+                assertThat(api.asked()).as("no retry after a 401").hasSize(1);
+            } finally {
+                mayFinish.complete(true);
+            }
+            assertThat(first.get().status()).isEqualTo(ApiServer.OK);
         }
     }
 

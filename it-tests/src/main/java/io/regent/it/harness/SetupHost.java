@@ -107,6 +107,15 @@ public final class SetupHost implements AutoCloseable {
         return Shell.runDetached(command, environmentWith(variables));
     }
 
+    /** Fails with the cause of a refusal, for which regentctl exits with 0 as patronictl does. The caller waits for the new primary. */
+    public void requestSwitchover(SetupHost candidate) {
+        String output =
+                ctl("switchover", "--force", "--candidate", candidate.name).orFail();
+        if (output.contains("Switchover failed")) {
+            throw new AssertionError(output);
+        }
+    }
+
     public String newToken() {
         return tokens(ctl("token", "create").orFail()).getFirst();
     }

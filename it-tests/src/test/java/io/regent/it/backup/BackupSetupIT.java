@@ -41,7 +41,7 @@ class BackupSetupIT {
         host("w").join(a, tokens.getLast(), "--witness").orFail();
         Path repository = Archiving.folder(clusters.workspace().path("100% shared"));
         // The history of timeline 2 goes to the placeholder, before there is a repository.
-        a.ctl("switchover", "--force", "--candidate", "b").orFail();
+        a.requestSwitchover(b);
         await(
                 "a to stream",
                 () -> b.query("SELECT state FROM pg_stat_replication").equals(List.of("streaming")));
@@ -113,7 +113,7 @@ class BackupSetupIT {
 
         SetupHost b = host("b");
         b.join(a, token).orFail();
-        a.ctl("switchover", "--force", "--candidate", "b").orFail();
+        a.requestSwitchover(b);
         await("b to lead the backups", () -> a.ctl("list", "-e").output().contains("managed by b\n"));
         assertThat(a.ctl("backup", "run").orFail()).contains("on b");
 

@@ -162,7 +162,9 @@ class ManagedCertificatesIT {
         assertThat(commits).isPositive();
         assertThat(sql("SELECT pg_postmaster_start_time()").orFail()).isEqualTo(started);
 
-        first.ctl("switchover", "--candidate", second.name, "--force").orFail();
+        assertThat(first.ctl("switchover", "--candidate", second.name, "--force")
+                        .orFail())
+                .doesNotContain("Switchover failed");
         awaitStreaming(first);
         assertThat(sql("SELECT count(*) FROM commits").orFail().strip()).isEqualTo(String.valueOf(commits));
         removeFirstHost();

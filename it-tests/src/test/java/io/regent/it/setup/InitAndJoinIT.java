@@ -78,7 +78,7 @@ class InitAndJoinIT {
         assertThat(b.path("secrets/superuser")).hasContent("chosen");
         assertThat(b.path("secrets/agent")).hasSameTextualContentAs(a.path("secrets/agent"));
         assertThat(b.configuration()).content().contains("secrets/agent.next").doesNotContain("secrets/superuser");
-        a.ctl("switchover", "--force", "--candidate", "b").orFail();
+        a.requestSwitchover(b);
 
         WaitFor.until(
                 "a to stream from b",

@@ -69,7 +69,7 @@ class SharedSectionsIT {
                 WaitFor.PATIENCE,
                 () -> !a.ctl("list").orFail().contains("unfit"));
 
-        a.ctl("switchover", "--force", "--candidate", "b").orFail();
+        a.requestSwitchover(b);
 
         assertThat(Shell.run(
                                 List.of(

@@ -77,7 +77,7 @@ class StandbyOfIT {
                 .isNotEqualTo(before);
 
         try (var writer = Writer.start(() -> SetupHost.connectToPrimary(List.of(e1, e2, w1, w2)))) {
-            e1.ctl("switchover", "--force", "--candidate", "e2").orFail();
+            e1.requestSwitchover(e2);
             WaitFor.until(
                     "w1 to stream from e2",
                     WaitFor.PATIENCE,

@@ -12,6 +12,8 @@
   <properties>
     <!-- the same classes run side by side on every machine -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
+    <!-- how many classes run at a time -->
+    <it.forks>5</it.forks>
   </properties>
 
   <dependencies>
@@ -186,8 +188,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- a class at a time in each; most of their time goes by while they wait for a lease to end -->
-          <forkCount>5</forkCount>
+          <forkCount>${it.forks}</forkCount>
           <environmentVariables>
             <!-- what it would clear up ends with the engine of the tests, and its image could not be had -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>

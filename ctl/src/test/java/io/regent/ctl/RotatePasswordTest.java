@@ -60,6 +60,21 @@ class RotatePasswordTest {
     }
 
     @Test
+    void a_repeated_command_waits_for_a_standby_that_has_not_replayed_the_change() {
+        members.answering(CHECK, 200, CHANGED)
+                .answering("pg-3", CHECK, 200, PREPARED)
+                .andThen("pg-3", CHECK, 200, PREPARED)
+                .andThen("pg-3", CHECK, 200, CHANGED);
+
+        Outcome outcome = cli().run("rotate-password", "superuser", "demo");
+
+        assertThat(outcome.code()).as(outcome.errors()).isZero();
+        assertThat(outcome.output())
+                .containsSubsequence("Waiting for all members", "All members log in as postgres with the new password");
+        assertThat(changes()).isEmpty();
+    }
+
+    @Test
     void the_last_step_names_the_files_that_hold_the_passwords(@TempDir Path folder) throws IOException {
         String current = Files.writeString(folder.resolve("agent"), "old-one").toString();
         String next = Files.writeString(folder.resolve("agent.next"), "new-one").toString();

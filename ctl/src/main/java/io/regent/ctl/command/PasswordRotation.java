@@ -59,15 +59,17 @@ record PasswordRotation(
                 TO_READ_FILES,
                 now -> now.isHopeless()
                         || !(now.next() instanceof Step.Prepare || now.next() instanceof Step.Leaderless));
-        if (standing.next() instanceof Step.Change) {
-            List<MemberName> streaming = standing.streaming();
-            change(standing, isForced);
-            standing = await(
-                    TO_FOLLOW,
-                    now -> (now.next() instanceof Step.Settle || now.next() instanceof Step.Nothing)
-                            && now.streaming().containsAll(streaming));
+        switch (standing.next()) {
+            case Step.Change _ -> change(standing, isForced);
+            case Step.Wait _ -> say("Waiting for all members to use the new password");
+            case Step.Leaderless _, Step.Prepare _, Step.Settle _, Step.Nothing _ -> {
+                return standing;
+            }
         }
-        return standing;
+        return await(
+                TO_FOLLOW,
+                now -> (now.next() instanceof Step.Settle || now.next() instanceof Step.Nothing)
+                        && now.streaming().containsAll(standing.streaming()));
     }
 
     /** Says what is left to do, and fails unless all members log in with the password. */

@@ -202,6 +202,11 @@ public record ConfigurationFiles(
 
     /** Writes the files from which programs get the passwords of these roles at a server, if one of them has any. */
     public void writePasswords(Upstream server, List<Credentials> roles) throws IOException {
+        if (Files.isRegularFile(passwordFile()) && Files.isReadable(passwordFile())) {
+            // Files.readString would fail on a user's file in another encoding.
+            String existing = new String(Files.readAllBytes(passwordFile()), StandardCharsets.UTF_8);
+            roles.forEach(role -> PasswordFile.recall(existing, server, role));
+        }
         Optional<String> passwords = PasswordFile.text(server, roles);
         if (passwords.isPresent()) {
             AtomicFile.write(passwordFile(), passwords.get(), false);

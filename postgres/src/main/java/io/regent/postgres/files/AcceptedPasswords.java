@@ -23,6 +23,11 @@ public final class AcceptedPasswords {
         role.password().ifPresent(password -> ACCEPTED.put(new Login(server, role.username()), password));
     }
 
+    /** Like {@link #note}, unless a login has already shown which password the server accepts. */
+    static void assume(Credentials role, Upstream.Address server) {
+        role.password().ifPresent(password -> ACCEPTED.putIfAbsent(new Login(server, role.username()), password));
+    }
+
     /** By which password to log in there: the one that was accepted last, and {@code password} where none was yet. */
     public static Optional<String> of(Credentials role, Upstream.Address server) {
         return role.nextPassword()

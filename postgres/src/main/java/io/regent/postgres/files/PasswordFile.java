@@ -27,6 +27,17 @@ public final class PasswordFile {
                 : Optional.of(lines.stream().collect(Collectors.joining("\n", "", "\n")));
     }
 
+    /** Learns from an existing file where the next password is in use, so that a restarted agent does not write the old one back. */
+    public static void recall(String existing, Upstream server, Credentials role) {
+        role.nextPassword().map(role::withOnly).ifPresent(next -> {
+            for (Upstream.Address address : server.addresses()) {
+                if (lines(address, next).allMatch(existing.lines().toList()::contains)) {
+                    AcceptedPasswords.assume(next, address);
+                }
+            }
+        });
+    }
+
     private static Stream<String> lines(Upstream.Address address, Credentials role) {
         String password = AcceptedPasswords.of(role, address).orElse("*");
         return hosts(address.host()).stream().map(host -> line(host, address.port(), role, password));

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.Spec;
+import io.regent.postgres.Credentials;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.SampleSettings;
 import io.regent.postgres.SlotSync;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.catalogue.SettingsTable;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.files.AcceptedPasswords;
 import io.regent.postgres.files.AccessFile;
 import io.regent.postgres.parameters.ControlledParameters;
 import java.io.IOException;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigurationFilesTest {
 
     private static final SlotSync ADMITS_WORKERS = new SlotSync(true, false, Optional.empty());
+    private static final Credentials ROTATING =
+            new Credentials(Optional.of("replicator"), Optional.of("old"), Optional.of("new"), Map.of());
 
     @TempDir
     Path folder;
@@ -264,6 +268,40 @@ class ConfigurationFilesTest {
 
         assertThat(link).isSymbolicLink();
         assertThat(own).hasContent("local replication all peer");
+    }
+
+    @Test
+    void a_restarted_agent_keeps_the_next_password_in_the_password_file() throws IOException {
+        Path pgpass = Files.writeString(folder.resolve("pgpass"), "restarted:5432:*:replicator:new\n");
+
+        files().writePasswords(upstream("restarted"), List.of(ROTATING));
+
+        assertThat(pgpass).hasContent("restarted:5432:*:replicator:new");
+    }
+
+    @Test
+    void a_login_overrules_the_password_file() throws IOException {
+        Path pgpass = Files.writeString(folder.resolve("pgpass"), "restored:5432:*:replicator:new\n");
+        Upstream server = upstream("restored");
+        AcceptedPasswords.note(ROTATING.withOnly("old"), server.addresses().getFirst());
+
+        files().writePasswords(server, List.of(ROTATING));
+
+        assertThat(pgpass).hasContent("restored:5432:*:replicator:old");
+    }
+
+    @Test
+    void the_next_password_is_not_assumed_from_the_line_of_another_server() throws IOException {
+        Path pgpass = Files.writeString(folder.resolve("pgpass"), "another:5432:*:replicator:new\n");
+
+        files().writePasswords(upstream("other"), List.of(ROTATING));
+
+        assertThat(pgpass).hasContent("other:5432:*:replicator:old");
+    }
+
+    /** Each test needs a host of its own, because the process remembers which password a server accepts. */
+    private static Upstream upstream(String host) {
+        return new Upstream("pg-2", host, 5432, Optional.empty());
     }
 
     private String permissions(String file) throws IOException {

@@ -26,6 +26,7 @@ import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -82,8 +83,9 @@ final class RefusedLogins {
         await(primary, facts -> true);
     }
 
-    /** Only such a login could find out that the next password is the valid one. */
-    private void aPromotionIsPreparedWithoutALoginAtTheUpstream() {
+    /** Without a password file, only such a login could find out that the next password is the valid one. */
+    private void aPromotionIsPreparedWithoutALoginAtTheUpstream() throws IOException {
+        Files.delete(standbySettings.pgpass());
         Authentication usual = standbySettings.authentication();
         Credentials valid = usual.replication();
         var rotating = new Credentials(valid.username(), Optional.of("outdated"), valid.password(), valid.options());

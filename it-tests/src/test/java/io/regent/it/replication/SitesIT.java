@@ -49,7 +49,9 @@ class SitesIT {
                                     == 1
                             && ProcessCluster.streamingTo(nodes.getFirst()).size() == 2);
 
-            cluster.ctl("switchover", cluster.scope(), "--site", "b", "--force");
+            assertThat(cluster.ctl("switchover", cluster.scope(), "--site", "b", "--force")
+                            .orFail())
+                    .doesNotContain("Switchover failed");
             Node former = cluster.awaitLeaderOtherThan(nodes.getFirst());
             List<Node> siteB = nodes.subList(1, 3);
             assertThat(former).isIn(siteB);

@@ -81,9 +81,8 @@ run_lanes() {
         fi
         # Beside the other clusters, the torture's clients and regentctl starve.
         lane torture  normal "$before" -                test_modules failsafe:integration-test failsafe:verify "${@:2}" "-Dfailsafe.includes=$TORTURE"
-        # The longest classes, in the packages upgrade and setup, begin. Their clusters are larger and use TLS:
-        # with five classes at a time, healthy agents miss their timeouts.
-        lane clusters normal build,simulation,torture - "${tests[@]}" "-Dfailsafe.excludes=$TORTURE" -Dfailsafe.runOrder=reversealphabetical -Dit.forks=3
+        # The longest classes, in the packages upgrade and setup, begin.
+        lane clusters normal build,simulation,torture - "${tests[@]}" "-Dfailsafe.excludes=$TORTURE" -Dfailsafe.runOrder=reversealphabetical
     else
         lane "$last"    normal build -                  "${tests[@]}"
         if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then

@@ -12,8 +12,8 @@
   <properties>
     <!-- the same classes run side by side on every machine -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
-    <!-- how many classes run at a time -->
-    <it.forks>5</it.forks>
+    <!-- how many classes run at a time; five overload two processors -->
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>

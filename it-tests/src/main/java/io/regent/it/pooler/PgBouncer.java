@@ -69,9 +69,7 @@ public final class PgBouncer implements AutoCloseable {
     /** Restarts it as two processes that share the port. */
     public void shareItsPort() throws IOException {
         kill();
-        // An agent logs in about 50 times to find both processes, and SCRAM doubles the CPU time of a login.
-        // Beside the other clusters, the search then outlasts the 20 s that POST /switchover waits.
-        Files.writeString(configuration, "so_reuseport = 1\nauth_type = md5\n", StandardOpenOption.APPEND);
+        Files.writeString(configuration, "so_reuseport = 1\n", StandardOpenOption.APPEND);
         start();
         Path log = workspace.log(name + "-second");
         workspace.closing(

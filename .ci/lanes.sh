@@ -58,6 +58,7 @@ run_lanes() {
     local phase=package goals=(surefire:test failsafe:integration-test failsafe:verify) last=clusters
     if [ "$1" = quick ]; then phase=test-compile goals=(surefire:test) last=architecture; fi
     local tests=(test_modules "${goals[@]}" "${@:2}")
+    local simulation=("${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am)
     # Ctrl-C reaches every lane, because all are in this process group
     trap 'wait; exit 130' INT
 
@@ -68,22 +69,24 @@ run_lanes() {
     lane postgres   low       -         watchdog        "${tests[@]}" -Dskip.postgres=false -pl postgres
     lane dcs        normal    -         agent-settings  "${tests[@]}" -Dskip.dcs=false -T 3 -pl dcs,restapi,watchdog -am
     lane agent      normal    postgres  distribution    "${tests[@]}" -Dskip.agent=false -T 2 -pl agent/distribution -am
-    lane simulation low       build     -               "${tests[@]}" -Dskip.simulation=false -pl agent/simulation -am
     if [[ " $* " == *" -Dregent.test.all=true "* ]]; then
+        # This lane is first, because it finds the most faults. The longest classes, in the packages upgrade and setup, begin.
+        lane clusters normal build,dcs,agent -          "${tests[@]}" "-Dfailsafe.excludes=$TORTURE" -Dfailsafe.runOrder=reversealphabetical
         # These lanes take turns, because the default cluster has a ttl of 5 s. The simulation takes the CPU time that they leave;
         # beside the lane clusters it gets so little that its tests time out.
-        local before=build
+        local before=build,clusters
+        lane simulation low "$before" -                 "${simulation[@]}"
         if [ "$(id -u)" = 0 ]; then
-            lane packages normal build,dcs,agent -      ./package --no-build --check
+            lane packages normal build,clusters  -      ./package --no-build --check
             lane lives    normal build,packages  -      with_package ./test life --lives 2
             lane update   normal build,lives     -      with_package ./test update
             before+=,update
         fi
         # Beside the other clusters, the torture's clients and regentctl starve.
         lane torture  normal "$before" -                test_modules failsafe:integration-test failsafe:verify "${@:2}" "-Dfailsafe.includes=$TORTURE"
-        # The longest classes, in the packages upgrade and setup, begin.
-        lane clusters normal build,simulation,torture - "${tests[@]}" "-Dfailsafe.excludes=$TORTURE" -Dfailsafe.runOrder=reversealphabetical
+        last=torture
     else
+        lane simulation low    build -                  "${simulation[@]}"
         lane "$last"    normal build -                  "${tests[@]}"
         if [ "$1" = full ] && [ "$(id -u)" = 0 ]; then
             lane packages normal build,dcs -            check_packages

@@ -62,7 +62,7 @@ public final class ArchiveBackfill {
                         Stream.of(log.history().current()))
                 .toList();
         for (Timeline timeline : timelines) {
-            String name = "%08X.history".formatted(timeline.number());
+            String name = timeline.historyFile();
             if (files.contains(name) && !archive.hasHistory(timeline)) {
                 store(name);
             }

@@ -95,9 +95,7 @@ public record Coverage(List<Backup> onHistory, Optional<Gap> gap) {
             }
             if (last == log.numberAt(log.history().beginning()) && lacksHistory(archive, log, from)) {
                 return Optional.of(new Gap(
-                        "%08X.history".formatted(log.history().current().number()),
-                        log.history().beginning(),
-                        true));
+                        log.history().current().historyFile(), log.history().beginning(), true));
             }
         }
         return Optional.empty();

@@ -235,8 +235,8 @@ public record DataDirectory(Path path) {
             return Optional.of(new TimelineHistory(timeline, List.of()));
         }
         try {
-            return Optional.of(TimelineHistory.parse(
-                    timeline, Files.readString(wal().resolve("%08X.history".formatted(timeline.number())))));
+            return Optional.of(
+                    TimelineHistory.parse(timeline, Files.readString(wal().resolve(timeline.historyFile()))));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

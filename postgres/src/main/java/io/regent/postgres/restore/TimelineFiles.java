@@ -42,7 +42,7 @@ record TimelineFiles(WalArchive archive, DataDirectory live, LiveServers servers
     private Optional<TimelineHistory> archived(Timeline timeline)
             throws IOException, InterruptedException, RestoreFailure {
         Path file = archive.folder().scratch().resolve("history");
-        return switch (archive.fetch(WalSpool.historyName(timeline), file)) {
+        return switch (archive.fetch(timeline.historyFile(), file)) {
             case WalArchive.Found _ ->
                 Optional.of(TimelineHistory.parse(
                                 timeline, new String(Files.readAllBytes(file), StandardCharsets.UTF_8)))

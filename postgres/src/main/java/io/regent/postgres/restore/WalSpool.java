@@ -81,7 +81,7 @@ record WalSpool(RestoreFolder folder) {
     void keep(TimelineHistory history) throws IOException {
         if (!history.forks().isEmpty()) {
             Path file = FileMoves.make(folder.scratch()).resolve("history");
-            keep(historyName(history.current()), Files.writeString(file, history.text()));
+            keep(history.current().historyFile(), Files.writeString(file, history.text()));
         }
     }
 
@@ -91,15 +91,11 @@ record WalSpool(RestoreFolder folder) {
      */
     void reserve(Timeline recovered, Timeline newest) throws IOException {
         for (int number = recovered.number() + 1; number <= newest.number(); number++) {
-            Path file = FileMoves.make(folder.spool()).resolve(historyName(new Timeline(number)));
+            Path file = FileMoves.make(folder.spool()).resolve(new Timeline(number).historyFile());
             if (!Files.exists(file)) {
                 Files.createFile(file);
             }
         }
-    }
-
-    static String historyName(Timeline timeline) {
-        return "%08X.history".formatted(timeline.number());
     }
 
     private Path ancestors(Timeline followed) {

@@ -2,12 +2,13 @@ package io.regent.postgres.upgrade;
 
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresSettings;
-import io.regent.postgres.backup.WaitingSegment;
+import io.regent.postgres.backup.ArchiveBacklog;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.WalPosition;
+import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,11 +104,12 @@ record PrimaryUpgrade(
 
     /** Nobody would archive it later, so the old version's backups could not be recovered up to the upgrade. */
     private void requireArchivedWal(ControlFields control) throws IOException, UpgradeFailure {
-        Optional<WaitingSegment> waiting = WaitingSegment.in(settings.dataDir(), control.segmentBytes());
+        Optional<WalSegment> waiting =
+                ArchiveBacklog.in(settings.dataDir(), control.segmentBytes()).oldestSegment();
         if (waiting.isPresent() && Boolean.parseBoolean(exchange.state().get(ARCHIVES))) {
             throw new UpgradeFailure(
                     "WAL segment %s was not archived by the shutdown, which would leave a gap in the archive. The server log has the cause"
-                            .formatted(waiting.get().segment().fileName(control.segmentBytes())));
+                            .formatted(waiting.get().fileName(control.segmentBytes())));
         }
     }
 

@@ -30,4 +30,9 @@ public record Timeline(int number) implements Comparable<Timeline> {
     public String toString() {
         return Integer.toString(number);
     }
+
+    /** The name of its history file, in the WAL directory and in the archive. */
+    public String historyFile() {
+        return "%08X.history".formatted(number);
+    }
 }

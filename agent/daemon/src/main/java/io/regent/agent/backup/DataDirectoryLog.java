@@ -3,9 +3,9 @@ package io.regent.agent.backup;
 import io.regent.dcs.BackupNote.Archiving;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ServerFacts;
+import io.regent.postgres.backup.ArchiveBacklog;
 import io.regent.postgres.backup.BackupFailure;
 import io.regent.postgres.backup.Coverage.ExpectedLog;
-import io.regent.postgres.backup.WaitingSegment;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.Links;
 import io.regent.postgres.error.ErrorText;
@@ -13,6 +13,7 @@ import io.regent.postgres.server.ArchiveComplaint;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -93,12 +94,14 @@ final class DataDirectoryLog implements LocalLog {
         }
         Start server = start.orElseThrow();
         long size = server.segmentBytes();
-        Optional<WaitingSegment> waiting = waiting(server);
-        var before = new Lsn(waiting.map(first -> first.segment().number())
+        ArchiveBacklog backlog = backlog(server);
+        var before = new Lsn(backlog.oldestSegment()
+                        .map(WalSegment::number)
                         .orElse(primary.flushed().position() / size)
                 * size);
-        Optional<WaitingSegment> stuck = waiting.filter(first ->
-                primary.archiveFails() || first.since().plus(LONGEST_WAIT).isBefore(now));
+        Optional<Instant> stuck = backlog.since(primary.timeline())
+                .filter(since ->
+                        primary.archiveFails() || since.plus(LONGEST_WAIT).isBefore(now));
         complaint = stuck.filter(_ -> primary.archiveFails())
                 .flatMap(_ -> ArchiveComplaint.of(settings.get()).or(() -> complaint));
         String otherwise = primary.archiveFails()
@@ -106,15 +109,15 @@ final class DataDirectoryLog implements LocalLog {
                 : "archive_command reports no failure: it hangs, is too slow or is not set";
         return new Archiving(
                 before,
-                stuck.map(WaitingSegment::since),
+                stuck,
                 server.archives()
                         ? stuck.map(_ -> ToolWords.of(complaint.orElse(otherwise)))
                         : Optional.of("archive_mode is off, or archive_command stores nothing"));
     }
 
-    private Optional<WaitingSegment> waiting(Start server) throws BackupFailure {
+    private ArchiveBacklog backlog(Start server) throws BackupFailure {
         try {
-            return WaitingSegment.in(settings.get().dataDir(), server.segmentBytes());
+            return ArchiveBacklog.in(settings.get().dataDir(), server.segmentBytes());
         } catch (IOException | UncheckedIOException e) {
             throw new BackupFailure("archive_status cannot be read: " + ErrorText.of(e), e);
         }

@@ -1,0 +1,64 @@
+package io.regent.postgres.backup;
+
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalSegment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The files that a server has not archived yet: WAL segments, partial segments, and timeline and backup history files. Unlike
+ * {@code pg_stat_archiver}, this outlasts a restart, and shows a command that hangs.
+ *
+ * @param files sorted by name, which is the order in which PostgreSQL writes them
+ */
+public record ArchiveBacklog(Path wal, int segmentBytes, List<String> files) {
+
+    private static final String STATUS = "archive_status";
+    private static final String READY = ".ready";
+
+    /** Lists {@code archive_status}. */
+    public static ArchiveBacklog in(Path dataDir, int segmentBytes) throws IOException {
+        Path wal = new DataDirectory(dataDir).wal();
+        try (Stream<Path> marks = Files.list(wal.resolve(STATUS))) {
+            List<String> files = marks.map(mark -> mark.getFileName().toString())
+                    .filter(name -> name.endsWith(READY))
+                    .map(name -> name.substring(0, name.length() - READY.length()))
+                    .sorted()
+                    .toList();
+            return new ArchiveBacklog(wal, segmentBytes, files);
+        }
+    }
+
+    /** Empty if no complete segment waits. */
+    public Optional<WalSegment> oldestSegment() {
+        return files.stream()
+                .flatMap(name -> WalSegment.named(name, segmentBytes).stream())
+                .min(Comparator.comparingLong(WalSegment::number));
+    }
+
+    /**
+     * Since when the primary of this timeline has had a file to archive; empty if none waits. A former primary keeps its backlog while it is a
+     * standby, so the time before the promotion does not count.
+     */
+    public Optional<Instant> since(Timeline timeline) {
+        return files.stream()
+                .flatMap(name -> modified(wal.resolve(STATUS).resolve(name + READY)).stream())
+                .findFirst()
+                .map(ready -> modified(wal.resolve(timeline.historyFile()))
+                        .filter(ready::isBefore)
+                        .orElse(ready));
+    }
+
+    /** Empty for a file that is gone: the archiver renames a mark at any time, and the first timeline has no history file. */
+    private static Optional<Instant> modified(Path file) {
+        long millis = file.toFile().lastModified();
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+}

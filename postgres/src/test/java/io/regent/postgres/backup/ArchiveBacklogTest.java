@@ -1,0 +1,82 @@
+package io.regent.postgres.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.postgres.wal.Timeline;
+import io.regent.postgres.wal.WalSegment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ArchiveBacklogTest {
+
+    private static final int SEGMENT_BYTES = 16 << 20;
+    private static final Timeline SECOND = new Timeline(2);
+    private static final Instant EARLY = Instant.parse("2026-03-01T10:00:00Z");
+    private static final Instant LATE = EARLY.plusSeconds(600);
+
+    private final Path data;
+
+    ArchiveBacklogTest(@TempDir Path data) throws IOException {
+        this.data = data;
+        Files.createDirectories(data.resolve("pg_wal/archive_status"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "00000002.history",
+                "000000010000000000000008.partial",
+                "000000020000000000000008.00000028.backup"
+            })
+    void a_file_that_is_no_segment_waits_too(String name) throws IOException {
+        write("00000002.history", EARLY);
+        write("archive_status/" + name + ".ready", LATE);
+
+        assertThat(backlog().since(SECOND)).contains(LATE);
+        assertThat(backlog().oldestSegment()).isEmpty();
+    }
+
+    @Test
+    void a_later_segment_does_not_move_the_start() throws IOException {
+        write("archive_status/00000002.history.ready", EARLY);
+        write("archive_status/000000020000000000000008.ready", LATE);
+
+        assertThat(backlog().since(SECOND)).contains(EARLY);
+        assertThat(backlog().oldestSegment()).contains(new WalSegment(SECOND, 8));
+    }
+
+    @Test
+    void the_time_as_a_standby_does_not_count() throws IOException {
+        write("archive_status/000000010000000000000007.ready", EARLY);
+        write("00000002.history", LATE);
+
+        assertThat(backlog().since(SECOND)).contains(LATE);
+    }
+
+    @Test
+    void an_archived_file_does_not_wait() throws IOException {
+        write("archive_status/000000010000000000000006.done", EARLY);
+        Path mark = write("archive_status/000000010000000000000007.ready", LATE);
+        ArchiveBacklog backlog = backlog();
+        assertThat(backlog.since(Timeline.FIRST)).contains(LATE);
+
+        Files.delete(mark);
+
+        assertThat(backlog.since(Timeline.FIRST)).isEmpty();
+    }
+
+    private ArchiveBacklog backlog() throws IOException {
+        return ArchiveBacklog.in(data, SEGMENT_BYTES);
+    }
+
+    private Path write(String name, Instant time) throws IOException {
+        return Files.setLastModifiedTime(Files.createFile(data.resolve("pg_wal").resolve(name)), FileTime.from(time));
+    }
+}

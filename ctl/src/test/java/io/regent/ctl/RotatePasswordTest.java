@@ -227,6 +227,63 @@ class RotatePasswordTest {
                 .contains("pg-3", begun);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"pg-3 " + STORE, "pg-1 " + CHANGE})
+    void a_rotation_waits_for_a_member_that_restarts(String stopsAt, @TempDir Path folder) throws IOException {
+        agentsWithFiles();
+        Cli cli = generated(folder);
+        // A standby that does not stream is not awaited for its replication.
+        cli.patch("members/pg-3", "\"replication_state\": \"in archive recovery\"");
+        String key = cli.get("members/pg-3");
+        var checksLeft = new AtomicInteger();
+        members.whenAsked(request -> {
+            follow(request);
+            if (request.equals(stopsAt)) {
+                cli.delete("members/pg-3");
+                checksLeft.set(3);
+            } else if (request.equals("pg-1 " + CHECK) && checksLeft.getAndDecrement() == 1) {
+                cli.put("members/pg-3", key);
+            }
+        });
+
+        Outcome outcome = cli.run("rotate-password", "superuser", "demo", "--force");
+
+        assertThat(outcome.code()).as(outcome.errors()).isZero();
+        assertThat(changes()).endsWith("pg-3 " + FINISH, "pg-1 " + FINISH, "pg-2 " + FINISH);
+    }
+
+    @Test
+    void a_rotation_fails_and_names_a_member_that_stays_away(@TempDir Path folder) throws IOException {
+        agentsWithFiles();
+        Cli cli = generated(folder);
+        members.whenAsked(request -> {
+            follow(request);
+            if (request.equals("pg-3 " + CHECK) && changes().contains("pg-3 " + STORE)) {
+                cli.delete("members/pg-3");
+            }
+        });
+
+        Outcome outcome = cli.run("rotate-password", "superuser", "demo", "--force");
+
+        assertThat(outcome.code()).isOne();
+        assertThat(outcome.output()).isEqualTo("pg-3 is absent\n");
+        assertThat(outcome.errors()).contains("run this command again on this host");
+        assertThat(changes()).allMatch(request -> request.endsWith(STORE));
+    }
+
+    @Test
+    void the_status_does_not_speak_for_an_absent_member() {
+        Cli cli = cli().put("status", "{\"optime\":9,\"retain_slots\":[\"pg_4\"]}");
+        for (String state : List.of(PREPARED, CHANGED, SETTLED)) {
+            members.answering(CHECK, 200, state);
+
+            Outcome outcome = cli.run("rotate-password", "superuser", "demo", "--status");
+
+            assertThat(outcome.output()).startsWith("The running members ");
+            assertThat(outcome.errors()).contains("slot pg_4 is absent");
+        }
+    }
+
     @Test
     void the_primary_keeps_its_password_when_a_member_cannot_store_the_next(@TempDir Path folder) throws IOException {
         agentsWithFiles();

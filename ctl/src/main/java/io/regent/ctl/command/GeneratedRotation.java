@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Rotates a password that Regent has generated, with the steps that an operator does otherwise: the members store the next password, and rename its file
@@ -27,8 +26,7 @@ import java.util.function.Function;
  * @param own towards the newest password in this host's files
  * @param ownUrl of this host's REST API
  */
-record GeneratedRotation(
-        PasswordRotation own, Function<ScramVerifier, PasswordRotation> rotations, Optional<String> ownUrl) {
+record GeneratedRotation(PasswordRotation own, Optional<String> ownUrl) {
 
     /** An agent reads the files every few seconds, and may need more than one HA cycle to use them. */
     private static final Duration TO_USE_FILES = Duration.ofMinutes(1);
@@ -54,14 +52,15 @@ record GeneratedRotation(
         List<Member> members = members();
         own.confirm(standing.user().orElse(own.role().word()), isForced);
         String password = begun.orElseGet(GeneratedPassword::next);
-        PasswordRotation rotation = rotations.apply(ScramVerifier.of(password));
+        PasswordRotation rotation = own.towards(
+                ScramVerifier.of(password), members.stream().map(Member::name).toList());
         PasswordStanding before = rotation.standing();
         for (Member member : members) {
             if (!before.knowsPassword(member.name())) {
                 send(member, "password-store", Map.of("role", own.role().word(), "password", password));
             }
         }
-        rotation.await(TO_USE_FILES, now -> members.stream().map(Member::name).allMatch(now::knowsPassword));
+        rotation.await(TO_USE_FILES, now -> rotation.required().stream().allMatch(now::knowsPassword));
         finish(rotation, rotation.apply(true));
     }
 
@@ -74,11 +73,10 @@ record GeneratedRotation(
             standing = rotation.await(TO_USE_FILES, now -> now.next() instanceof Step.Nothing);
         }
         if (standing.next() instanceof Step.Nothing) {
-            own.terminal()
-                    .say("All members log in as %s with the new password. It is in %s"
-                            .formatted(
-                                    standing.user().orElse(own.role().word()),
-                                    own.files().current().orElseThrow()));
+            own.sayOfMembers("log in as %s with the new password. It is in %s"
+                    .formatted(
+                            standing.user().orElse(own.role().word()),
+                            own.files().current().orElseThrow()));
         } else {
             rotation.conclude(standing);
         }

@@ -27,10 +27,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One role's way to its new password. */
+/**
+ * One role's way to its new password.
+ *
+ * @param required members that count even while they have no key in the DCS, as during a restart
+ */
 record PasswordRotation(
         LoginRole role,
         ScramVerifier wanted,
+        List<MemberName> required,
         PasswordFiles files,
         RecordedCluster recorded,
         MemberApis rest,
@@ -48,6 +53,11 @@ record PasswordRotation(
     private static final int NOT_FOUND = 404;
     private static final int UNKNOWN_REQUEST = 501;
 
+    /** The same role's rotation to another password, which needs all of these members. */
+    PasswordRotation towards(ScramVerifier password, List<MemberName> members) {
+        return new PasswordRotation(role, password, members, files, recorded, rest, terminal);
+    }
+
     /** With a {@code next_password} that the operator has given to the members. */
     void run(boolean isForced) {
         conclude(apply(isForced));
@@ -58,11 +68,13 @@ record PasswordRotation(
         PasswordStanding standing = await(
                 TO_READ_FILES,
                 now -> now.isHopeless()
-                        || !(now.next() instanceof Step.Prepare || now.next() instanceof Step.Leaderless));
+                        || !(now.next() instanceof Step.Prepare
+                                || now.next() instanceof Step.Unknown
+                                || now.next() instanceof Step.Leaderless));
         switch (standing.next()) {
             case Step.Change _ -> change(standing, isForced);
             case Step.Wait _ -> say("Waiting for all members to use the new password");
-            case Step.Leaderless _, Step.Prepare _, Step.Settle _, Step.Nothing _ -> {
+            case Step.Leaderless _, Step.Unknown _, Step.Prepare _, Step.Settle _, Step.Nothing _ -> {
                 return standing;
             }
         }
@@ -76,7 +88,10 @@ record PasswordRotation(
     void conclude(PasswordStanding standing) {
         tell(standing);
         switch (standing.next()) {
-            case Step.Leaderless _, Step.Prepare _, Step.Change _ -> throw new Refusal("The password was not changed");
+            case Step.Leaderless _, Step.Unknown _ ->
+                throw new Refusal(
+                        "The rotation is not complete. Fix the cause, and run this command again on this host");
+            case Step.Prepare _, Step.Change _ -> throw new Refusal("The password was not changed");
             case Step.Wait _ ->
                 throw new Refusal(
                         "Not all members use the new password yet. Leave their configuration files unchanged, and run this command again");
@@ -96,9 +111,6 @@ record PasswordRotation(
                         new Selection(recorded.named(cluster), recorded.place(), RoleFilter.LEADER).nobody()));
         String user = standing.user().orElse(role.word());
         tell(standing);
-        AbsentMembers.warnings(
-                        cluster, "Give it the new password as next_password before it starts, or it cannot log in.")
-                .forEach(terminal::warn);
         confirm(user, isForced);
         switch (rest.ask(leader, "password-change", question())) {
             case Replied(int status, String _, var _)
@@ -137,11 +149,12 @@ record PasswordRotation(
         if (cluster.members().isEmpty()) {
             throw new Refusal(new Selection(recorded.named(cluster), recorded.place(), RoleFilter.ANY).nobody());
         }
-        return new PasswordStanding(
-                role,
-                members(cluster).stream()
-                        .map(member -> ask(member, cluster.isLedBy(member.name())))
-                        .toList());
+        List<Member> present = members(cluster);
+        Stream<OfMember> asked = present.stream().map(member -> ask(member, cluster.isLedBy(member.name())));
+        Stream<OfMember> absent = required.stream()
+                .filter(name -> present.stream().map(Member::name).noneMatch(name::equals))
+                .map(name -> new OfMember(name, false, false, List.of(), Optional.of("is absent")));
+        return new PasswordStanding(role, Stream.concat(asked, absent).toList());
     }
 
     /** Those of a linked standby cluster too, whose servers get the new password by replication. */
@@ -215,20 +228,30 @@ record PasswordRotation(
                                 .formatted(role.word()));
             }
             case Step.Leaderless() -> say("%s has no leader. See why: regentctl explain".formatted(recorded.name()));
-            case Step.Change() -> say("All members have the next_password of %s".formatted(user));
+            case Step.Unknown(List<String> causes) -> causes.forEach(this::say);
+            case Step.Change() -> sayOfMembers("have the next_password of %s".formatted(user));
             case Step.Wait(List<String> lags) -> lags.forEach(this::say);
             case Step.Settle(List<MemberName> where) ->
-                say("All members log in as %s with the new password. Now %s, and run this command again to verify"
+                sayOfMembers("log in as %s with the new password. Now %s, and run this command again to verify"
                         .formatted(
                                 user,
                                 files.lastStep(
                                         where.stream().map(MemberName::value).collect(Collectors.joining(", ")))));
             case Step.Nothing() ->
-                say(
-                        ("All members log in as %s with the same password, and next_password is not set. To change the password, give them"
+                sayOfMembers(
+                        ("log in as %s with the same password, and next_password is not set. To change the password, give them"
                                         + " the new one as next_password first")
                                 .formatted(user));
         }
+    }
+
+    /** Says what holds for the members that were asked, and names the absent ones. */
+    void sayOfMembers(String predicate) {
+        List<String> absent = AbsentMembers.warnings(
+                recorded.read(),
+                "If it lacks this password, set it as next_password before it starts, or it cannot log in.");
+        say((absent.isEmpty() ? "All members " : "The running members ") + predicate);
+        absent.forEach(terminal::warn);
     }
 
     private void say(String sentence) {

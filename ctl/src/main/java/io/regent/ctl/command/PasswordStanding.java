@@ -39,6 +39,9 @@ record PasswordStanding(LoginRole role, List<OfMember> members) {
         /** Nobody leads at this moment, so that nothing can be changed or told of the servers. */
         record Leaderless() implements Step {}
 
+        /** Members cannot be asked, so their passwords are unknown. The primary may have the new one already. */
+        record Unknown(List<String> causes) implements Step {}
+
         /** Members lack the new password, and would not get in after the change, or do not get in now. */
         record Prepare(List<String> lacks) implements Step {}
 
@@ -62,6 +65,10 @@ record PasswordStanding(LoginRole role, List<OfMember> members) {
     Step next() {
         if (leader().isEmpty()) {
             return new Step.Leaderless();
+        }
+        List<String> causes = each(member -> member.obstacle().stream());
+        if (!causes.isEmpty() && !isHopeless()) {
+            return new Step.Unknown(causes);
         }
         List<String> lacks = each(this::lacks);
         if (!lacks.isEmpty()) {

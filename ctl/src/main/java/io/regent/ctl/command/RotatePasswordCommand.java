@@ -9,8 +9,8 @@ import io.regent.postgres.Credentials;
 import io.regent.postgres.LoginRole;
 import io.regent.postgres.ScramVerifier;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -58,16 +58,14 @@ final class RotatePasswordCommand implements Command {
         ScramVerifier wanted = wanted(role, config);
         try (var recorded = ClusterNames.open(arguments, commandContext)) {
             var files = PasswordFiles.of(role, config);
-            Function<ScramVerifier, PasswordRotation> rotations = verifier -> new PasswordRotation(
-                    role, verifier, files, recorded, commandContext.members(), commandContext.terminal());
-            PasswordRotation rotation = rotations.apply(wanted);
+            var rotation = new PasswordRotation(
+                    role, wanted, List.of(), files, recorded, commandContext.members(), commandContext.terminal());
             boolean isForced = arguments.has(CommonArguments.FORCE);
             Credentials credentials = config.credentials(role).orElseThrow();
             if (arguments.has(STATUS)) {
                 rotation.tell(rotation.standing());
             } else if (GeneratedRotation.appliesTo(credentials, files)) {
-                new GeneratedRotation(rotation, rotations, config.memberUrl())
-                        .run(credentials.nextPassword(), isForced);
+                new GeneratedRotation(rotation, config.memberUrl()).run(credentials.nextPassword(), isForced);
             } else {
                 rotation.run(isForced);
             }

@@ -75,6 +75,14 @@ class PasswordStandingTest {
                 .isEqualTo(new Step.Leaderless());
     }
 
+    @Test
+    void an_unreachable_member_does_not_mean_that_the_password_is_unchanged() {
+        var unreachable = new OfMember(name(2), false, true, List.of(), Optional.of("is unreachable"));
+
+        assertThat(standing(of(1, true, CHANGED), unreachable).next())
+                .isEqualTo(new Step.Unknown(List.of("pg-2 is unreachable")));
+    }
+
     private static Step next(RolePassword leaders, RolePassword standbys) {
         return standing(of(1, true, leaders), of(2, false, standbys)).next();
     }

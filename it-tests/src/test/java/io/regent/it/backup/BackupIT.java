@@ -176,6 +176,39 @@ class BackupIT {
     }
 
     @Test
+    void a_history_file_that_cannot_be_archived_is_reported_before_a_segment_is_complete() throws Exception {
+        var cluster = clusters.prepared(2);
+        Path backups = Archiving.folder(clusters.workspace().path("backups"));
+        Path archive = Archiving.folder(clusters.workspace().path("archive"));
+        for (Node node : cluster.nodes()) {
+            Archiving.configure(
+                    node,
+                    "cp %p " + archive + "/%f",
+                    List.of(
+                            "tool: directory",
+                            "directory: " + backups,
+                            "archive_directory: " + archive,
+                            Repository.WATCH_ONLY));
+        }
+        cluster.startAgents();
+        Node first = cluster.awaitLeader();
+        Node second = cluster.replicas().getFirst();
+        Shell.run("chmod", "500", archive.toString()).orFail();
+
+        first.killBoth();
+        cluster.awaitLeader(second);
+
+        awaitMetric(second, "regent_archive_stuck_since", true);
+        assertThat(Sql.query(second, "SELECT string_agg(name, ' ') FROM pg_ls_dir('pg_wal/archive_status') AS name"))
+                .asString()
+                .contains("00000002.history.ready")
+                .doesNotContainPattern("[0-9A-F]{24}\\.ready");
+        Shell.run("chmod", "700", archive.toString()).orFail();
+        endSegment(second);
+        awaitMetric(second, "regent_archive_stuck_since", false);
+    }
+
+    @Test
     void what_runs_on_the_other_side_of_an_ssh_ends_with_the_connection() throws Exception {
         Path pid = clusters.workspace().path("pid");
         var host = new ToolHost(

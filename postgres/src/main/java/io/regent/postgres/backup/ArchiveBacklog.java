@@ -5,6 +5,7 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -16,31 +17,41 @@ import java.util.stream.Stream;
  * The files that a server has not archived yet: WAL segments, partial segments, and timeline and backup history files. Unlike
  * {@code pg_stat_archiver}, this outlasts a restart, and shows a command that hangs.
  *
- * @param files sorted by name, which is the order in which PostgreSQL writes them
+ * @param files sorted by name
  */
-public record ArchiveBacklog(Path wal, int segmentBytes, List<String> files) {
+public record ArchiveBacklog(Path wal, List<String> files) {
 
     private static final String STATUS = "archive_status";
     private static final String READY = ".ready";
 
-    /** Lists {@code archive_status}. */
-    public static ArchiveBacklog in(Path dataDir, int segmentBytes) throws IOException {
+    /** Lists {@code archive_status}. A crash can leave a status file whose WAL file is gone; that does not count. */
+    public static ArchiveBacklog in(Path dataDir) throws IOException {
         Path wal = new DataDirectory(dataDir).wal();
         try (Stream<Path> marks = Files.list(wal.resolve(STATUS))) {
             List<String> files = marks.map(mark -> mark.getFileName().toString())
                     .filter(name -> name.endsWith(READY))
                     .map(name -> name.substring(0, name.length() - READY.length()))
+                    .filter(name -> Files.exists(wal.resolve(name)))
                     .sorted()
                     .toList();
-            return new ArchiveBacklog(wal, segmentBytes, files);
+            return new ArchiveBacklog(wal, files);
+        } catch (NoSuchFileException _) {
+            return new ArchiveBacklog(wal, List.of());
         }
     }
 
     /** Empty if no complete segment waits. */
-    public Optional<WalSegment> oldestSegment() {
+    public Optional<WalSegment> oldestSegment(int segmentBytes) {
         return files.stream()
                 .flatMap(name -> WalSegment.named(name, segmentBytes).stream())
                 .min(Comparator.comparingLong(WalSegment::number));
+    }
+
+    /** Since when a file has waited. The names do not tell: a backup history file is named for the start of its backup. */
+    public Optional<Instant> since() {
+        return files.stream()
+                .flatMap(name -> modified(wal.resolve(STATUS).resolve(name + READY)).stream())
+                .min(Comparator.naturalOrder());
     }
 
     /**
@@ -48,12 +59,9 @@ public record ArchiveBacklog(Path wal, int segmentBytes, List<String> files) {
      * standby, so the time before the promotion does not count.
      */
     public Optional<Instant> since(Timeline timeline) {
-        return files.stream()
-                .flatMap(name -> modified(wal.resolve(STATUS).resolve(name + READY)).stream())
-                .findFirst()
-                .map(ready -> modified(wal.resolve(timeline.historyFile()))
-                        .filter(ready::isBefore)
-                        .orElse(ready));
+        return since().map(ready -> modified(wal.resolve(timeline.historyFile()))
+                .filter(ready::isBefore)
+                .orElse(ready));
     }
 
     /** Empty for a file that is gone: the archiver renames a mark at any time, and the first timeline has no history file. */

@@ -6,6 +6,7 @@ import io.regent.postgres.LogArchive;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.ShutdownCheckpoint;
+import io.regent.postgres.backup.ArchiveBacklog;
 import io.regent.postgres.control.CloneMarker;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
@@ -31,7 +32,6 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,6 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     private static final Duration BETWEEN_CHECKS = Duration.ofMillis(250);
 
     private static final Pattern PLACE = Pattern.compile("%[pf%]");
-    private static final String READY = ".ready";
 
     @Override
     public boolean isOn() {
@@ -97,11 +96,10 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     /** Whether the oldest WAL file that waits to be archived has waited since before that time. */
     boolean waitsSinceBefore(Instant time) {
         try {
-            List<String> pending = pending();
-            return !pending.isEmpty()
-                    && Files.getLastModifiedTime(status().resolve(pending.getFirst() + READY))
-                            .toInstant()
-                            .isBefore(time);
+            return ArchiveBacklog.in(settings.dataDir())
+                    .since()
+                    .filter(time::isAfter)
+                    .isPresent();
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("Cannot read {}", status(), e);
             return false;
@@ -181,18 +179,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     }
 
     private List<String> pending() throws IOException {
-        Path status = status();
-        if (!Files.isDirectory(status)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(status)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(READY))
-                    .map(name -> name.substring(0, name.length() - READY.length()))
-                    .filter(name -> Files.exists(status.resolveSibling(name)))
-                    .sorted()
-                    .toList();
-        }
+        return ArchiveBacklog.in(settings.dataDir()).files();
     }
 
     private Path wal() {
@@ -208,7 +195,7 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
      * first for a second reason: a command that fails, or is killed, may have stored the segment all the same.
      */
     private Outcome take(String segment, Program archiver) throws IOException, InterruptedException {
-        Path ready = status().resolve(segment + READY);
+        Path ready = status().resolve(segment + ".ready");
         Path done = status().resolve(segment + ".done");
         if (Files.exists(done)) {
             return new Outcome.Done();

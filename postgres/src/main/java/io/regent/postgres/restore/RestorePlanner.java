@@ -206,10 +206,10 @@ record RestorePlanner(
         return timelines()
                 .history(timeline)
                 .or(() -> withoutPast(timeline, backups))
-                .orElseThrow(() -> new RestoreFailure("Timeline %s is not in the WAL archive: %08X.history is missing%s"
+                .orElseThrow(() -> new RestoreFailure("Timeline %s is not in the WAL archive: %s is missing%s"
                         .formatted(
                                 timeline,
-                                timeline.number(),
+                                timeline.historyFile(),
                                 wish.newest()
                                         .map(". The cluster is on timeline %s"::formatted)
                                         .orElse(""))));

@@ -8,7 +8,6 @@ import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.WalPosition;
-import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +63,7 @@ record PrimaryUpgrade(
             ControlData data = shutDown.orElseThrow(
                     () -> new UpgradeFailure(
                             "PostgreSQL was not shut down cleanly as a primary. Run regentctl upgrade abort, and upgrade again"));
-            requireArchivedWal(control);
+            requireArchivedWal();
             exchange.state()
                     .put(Map.of(
                             CHECKPOINT,
@@ -103,13 +102,12 @@ record PrimaryUpgrade(
     }
 
     /** Nobody would archive it later, so the old version's backups could not be recovered up to the upgrade. */
-    private void requireArchivedWal(ControlFields control) throws IOException, UpgradeFailure {
-        Optional<WalSegment> waiting =
-                ArchiveBacklog.in(settings.dataDir(), control.segmentBytes()).oldestSegment();
-        if (waiting.isPresent() && Boolean.parseBoolean(exchange.state().get(ARCHIVES))) {
+    private void requireArchivedWal() throws IOException, UpgradeFailure {
+        List<String> waiting = ArchiveBacklog.in(settings.dataDir()).files();
+        if (!waiting.isEmpty() && Boolean.parseBoolean(exchange.state().get(ARCHIVES))) {
             throw new UpgradeFailure(
-                    "WAL segment %s was not archived by the shutdown, which would leave a gap in the archive. The server log has the cause"
-                            .formatted(waiting.get().fileName(control.segmentBytes())));
+                    "WAL file %s was not archived by the shutdown, which would leave a gap in the archive. The server log has the cause"
+                            .formatted(waiting.getFirst()));
         }
     }
 

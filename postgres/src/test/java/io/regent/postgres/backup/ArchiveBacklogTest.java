@@ -37,24 +37,24 @@ class ArchiveBacklogTest {
             })
     void a_file_that_is_no_segment_waits_too(String name) throws IOException {
         write("00000002.history", EARLY);
-        write("archive_status/" + name + ".ready", LATE);
+        ready(name, LATE);
 
         assertThat(backlog().since(SECOND)).contains(LATE);
-        assertThat(backlog().oldestSegment()).isEmpty();
+        assertThat(backlog().oldestSegment(SEGMENT_BYTES)).isEmpty();
     }
 
     @Test
     void a_later_segment_does_not_move_the_start() throws IOException {
-        write("archive_status/00000002.history.ready", EARLY);
-        write("archive_status/000000020000000000000008.ready", LATE);
+        ready("00000002.history", EARLY);
+        ready("000000020000000000000008", LATE);
 
         assertThat(backlog().since(SECOND)).contains(EARLY);
-        assertThat(backlog().oldestSegment()).contains(new WalSegment(SECOND, 8));
+        assertThat(backlog().oldestSegment(SEGMENT_BYTES)).contains(new WalSegment(SECOND, 8));
     }
 
     @Test
     void the_time_as_a_standby_does_not_count() throws IOException {
-        write("archive_status/000000010000000000000007.ready", EARLY);
+        ready("000000010000000000000007", EARLY);
         write("00000002.history", LATE);
 
         assertThat(backlog().since(SECOND)).contains(LATE);
@@ -63,7 +63,7 @@ class ArchiveBacklogTest {
     @Test
     void an_archived_file_does_not_wait() throws IOException {
         write("archive_status/000000010000000000000006.done", EARLY);
-        Path mark = write("archive_status/000000010000000000000007.ready", LATE);
+        Path mark = ready("000000010000000000000007", LATE);
         ArchiveBacklog backlog = backlog();
         assertThat(backlog.since(Timeline.FIRST)).contains(LATE);
 
@@ -72,11 +72,32 @@ class ArchiveBacklogTest {
         assertThat(backlog.since(Timeline.FIRST)).isEmpty();
     }
 
+    @Test
+    void a_backup_history_file_does_not_move_the_start() throws IOException {
+        ready("000000010000000000000008", EARLY);
+        ready("000000010000000000000005.00000028.backup", LATE);
+
+        assertThat(backlog().since(Timeline.FIRST)).contains(EARLY);
+    }
+
+    @Test
+    void a_status_file_without_its_wal_file_does_not_count() throws IOException {
+        write("archive_status/000000010000000000000007.ready", EARLY);
+
+        assertThat(backlog().files()).isEmpty();
+    }
+
+    private Path ready(String name, Instant time) throws IOException {
+        write(name, EARLY);
+        return write("archive_status/" + name + ".ready", time);
+    }
+
     private ArchiveBacklog backlog() throws IOException {
-        return ArchiveBacklog.in(data, SEGMENT_BYTES);
+        return ArchiveBacklog.in(data);
     }
 
     private Path write(String name, Instant time) throws IOException {
-        return Files.setLastModifiedTime(Files.createFile(data.resolve("pg_wal").resolve(name)), FileTime.from(time));
+        return Files.setLastModifiedTime(
+                Files.writeString(data.resolve("pg_wal").resolve(name), ""), FileTime.from(time));
     }
 }

@@ -94,8 +94,8 @@ final class DataDirectoryLog implements LocalLog {
         }
         Start server = start.orElseThrow();
         long size = server.segmentBytes();
-        ArchiveBacklog backlog = backlog(server);
-        var before = new Lsn(backlog.oldestSegment()
+        ArchiveBacklog backlog = backlog();
+        var before = new Lsn(backlog.oldestSegment(server.segmentBytes())
                         .map(WalSegment::number)
                         .orElse(primary.flushed().position() / size)
                 * size);
@@ -115,9 +115,9 @@ final class DataDirectoryLog implements LocalLog {
                         : Optional.of("archive_mode is off, or archive_command stores nothing"));
     }
 
-    private ArchiveBacklog backlog(Start server) throws BackupFailure {
+    private ArchiveBacklog backlog() throws BackupFailure {
         try {
-            return ArchiveBacklog.in(settings.get().dataDir(), server.segmentBytes());
+            return ArchiveBacklog.in(settings.get().dataDir());
         } catch (IOException | UncheckedIOException e) {
             throw new BackupFailure("archive_status cannot be read: " + ErrorText.of(e), e);
         }

@@ -249,6 +249,7 @@ class RotatePasswordTest {
         Outcome outcome = cli.run("rotate-password", "superuser", "demo", "--force");
 
         assertThat(outcome.code()).as(outcome.errors()).isZero();
+        assertThat(outcome.output()).containsOnlyOnce("Waiting up to 60 s for pg-3 to respond");
         assertThat(changes()).endsWith("pg-3 " + FINISH, "pg-1 " + FINISH, "pg-2 " + FINISH);
     }
 
@@ -266,7 +267,9 @@ class RotatePasswordTest {
         Outcome outcome = cli.run("rotate-password", "superuser", "demo", "--force");
 
         assertThat(outcome.code()).isOne();
-        assertThat(outcome.output()).isEqualTo("pg-3 is absent\n");
+        assertThat(outcome.output())
+                .isEqualTo(
+                        "Waiting up to 10 s for pg-3 to respond\npg-3 is absent from the DCS: check that its agent runs\n");
         assertThat(outcome.errors()).contains("run this command again on this host");
         assertThat(changes()).allMatch(request -> request.endsWith(STORE));
     }
@@ -282,6 +285,36 @@ class RotatePasswordTest {
             assertThat(outcome.output()).startsWith("The running members ");
             assertThat(outcome.errors()).contains("slot pg_4 is absent");
         }
+    }
+
+    @Test
+    void the_status_does_not_speak_for_a_member_that_returns_unasked() {
+        Cli cli = cli().put("status", "{\"optime\":9,\"retain_slots\":[\"pg_3\"]}");
+        String key = cli.get("members/pg-3");
+        cli.delete("members/pg-3");
+        members.whenAsked(_ -> cli.put("members/pg-3", key));
+
+        assertThat(cli.run("rotate-password", "superuser", "demo", "--status").output())
+                .startsWith("The running members ");
+    }
+
+    @Test
+    void the_status_of_a_generated_password_asks_for_no_manual_step(@TempDir Path folder) throws IOException {
+        Cli cli = generated(folder);
+        members.answering(CHECK, 200, SETTLED);
+        assertThat(cli.run("rotate-password", "superuser", "demo", "--status").output())
+                .isEqualTo(
+                        "All members log in as postgres with the password in %s\n".formatted(folder.resolve("agent")));
+
+        Files.writeString(folder.resolve("agent.next"), GeneratedPassword.next());
+        for (String state : List.of(UNPREPARED, PREPARED, CHANGED)) {
+            members.answering(CHECK, 200, state);
+            assertThat(cli.run("rotate-password", "superuser", "demo", "--status")
+                            .output())
+                    .endsWith("run on this host: regentctl rotate-password superuser\n")
+                    .doesNotContain("Give every member", "rename");
+        }
+        assertThat(changes()).isEmpty();
     }
 
     @Test

@@ -41,6 +41,27 @@ record GeneratedRotation(PasswordRotation own, Optional<String> ownUrl) {
                         .orElse(false);
     }
 
+    /** Reports the state without the manual steps, which {@link #run} does itself. */
+    void status(boolean hasBegun) {
+        PasswordStanding standing = own.standing();
+        String user = standing.user().orElse(own.role().word());
+        switch (standing.next()) {
+            case Step.Nothing() ->
+                own.sayOfMembers(
+                        standing,
+                        "log in as %s with the password in %s"
+                                .formatted(user, own.files().current().orElseThrow()));
+            case Step.Prepare(List<String> lacks) when hasBegun -> lacks.forEach(own.terminal()::say);
+            case Step.Settle _ -> own.sayOfMembers(standing, "log in as %s with the new password".formatted(user));
+            default -> own.tell(standing);
+        }
+        if (hasBegun || standing.next() instanceof Step.Settle) {
+            own.terminal()
+                    .say("A rotation is incomplete. To complete it, run on this host: regentctl rotate-password "
+                            + own.role().word());
+        }
+    }
+
     /** @param begun the next password of an interrupted rotation */
     void run(Optional<String> begun, boolean isForced) {
         PasswordStanding standing = own.standing();
@@ -73,10 +94,12 @@ record GeneratedRotation(PasswordRotation own, Optional<String> ownUrl) {
             standing = rotation.await(TO_USE_FILES, now -> now.next() instanceof Step.Nothing);
         }
         if (standing.next() instanceof Step.Nothing) {
-            own.sayOfMembers("log in as %s with the new password. It is in %s"
-                    .formatted(
-                            standing.user().orElse(own.role().word()),
-                            own.files().current().orElseThrow()));
+            own.sayOfMembers(
+                    standing,
+                    "log in as %s with the new password. It is in %s"
+                            .formatted(
+                                    standing.user().orElse(own.role().word()),
+                                    own.files().current().orElseThrow()));
         } else {
             rotation.conclude(standing);
         }

@@ -20,6 +20,7 @@ import io.regent.restapi.client.RestAnswer;
 import io.regent.restapi.client.RestAnswer.Replied;
 import io.regent.transport.json.Json;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +91,7 @@ record PasswordRotation(
         switch (standing.next()) {
             case Step.Leaderless _, Step.Unknown _ ->
                 throw new Refusal(
-                        "The rotation is not complete. Fix the cause, and run this command again on this host");
+                        "A rotation needs a leader and a response from every member. Fix the cause, and run this command again on this host");
             case Step.Prepare _, Step.Change _ -> throw new Refusal("The password was not changed");
             case Step.Wait _ ->
                 throw new Refusal(
@@ -137,7 +138,13 @@ record PasswordRotation(
     PasswordStanding await(Duration atMost, Predicate<PasswordStanding> far) {
         var deadline = Deadline.after(System.nanoTime(), atMost);
         PasswordStanding standing = standing();
+        var announced = new HashSet<MemberName>();
         while (!far.test(standing) && !deadline.passedAt(System.nanoTime())) {
+            for (OfMember member : standing.members()) {
+                if (member.obstacle().isPresent() && announced.add(member.name())) {
+                    say("Waiting up to %d s for %s to respond".formatted(atMost.toSeconds(), member.name()));
+                }
+            }
             terminal.pause(POLL);
             standing = standing();
         }
@@ -153,8 +160,13 @@ record PasswordRotation(
         Stream<OfMember> asked = present.stream().map(member -> ask(member, cluster.isLedBy(member.name())));
         Stream<OfMember> absent = required.stream()
                 .filter(name -> present.stream().map(Member::name).noneMatch(name::equals))
-                .map(name -> new OfMember(name, false, false, List.of(), Optional.of("is absent")));
-        return new PasswordStanding(role, Stream.concat(asked, absent).toList());
+                .map(name -> new OfMember(
+                        name,
+                        false,
+                        false,
+                        List.of(),
+                        Optional.of("is absent from the DCS: check that its agent runs")));
+        return new PasswordStanding(role, Stream.concat(asked, absent).toList(), AbsentMembers.slots(cluster));
     }
 
     /** Those of a linked standby cluster too, whose servers get the new password by replication. */
@@ -229,16 +241,20 @@ record PasswordRotation(
             }
             case Step.Leaderless() -> say("%s has no leader. See why: regentctl explain".formatted(recorded.name()));
             case Step.Unknown(List<String> causes) -> causes.forEach(this::say);
-            case Step.Change() -> sayOfMembers("have the next_password of %s".formatted(user));
+            case Step.Change() -> sayOfMembers(standing, "have the next_password of %s".formatted(user));
             case Step.Wait(List<String> lags) -> lags.forEach(this::say);
             case Step.Settle(List<MemberName> where) ->
-                sayOfMembers("log in as %s with the new password. Now %s, and run this command again to verify"
-                        .formatted(
-                                user,
-                                files.lastStep(
-                                        where.stream().map(MemberName::value).collect(Collectors.joining(", ")))));
+                sayOfMembers(
+                        standing,
+                        "log in as %s with the new password. Now %s, and run this command again to verify"
+                                .formatted(
+                                        user,
+                                        files.lastStep(where.stream()
+                                                .map(MemberName::value)
+                                                .collect(Collectors.joining(", ")))));
             case Step.Nothing() ->
                 sayOfMembers(
+                        standing,
                         ("log in as %s with the same password, and next_password is not set. To change the password, give them"
                                         + " the new one as next_password first")
                                 .formatted(user));
@@ -246,9 +262,9 @@ record PasswordRotation(
     }
 
     /** Says what holds for the members that were asked, and names the absent ones. */
-    void sayOfMembers(String predicate) {
+    void sayOfMembers(PasswordStanding standing, String predicate) {
         List<String> absent = AbsentMembers.warnings(
-                recorded.read(),
+                standing.absentSlots(),
                 "If it lacks this password, set it as next_password before it starts, or it cannot log in.");
         say((absent.isEmpty() ? "All members " : "The running members ") + predicate);
         absent.forEach(terminal::warn);

@@ -9,10 +9,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * How far the members of a cluster are with a new password of a role. What is to be done next follows from it alone, so that whoever was interrupted begins
- * anew and comes to where he was.
+ * How far the members of a cluster are with a new password of a role. The next step follows from it alone, so an interrupted command can be repeated.
+ *
+ * @param absentSlots the replication slots of the members that had no key in the DCS, and so were not asked
  */
-record PasswordStanding(LoginRole role, List<OfMember> members) {
+record PasswordStanding(LoginRole role, List<OfMember> members, List<String> absentSlots) {
 
     /** The obstacle of a member that does not understand the question. */
     static final String KNOWS_ONE =

@@ -62,10 +62,15 @@ final class RotatePasswordCommand implements Command {
                     role, wanted, List.of(), files, recorded, commandContext.members(), commandContext.terminal());
             boolean isForced = arguments.has(CommonArguments.FORCE);
             Credentials credentials = config.credentials(role).orElseThrow();
-            if (arguments.has(STATUS)) {
+            if (GeneratedRotation.appliesTo(credentials, files)) {
+                var generated = new GeneratedRotation(rotation, config.memberUrl());
+                if (arguments.has(STATUS)) {
+                    generated.status(credentials.nextPassword().isPresent());
+                } else {
+                    generated.run(credentials.nextPassword(), isForced);
+                }
+            } else if (arguments.has(STATUS)) {
                 rotation.tell(rotation.standing());
-            } else if (GeneratedRotation.appliesTo(credentials, files)) {
-                new GeneratedRotation(rotation, config.memberUrl()).run(credentials.nextPassword(), isForced);
             } else {
                 rotation.run(isForced);
             }

@@ -88,7 +88,7 @@ class PasswordStandingTest {
     }
 
     private static PasswordStanding standing(OfMember... members) {
-        return new PasswordStanding(LoginRole.SUPERUSER, List.of(members));
+        return new PasswordStanding(LoginRole.SUPERUSER, List.of(members), List.of());
     }
 
     private static OfMember of(int number, boolean leads, RolePassword... roles) {

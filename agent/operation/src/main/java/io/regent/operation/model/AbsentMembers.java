@@ -17,7 +17,12 @@ public final class AbsentMembers {
      * @param consequence what the operation means for such a member
      */
     public static List<String> warnings(Cluster cluster, String consequence) {
-        return slots(cluster).stream()
+        return warnings(slots(cluster), consequence);
+    }
+
+    /** The same for {@link #slots} that were read earlier. */
+    public static List<String> warnings(List<String> slots, String consequence) {
+        return slots.stream()
                 .map(slot -> "The member with the replication slot %s is absent. %s".formatted(slot, consequence))
                 .toList();
     }

@@ -93,10 +93,14 @@ final class LeaseRules {
             Check check, SortedMap<MemberName, RenewalDelay> delays, Duration wanted, Observations seen) {
         var evidence = new ArrayList<>(
                 List.of("ttl is %d s".formatted(seen.settings().preferredTtl().toSeconds())));
-        delays.forEach((member, delay) -> evidence.add("%s reached the DCS up to %d ms late in the last %d minutes"
-                .formatted(member, delay.longest().toMillis(), delay.watched().toMinutes())));
+        delays.forEach((member, delay) -> evidence.add("%s reached the DCS up to %d ms late in the last %s"
+                .formatted(member, delay.longest().toMillis(), span(delay.watched()))));
         return new DoctorFinding(
                 check, evidence, List.of(new Remedies(seen).share(new SuggestedSetting("ttl", wanted.toSeconds()))));
+    }
+
+    private static String span(Duration watched) {
+        return watched.toMinutes() < 2 ? watched.toSeconds() + " s" : watched.toMinutes() + " minutes";
     }
 
     private static SortedMap<MemberName, RenewalDelay> delays(Observations seen) {

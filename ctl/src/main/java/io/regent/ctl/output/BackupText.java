@@ -129,7 +129,8 @@ public final class BackupText {
         var lines = new ArrayList<String>();
         catalogue
                 .error()
-                .ifPresent(words -> lines.add("The backup tool fails, so the following may be out of date: " + words));
+                .ifPresent(words ->
+                        lines.add("The last repository check failed, so the following may be out of date: " + words));
         lines.add("Newest backup: " + newest(catalogue, listed, now));
         lines.add("Restore: " + restore(catalogue, isStuck, now));
         return lines;

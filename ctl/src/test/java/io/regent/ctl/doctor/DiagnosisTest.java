@@ -304,6 +304,11 @@ class DiagnosisTest {
                         "-s ttl=7"),
                 new Ill(
                         Check.HOST_PAUSES,
+                        ill -> ill.shared("ttl", 3).late(PG_2, 1_100, 40),
+                        "1100 ms late in the last 40 s",
+                        "-s ttl=7"),
+                new Ill(
+                        Check.HOST_PAUSES,
                         ill -> ill.shared("ttl", 5).late(PG_1, 4_000, 600),
                         "ttl is 5 s",
                         "-s ttl=30"),

@@ -68,7 +68,7 @@ class BackupTextTest {
 
         assertThat(BackupText.of(cluster, NOW)).isEqualTo("""
                  Backups: Barman, managed by no member
-                 The backup tool fails, so the following may be out of date: ssh: timed out
+                 The last repository check failed, so the following may be out of date: ssh: timed out
                  Newest backup: 2026-12-20 12:00:00 UTC (14 days ago), too old
                  Restore: not possible up to the present, the archive lacks segment 7
                  Failed backup: on pg-1, 2027-01-03 11:59:00 UTC (1 min ago): repository is full

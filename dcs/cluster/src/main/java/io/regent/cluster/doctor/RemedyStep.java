@@ -16,8 +16,10 @@ public record RemedyStep(String where, String change) {
 
     /** The remedy that the other surfaces show. */
     public static RemedyStep of(Remedy remedy) {
-        String words =
-                Character.toLowerCase(remedy.words().charAt(0)) + remedy.words().substring(1);
+        String text = remedy.words();
+        // A name, such as PostgreSQL or WAL, keeps its capital.
+        boolean startsWithName = text.matches("(?s)(\\w+[A-Z]|Regent|Patroni).*");
+        String words = startsWithName ? text : Character.toLowerCase(text.charAt(0)) + text.substring(1);
         return remedy.command()
                 .map(command -> new RemedyStep(words.replaceFirst(":$", ""), command))
                 .orElseGet(() -> new RemedyStep("next", remedy.words()));

@@ -22,4 +22,10 @@ public record Backup(
         Optional<Lsn> end,
         Instant finished,
         OptionalLong bytes,
-        boolean hasTablespaces) {}
+        boolean hasTablespaces) {
+
+    /** The first whole second that is certainly after the end of a backup. pgBackRest, and Regent's own output, truncate times to seconds. */
+    public static Instant earliestTarget(Instant finished) {
+        return Instant.ofEpochSecond(finished.getEpochSecond() + 1);
+    }
+}

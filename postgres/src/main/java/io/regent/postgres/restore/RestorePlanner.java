@@ -1,6 +1,7 @@
 package io.regent.postgres.restore;
 
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.backup.Backup;
 import io.regent.postgres.control.ControlFields;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.progress.ProgressMeter;
@@ -277,7 +278,11 @@ record RestorePlanner(
                 .formatted(
                         wish.target().text(),
                         oldest.name(),
-                        oldest.told().finished().map(" of %s"::formatted).orElse(""));
+                        oldest.told()
+                                .finished()
+                                .map(Backup::earliestTarget)
+                                .map(". The earliest time to restore to is %s"::formatted)
+                                .orElse(""));
     }
 
     /** The target that restores all that could be read before a gap. */

@@ -157,7 +157,11 @@ record Stock(
                 finished,
                 newest.map(Backup::name),
                 false,
-                complete.stream().map(Backup::finished).findFirst().filter(_ -> archivedTimeline.isPresent()),
+                complete.stream()
+                        .map(Backup::finished)
+                        .map(Backup::earliestTarget)
+                        .findFirst()
+                        .filter(_ -> archivedTimeline.isPresent()),
                 lacks
                         ? Optional.of(lack())
                         : newTablespace.map("tablespace %s was created after the newest base backup"::formatted),

@@ -283,6 +283,17 @@ class BackupDutyTest {
     }
 
     @Test
+    void the_earliest_target_is_after_the_second_in_which_the_backup_ends() {
+        backUpAndArchive(segment(1, 2), "00000002.history", segment(1, 3), segment(2, 4));
+        cluster.newTimeline(2, "0/40000A0");
+        cluster.pass(A_WHILE);
+
+        var catalogue = cluster.catalogue().orElseThrow();
+        assertThat(catalogue.backTo().orElseThrow().getEpochSecond())
+                .isEqualTo(catalogue.newest().orElseThrow().getEpochSecond() + 1);
+    }
+
+    @Test
     void a_new_primary_archives_what_its_predecessor_has_not_so_that_no_gap_is_reported() {
         backUpAndArchive(segment(1, 2), "00000002.history", segment(2, 4));
         cluster.tool.received.addAll(List.of(segment(1, 3), segment(1, 4)));

@@ -271,8 +271,13 @@ public record Rewinder(
     }
 
     private Outcome failed(Upstream leader, Program.Result result) throws InterruptedException {
+        String advice = MissingSegment.namedIn(result)
+                .map(
+                        "this member no longer has WAL segment %s. Reinitialize it with regentctl reinit, or provide the WAL with restore_command; "
+                                ::formatted)
+                .orElse("");
         return classifyFailure(
-                "pg_rewind from %s: %s".formatted(leader.name(), result.lastWords()),
+                "pg_rewind from %s: %s%s".formatted(leader.name(), advice, result.lastWords()),
                 result,
                 marker.work().isPresent(),
                 sourceReady(settings, leader));

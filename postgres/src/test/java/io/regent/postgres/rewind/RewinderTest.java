@@ -86,6 +86,16 @@ class RewinderTest {
     }
 
     @Test
+    void recycled_wal_is_reported_with_the_remedy() throws Exception {
+        program(
+                "echo 'could not open file \"pg_wal/00000004000000000000000F\": No such file or directory' >&2; exit 1");
+
+        assertThat(rewinder(SampleSettings.of(folder, folder, Map.of()), 15).run(LEADER, SOURCE, List.of()))
+                .asString()
+                .contains("no longer has WAL segment 00000004000000000000000F", "regentctl reinit");
+    }
+
+    @Test
     void an_interrupted_rewind_is_continued_only_from_the_same_timeline() throws Exception {
         program("echo ran >> %s/runs".formatted(folder));
         PostgresSettings settings = SampleSettings.of(folder, folder, Map.of());

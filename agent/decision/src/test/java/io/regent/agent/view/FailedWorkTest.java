@@ -119,6 +119,18 @@ class FailedWorkTest {
                 .isEmpty();
     }
 
+    @Test
+    void a_running_clone_hides_a_failed_rewind_but_not_a_failed_clone() {
+        var cloning = new BackgroundWork.Running(Task.CLONE, Duration.ZERO, false, Optional.empty());
+        Views unrewound = seenBy("pg-2")
+                .withoutData()
+                .remembering(past -> past.failure = Optional.of(new FailedWork(Task.REWIND, "no WAL", 1, Views.NOW)));
+
+        assertThat(MemberProblem.of(unrewound.view())).contains("pg_rewind failed: no WAL");
+        assertThat(MemberProblem.of(unrewound.with(cloning).view())).isEmpty();
+        assertThat(MemberProblem.of(copying(1, 10).with(cloning).view())).isPresent();
+    }
+
     private static Optional<FailedWork> after(Views views) {
         View view = views.view();
         return NextMemory.after(view, Decider.decide(view)).server().failure();

@@ -8,6 +8,7 @@ import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.decision.takeover.Takeover;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.FailedWork;
+import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.postgres.PostgresState.HalfDone;
 import io.regent.postgres.PostgresState.NoData;
@@ -77,7 +78,11 @@ public final class MemberProblem {
                 : Optional.empty();
     }
 
+    /** A reinitialization is the remedy for a failed rewind, so it is not advised while it runs. */
     private static Optional<String> failure(View view) {
-        return FailedWork.known(view).map(failedWork -> failedWork.words(view));
+        boolean isCloning = view.work() instanceof BackgroundWork.Running work && work.task() == Task.CLONE;
+        return FailedWork.known(view)
+                .filter(failedWork -> !(isCloning && failedWork.task() == Task.REWIND))
+                .map(failedWork -> failedWork.words(view));
     }
 }

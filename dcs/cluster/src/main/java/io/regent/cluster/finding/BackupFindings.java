@@ -80,7 +80,7 @@ public final class BackupFindings {
                                 "WAL archiving fails since %s: %s"
                                         .formatted(time(since), archive.words().orElse("")),
                                 new Remedy(
-                                        "PostgreSQL retries automatically. On the primary, fix archive_command:",
+                                        "PostgreSQL retries automatically. Fix the archive, or the command on the primary:",
                                         SHOW_ARCHIVE_COMMAND))));
     }
 

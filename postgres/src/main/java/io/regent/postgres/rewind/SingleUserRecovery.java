@@ -1,5 +1,6 @@
 package io.regent.postgres.rewind;
 
+import io.regent.postgres.ControlData;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
@@ -10,14 +11,18 @@ import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Runs crash recovery in single-user mode, so that no client can connect and no WAL is archived.
  *
- * <p>All WAL is retained, because {@code pg_rewind} needs the WAL from before the crash. {@code archive_mode} keeps its configured value.
+ * <p>All WAL is retained, because {@code pg_rewind} needs the WAL from before the crash. A primary keeps its {@code archive_mode}.
  * If it is on, PostgreSQL switches to a new WAL segment at shutdown. That completes the last segment for the archive, and moves the end of
  * the local WAL past anything that a standby can have received.
+ *
+ * <p>A standby is recovered with {@code archive_mode=off}. The recovery writes checkpoints on the timeline of its primary, so its last
+ * segment has the name of the primary's, but lacks the later commits. In the archive it would replace or block the real one.
  */
 public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles files) {
 
@@ -37,22 +42,23 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
         }
         Files.deleteIfExists(new DataDirectory(settings.dataDir()).file("postmaster.pid"));
         files.signalPrimary();
-        Program.Result result = new Tools(settings)
-                .program(
-                        "postgres",
-                        List.of(
-                                "--single",
-                                "-D",
-                                settings.dataDir().toString(),
-                                "-c",
-                                "config_file=" + files.mainFile(),
-                                "-c",
-                                "archive_command=false",
-                                "-c",
-                                walRetention(),
-                                DATABASE))
-                .inOwnLocale()
-                .run();
+        var tools = new Tools(settings);
+        var arguments = new ArrayList<>(List.of(
+                "--single",
+                "-D",
+                settings.dataDir().toString(),
+                "-c",
+                "config_file=" + files.mainFile(),
+                "-c",
+                "archive_command=false",
+                "-c",
+                walRetention()));
+        if (tools.control().filter(ControlData::isFromPrimary).isEmpty()) {
+            arguments.addAll(List.of("-c", "archive_mode=off"));
+        }
+        arguments.add(DATABASE);
+        Program.Result result =
+                tools.program("postgres", arguments).inOwnLocale().run();
         if (result.succeeded()) {
             return new Outcome.Done();
         }

@@ -27,6 +27,7 @@ import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
+import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ import java.util.stream.Stream;
  */
 final class RewoundServers {
 
+    private static final int SEGMENT_BYTES = 16 << 20;
     private static final Duration LIMIT = Duration.ofSeconds(90);
     /** Older programs ask the archive only where the configuration is in the data directory, and the agent has to do it. */
     private static final int ASKS_THE_ARCHIVE = 15;
@@ -55,9 +57,11 @@ final class RewoundServers {
     private final Path archive;
     private final PostgresSettings settingsOfA;
     private final PostgresSettings settingsOfB;
+    private final PostgresSettings settingsOfC;
     private final PostgresSettings settingsOfStranger;
     private final Postgres a;
     private final Postgres b;
+    private final Postgres c;
     private final Postgres stranger;
 
     private RewoundServers(Path folder, Path programs) throws IOException {
@@ -72,9 +76,11 @@ final class RewoundServers {
                 new Programs(Optional.of(programs), Map.of("pg_rewind", fragileRewind())),
                 asks ? folder.resolve("a") : Files.createDirectory(folder.resolve("a.conf"))));
         this.settingsOfB = LocalServerSettings.of(folder, "b", programs);
+        this.settingsOfC = LocalServerSettings.of(folder, "c", programs);
         this.settingsOfStranger = LocalServerSettings.of(folder, "stranger", programs);
         this.a = LocalPostgres.of(settingsOfA);
         this.b = LocalPostgres.of(settingsOfB);
+        this.c = LocalPostgres.of(settingsOfC);
         this.stranger = LocalPostgres.of(settingsOfStranger);
     }
 
@@ -102,6 +108,7 @@ final class RewoundServers {
         theRewindTakesWhatItMissesFromTheArchive();
         whatOnlyTheOldOneHadIsKept();
         itStreamsPastTheFork();
+        aCrashedStandbyArchivesNoSegmentOfItsPrimary();
     }
 
     private void aPrimaryAndItsStandby() {
@@ -264,6 +271,30 @@ final class RewoundServers {
         run(settingsOfA, "SELECT count(*) FROM kept");
     }
 
+    /** As after a restore that the standby has missed. Its primary has not completed the segment, so an archived one is the standby's. */
+    private void aCrashedStandbyArchivesNoSegmentOfItsPrimary() throws Exception {
+        done(c.cloneFrom(Optional.of(to(settingsOfB)), basebackup()));
+        done(c.start(new StartAs.Standby(Optional.of(to(settingsOfB)))));
+        await(c, running -> running.replicationState().equals(Optional.of("streaming")));
+        done(c.promote(LIMIT));
+        done(c.checkpoint());
+        run(settingsOfB, "CREATE TABLE abandoned AS SELECT generate_series(1, 1000)");
+        Lsn end = await(b, running -> running.role() == Role.PRIMARY).flushed();
+        await(a, running -> !end.isAfter(running.replay().orElseThrow().replayed()));
+        a.process().signal(Signal.KILL);
+        until(() -> !a.process().isAlive() && !a.process().backendsAlive());
+
+        done(a.rewind(to(settingsOfC), List.of()));
+
+        done(a.start(new StartAs.Standby(Optional.of(to(settingsOfC)))));
+        await(
+                a,
+                running -> running.replicationState().equals(Optional.of("streaming"))
+                        && running.timeline().number() == 3);
+        WalSegment open = WalSegment.at(new WalPosition(new Timeline(2), end), SEGMENT_BYTES);
+        assertThat(archive.resolve(open.fileName(SEGMENT_BYTES))).doesNotExist();
+    }
+
     private PostgresSettings restoring(PostgresSettings settings) throws IOException {
         var parameters = new LinkedHashMap<>(settings.parameters());
         parameters.put("restore_command", "cp %s/%%f %%p".formatted(archive));
@@ -320,7 +351,7 @@ final class RewoundServers {
 
     private void end() throws IOException {
         Files.setPosixFilePermissions(readOnly(), PosixFilePermissions.fromString("rwxr-xr-x"));
-        for (Postgres server : List.of(a, b, stranger)) {
+        for (Postgres server : List.of(a, b, c, stranger)) {
             server.process().signal(Signal.KILL);
             server.close();
         }

@@ -288,7 +288,8 @@ record RestorePlanner(
     /** The target that restores all that could be read before a gap. */
     private static String reachable(BaseBackup backup, TargetSearch search) {
         if (!search.isConsistent()) {
-            return ". Backup %s cannot be restored without that WAL".formatted(backup.name());
+            return ". Backup %s needs that WAL. Regent reads no WAL inside a base backup: if its pg_wal or pg_wal.tar has the complete segment, copy that to the archive"
+                    .formatted(backup.name());
         }
         return search.commits()
                 .last()
@@ -337,7 +338,7 @@ record RestorePlanner(
             }
         }
         throw new RestoreFailure(
-                "The archive does not have the WAL segment in which backup %s begins (LSN %s, timeline %s). The backup cannot be restored without it. Check the WAL archive, or choose another backup with --to backup:NAME"
+                "The archive does not have the WAL segment in which backup %s begins (LSN %s, timeline %s). Regent reads no WAL inside a base backup. Check the WAL archive, or choose another backup with --to backup:NAME"
                         .formatted(
                                 backup.name(),
                                 backup.start().lsn(),

@@ -281,7 +281,7 @@ record RestorePlanner(
                         oldest.told()
                                 .finished()
                                 .map(Backup::earliestTarget)
-                                .map(". The earliest time to restore to is %s"::formatted)
+                                .map(", which ended just before %s"::formatted)
                                 .orElse(""));
     }
 

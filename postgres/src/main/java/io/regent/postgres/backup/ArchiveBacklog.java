@@ -5,7 +5,6 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -35,8 +34,6 @@ public record ArchiveBacklog(Path wal, List<String> files) {
                     .sorted()
                     .toList();
             return new ArchiveBacklog(wal, files);
-        } catch (NoSuchFileException _) {
-            return new ArchiveBacklog(wal, List.of());
         }
     }
 

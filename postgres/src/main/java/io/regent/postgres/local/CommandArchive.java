@@ -179,7 +179,9 @@ record CommandArchive(PostgresSettings settings) implements LogArchive {
     }
 
     private List<String> pending() throws IOException {
-        return ArchiveBacklog.in(settings.dataDir()).files();
+        return Files.isDirectory(status())
+                ? ArchiveBacklog.in(settings.dataDir()).files()
+                : List.of();
     }
 
     private Path wal() {

@@ -1,6 +1,7 @@
 package io.regent.postgres.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalSegment;
@@ -85,6 +86,13 @@ class ArchiveBacklogTest {
         write("archive_status/000000010000000000000007.ready", EARLY);
 
         assertThat(backlog().files()).isEmpty();
+    }
+
+    @Test
+    void a_missing_status_directory_is_an_error() throws IOException {
+        Files.delete(data.resolve("pg_wal/archive_status"));
+
+        assertThatIOException().isThrownBy(this::backlog);
     }
 
     private Path ready(String name, Instant time) throws IOException {

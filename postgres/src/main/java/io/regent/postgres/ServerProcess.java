@@ -13,6 +13,12 @@ import java.util.OptionalLong;
  */
 public interface ServerProcess {
 
+    /** The name that the kernel gives a process of this program: the first 15 characters of its file name. */
+    static String nameOf(String program) {
+        String file = program.substring(program.lastIndexOf('/') + 1);
+        return file.substring(0, Math.min(file.length(), 15));
+    }
+
     /** What may be sent. */
     enum Signal {
         /** Quit at once, as in an immediate shutdown. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -27,24 +28,26 @@ import java.util.stream.Stream;
  */
 public final class LinuxServerProcess implements ServerProcess {
 
-    private static final int NAME_LENGTH = 15;
+    /** A wrapper hands over to {@code postgres}, and the systemd units of the RPM packages before version 16 start {@code postmaster}. */
+    private static final Set<String> STANDARD_NAMES = Set.of("postgres", "postmaster");
+
     private static final String BACKEND = "postgres: ";
     private static final long START_TOLERANCE_SECONDS = 5;
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
     private final AtomicReference<Optional<Identity>> starting = new AtomicReference<>(Optional.empty());
     private final AtomicReference<Optional<ShutdownGuard>> shutdownGuard = new AtomicReference<>(Optional.empty());
+    private final Set<String> names = new CopyOnWriteArraySet<>(STANDARD_NAMES);
     private volatile String directory;
-    private volatile String program;
     private volatile Optional<Identity> adopted = Optional.empty();
 
     /**
      * @param dataDir the data directory
-     * @param program the name of the server program's file
+     * @param program the name or path of the server program, or of a wrapper
      */
     public LinuxServerProcess(Path dataDir, String program) {
         this.directory = realPath(dataDir);
-        this.program = program.substring(0, Math.min(program.length(), NAME_LENGTH));
+        names.add(ServerProcess.nameOf(program));
         if (living().isEmpty()) {
             starting.set(earlierStart(dataDir, program));
         }
@@ -85,7 +88,7 @@ public final class LinuxServerProcess implements ServerProcess {
         Optional<PostmasterFile> file = data.postmasterFile();
         Optional<ProcessTable.Entry> found =
                 file.flatMap(noted -> ProcessTable.find(noted.pid()).filter(entry -> isPostmaster(entry, noted)));
-        found.ifPresent(entry -> program = entry.command());
+        found.ifPresent(entry -> names.add(entry.command()));
         Optional<Identity> postmaster = found.map(ProcessTable.Entry::identity);
         adopted = postmaster;
         starting.updateAndGet(start -> start.equals(postmaster) ? Optional.empty() : start);
@@ -259,7 +262,7 @@ public final class LinuxServerProcess implements ServerProcess {
 
     private List<ProcessTable.Entry> living() {
         Optional<ProcessTable.Entry> start = startingEntry();
-        Stream<ProcessTable.Entry> others = ProcessTable.named(program).stream()
+        Stream<ProcessTable.Entry> others = ProcessTable.named(names).stream()
                 .filter(entry -> start.isEmpty() || start.get().pid() != entry.pid())
                 .filter(entry -> entry.worksIn(directory) || isAdopted(entry) || isChildOfAdopted(entry));
         return Stream.concat(start.stream(), others).toList();
@@ -277,7 +280,7 @@ public final class LinuxServerProcess implements ServerProcess {
 
     private boolean isPostmaster(ProcessTable.Entry entry, PostmasterFile noted) {
         if (entry.directory().isPresent()) {
-            return entry.command().equals(program) && entry.worksIn(directory);
+            return names.contains(entry.command()) && entry.worksIn(directory);
         }
         OptionalLong started = ProcessTable.startedAt(entry.pid());
         return started.isPresent() && Math.abs(started.getAsLong() - noted.startedAt()) <= START_TOLERANCE_SECONDS;

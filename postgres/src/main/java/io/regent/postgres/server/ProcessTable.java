@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -67,9 +68,9 @@ final class ProcessTable {
                 .toList();
     }
 
-    /** Every living process of the program. A machine may have thousands of others, and of these only the name is read. */
-    static List<Entry> named(String command) {
-        return pids().filter(pid -> isNamed(pid, command))
+    /** Every living process with one of the names. A machine may have thousands of others, and of these only the name is read. */
+    static List<Entry> named(Set<String> names) {
+        return pids().filter(pid -> isNamed(pid, names))
                 .mapToObj(ProcessTable::find)
                 .flatMap(Optional::stream)
                 .toList();
@@ -82,9 +83,9 @@ final class ProcessTable {
                 .mapToLong(Long::parseLong);
     }
 
-    private static boolean isNamed(long pid, String command) {
+    private static boolean isNamed(long pid, Set<String> names) {
         try {
-            return read(pid, "comm", COMMAND_LENGTH).strip().equals(command);
+            return names.contains(read(pid, "comm", COMMAND_LENGTH).strip());
         } catch (IOException e) {
             return false;
         }

@@ -3,6 +3,7 @@ package io.regent.postgres.server;
 import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.postgres.control.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,33 @@ class LinuxServerProcessTest {
                 .start();
         try {
             until(() -> !server.isGone() && server.isBeginning() == begins);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "postgres, postmaster, true",
+        "numa-wrapper, postgres, true",
+        "/opt/edb/bin/edb-postgres, edb-postgres, true",
+        "postgres, less, false"
+    })
+    void the_process_in_the_pid_file_is_the_postmaster_under_any_name_of_the_server(
+            String configured, String running, boolean recognized) throws IOException {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        Path program = Files.createSymbolicLink(folder.resolve(running), Path.of("/bin/cat"));
+        Process process =
+                new ProcessBuilder(program.toString()).directory(data.toFile()).start();
+        try {
+            until(() -> ProcessTable.find(process.pid())
+                    .filter(entry -> entry.command().equals(running))
+                    .isPresent());
+            Files.writeString(data.resolve("postmaster.pid"), "%d\n%s\n1\n5432\n".formatted(process.pid(), data));
+            var server = new LinuxServerProcess(data, configured);
+
+            assertThat(server.isGone()).isNotEqualTo(recognized);
+            assertThat(server.adopt(new DataDirectory(data)).isPresent()).isEqualTo(recognized);
         } finally {
             process.destroyForcibly();
         }

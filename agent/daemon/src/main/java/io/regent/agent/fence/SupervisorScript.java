@@ -26,7 +26,6 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
 
     private static final String NAME = "supervisor.sh";
     private static final String PROTOCOL = "1";
-    private static final int LONGEST_NAME = 15;
     private static final Duration START_LIMIT = Duration.ofSeconds(5);
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -116,7 +115,7 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
     }
 
     private List<String> arguments() {
-        String command = program.substring(0, Math.min(program.length(), LONGEST_NAME));
+        String command = ServerProcess.nameOf(program);
         return List.of(PROTOCOL, dataDirectory.toString(), command, fifo().toString());
     }
 

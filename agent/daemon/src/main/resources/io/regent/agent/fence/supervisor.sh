@@ -47,7 +47,8 @@ read_stat() {
 is_alive() { read_stat "$1" && [[ $start == "$2" ]]; }
 
 # Matches by program name and working directory, the only way to identify the children of a dead postmaster.
-runs_in_data_dir() { [[ $comm == "$program" && /proc/$1/cwd -ef $data ]]; }
+# The names are those of LinuxServerProcess: the program may be a wrapper, or another unit may have started the server.
+runs_in_data_dir() { [[ ($comm == "$program" || $comm == postgres || $comm == postmaster) && /proc/$1/cwd -ef $data ]]; }
 
 # Every child of a postmaster has this prefix in its process title.
 is_backend() {

@@ -27,11 +27,15 @@ final class MockServer implements ServerProcess, AutoCloseable {
     private Optional<Identity> starting = Optional.empty();
 
     MockServer(Path directory, String name) throws IOException {
+        this(directory, name, PROGRAM);
+    }
+
+    MockServer(Path directory, String name, String processName) throws IOException {
         data = Files.createDirectory(directory.resolve(name));
-        Path backend = directory.resolve(name + "-bin").resolve(PROGRAM);
+        Path backend = directory.resolve(name + "-bin").resolve(processName);
         Files.createDirectory(backend.getParent());
         Script.copy(Path.of("/bin/sleep"), backend);
-        program = Files.createDirectory(directory.resolve(name + "-main")).resolve(PROGRAM);
+        program = Files.createDirectory(directory.resolve(name + "-main")).resolve(processName);
         Script.write(program, "#!/bin/bash\n(exec -a 'postgres: walwriter' %s 600) &\nwait\n".formatted(backend));
         start();
     }

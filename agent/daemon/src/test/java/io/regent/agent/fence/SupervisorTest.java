@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The real script, and processes that only look like a server. That nothing happened at a point is known when a second server, watched
@@ -160,8 +162,17 @@ class SupervisorTest {
         assertThat(server.isAnyAlive()).isTrue();
     }
 
-    @Test
-    void children_of_a_dead_postmaster_are_ended() {
+    @ParameterizedTest
+    @CsvSource({
+        "postgres, postgres",
+        "postgres, postmaster",
+        "numa-wrapper, postgres",
+        "/opt/edb/bin/edb-postgres, edb-postgres"
+    })
+    void children_of_a_dead_postmaster_are_ended(String configured, String running) throws IOException {
+        server.close();
+        server = new MockServer(directory, "named", running);
+        supervisor = supervisorOf(server, configured);
         server.losesItsPostmaster();
         armed(SOON);
 
@@ -331,12 +342,16 @@ class SupervisorTest {
     }
 
     private Supervisor supervisorOf(MockServer watched) throws IOException {
+        return supervisorOf(watched, MockServer.PROGRAM);
+    }
+
+    private Supervisor supervisorOf(MockServer watched, String program) throws IOException {
         return Supervisor.of(
                 clock,
                 () -> watched,
                 () -> grace,
                 watched.data(),
-                MockServer.PROGRAM,
+                program,
                 java.util.Optional.of(directory.resolve("run")),
                 java.util.Optional::empty);
     }

@@ -125,7 +125,7 @@ public record Basebackup(
         }
         var data = new DataDirectory(settings.dataDir());
         for (String segment : data.segmentFiles()) {
-            Path done = data.wal().resolve("archive_status").resolve(segment + ".done");
+            Path done = data.archiveStatus(segment + ".done");
             if (!Files.exists(done)) {
                 AtomicFile.write(done, "", data.allowsGroup());
             }

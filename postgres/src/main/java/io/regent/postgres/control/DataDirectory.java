@@ -176,13 +176,21 @@ public record DataDirectory(Path path) {
 
     /** Whether the WAL segment in which a cleanly stopped primary would go on writing is archived, or is marked to be. */
     public boolean isLastSegmentClosed(ControlFields layout) {
-        Path status = wal().resolve("archive_status");
         return shutdownCheckpoint(layout)
                 .map(last -> WalSegment.at(new WalPosition(last.timeline(), last.end()), layout.segmentBytes())
                         .fileName(layout.segmentBytes()))
-                .filter(name ->
-                        Files.exists(status.resolve(name + ".ready")) || Files.exists(status.resolve(name + ".done")))
+                .filter(this::hasArchiveStatus)
                 .isPresent();
+    }
+
+    /** Whether the WAL file is archived, or is marked to be. A primary archives one without a status when it comes to recycle it. */
+    public boolean hasArchiveStatus(String walFile) {
+        return Files.exists(archiveStatus(walFile + ".ready")) || Files.exists(archiveStatus(walFile + ".done"));
+    }
+
+    /** A file in {@code archive_status}. */
+    public Path archiveStatus(String file) {
+        return wal().resolve("archive_status").resolve(file);
     }
 
     /** A record begins with its length, and those four bytes are never torn apart by the end of a page. */

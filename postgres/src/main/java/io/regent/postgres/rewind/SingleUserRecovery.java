@@ -4,6 +4,7 @@ import io.regent.postgres.ControlData;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.directory.ConfigurationFiles;
 import io.regent.postgres.server.Complaint;
 import io.regent.postgres.server.HostTrouble;
@@ -11,8 +12,10 @@ import io.regent.postgres.server.Program;
 import io.regent.postgres.server.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs crash recovery in single-user mode, so that no client can connect and no WAL is archived.
@@ -33,7 +36,7 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
      * Runs the recovery. The caller ensures that no PostgreSQL process is running. {@code postmaster.pid} is removed first, because
      * PostgreSQL would mistake a zombie with that PID for a running postmaster.
      *
-     * @throws IOException if a stale PID or signal file cannot be removed
+     * @throws IOException if a stale PID or signal file cannot be removed, or the marker cannot be written
      */
     public Outcome run() throws IOException, InterruptedException {
         if (new DataDirectory(settings.dataDir()).hasBackupLabel()) {
@@ -41,8 +44,17 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
                     "crash recovery in single-user mode is not possible: the data directory has a backup_label");
         }
         Files.deleteIfExists(new DataDirectory(settings.dataDir()).file("postmaster.pid"));
-        files.signalPrimary();
         var tools = new Tools(settings);
+        Optional<ControlData> control = tools.control();
+        if (control.isEmpty()) {
+            return new Outcome.Failed(
+                    "the local control file cannot be read; run pg_controldata on the data directory to see why");
+        }
+        Path standbyMarker = standbyMarker(control.get());
+        if (!control.get().isFromPrimary()) {
+            AtomicFile.write(standbyMarker, "", files.data().allowsGroup());
+        }
+        files.signalPrimary();
         var arguments = new ArrayList<>(List.of(
                 "--single",
                 "-D",
@@ -53,18 +65,28 @@ public record SingleUserRecovery(PostgresSettings settings, ConfigurationFiles f
                 "archive_command=false",
                 "-c",
                 walRetention()));
-        if (tools.control().filter(ControlData::isFromPrimary).isEmpty()) {
+        if (Files.exists(standbyMarker)) {
             arguments.addAll(List.of("-c", "archive_mode=off"));
         }
         arguments.add(DATABASE);
         Program.Result result =
                 tools.program("postgres", arguments).inOwnLocale().run();
         if (result.succeeded()) {
+            Files.deleteIfExists(standbyMarker);
             return new Outcome.Done();
         }
         String reason = "crash recovery in single-user mode failed: "
                 + Complaint.in(result.errors().lines().toList());
         return HostTrouble.isIn(result) ? new Outcome.Failed(reason) : new Outcome.Impossible(reason);
+    }
+
+    /**
+     * An interrupted recovery leaves the control file of a primary, so this file tells the next attempt that the data is a standby's. It
+     * names the timeline, so that a leftover has no effect after a promotion.
+     */
+    private Path standbyMarker(ControlData control) {
+        return files.data()
+                .file("regent.standby-recovery." + control.newestTimeline().number());
     }
 
     /** A setting that retains about a terabyte of WAL or more, so that the checkpoints remove no segment. */

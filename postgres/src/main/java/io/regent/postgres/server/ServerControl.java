@@ -8,6 +8,7 @@ import io.regent.postgres.StopListener;
 import io.regent.postgres.StopMode;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.control.PostmasterFile;
+import io.regent.postgres.directory.InheritedWal;
 import io.regent.postgres.sql.ReplayBlockers;
 import io.regent.postgres.sql.Sessions;
 import java.io.IOException;
@@ -149,6 +150,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         if (running.isEmpty() || !isIn(ControlData.State.IN_ARCHIVE_RECOVERY)) {
             return new Outcome.Failed("PostgreSQL is not running as a standby in " + settings.dataDir());
         }
+        new InheritedWal(data()).markArchived();
         try (var request = new PromotionRequest(data(), running.get().pid());
                 var _ = ReplayBlockers.end(
                         ReplayBlockers.Purpose.PROMOTION, settings, process::showsRecoveryConflict)) {

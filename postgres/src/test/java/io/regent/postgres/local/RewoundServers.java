@@ -73,7 +73,8 @@ final class RewoundServers {
         this.settingsOfA = restoring(LocalServerSettings.of(
                 folder,
                 "a",
-                new Programs(Optional.of(programs), Map.of("pg_rewind", fragileRewind())),
+                new Programs(
+                        Optional.of(programs), Map.of("pg_rewind", fragileRewind(), "postgres", fragileRecovery())),
                 asks ? folder.resolve("a") : Files.createDirectory(folder.resolve("a.conf"))));
         this.settingsOfB = LocalServerSettings.of(folder, "b", programs);
         this.settingsOfC = LocalServerSettings.of(folder, "c", programs);
@@ -284,6 +285,11 @@ final class RewoundServers {
         a.process().signal(Signal.KILL);
         until(() -> !a.process().isAlive() && !a.process().backendsAlive());
 
+        Path dies = Files.createFile(folder.resolve("recovery_dies"));
+        assertThat(a.rewind(to(settingsOfC), List.of())).isNotInstanceOf(Outcome.Done.class);
+        assertThat(a.control().orElseThrow().isUncleanPrimary()).isTrue();
+        Files.delete(dies);
+
         done(a.rewind(to(settingsOfC), List.of()));
 
         done(a.start(new StartAs.Standby(Optional.of(to(settingsOfC)))));
@@ -292,7 +298,17 @@ final class RewoundServers {
                 running -> running.replicationState().equals(Optional.of("streaming"))
                         && running.timeline().number() == 3);
         WalSegment open = WalSegment.at(new WalPosition(new Timeline(2), end), SEGMENT_BYTES);
-        assertThat(archive.resolve(open.fileName(SEGMENT_BYTES))).doesNotExist();
+        String segment = open.fileName(SEGMENT_BYTES);
+        assertThat(archive.resolve(segment)).doesNotExist();
+
+        done(a.promote(LIMIT));
+        Path local = settingsOfA.dataDir().resolve("pg_wal").resolve(segment);
+        for (int round = 0; round < 30 && Files.exists(local); round++) {
+            run(settingsOfA, "SELECT pg_create_restore_point('next'), pg_switch_wal()");
+            done(a.checkpoint());
+        }
+        assertThat(local).as("recycled").doesNotExist();
+        assertThat(archive.resolve(segment)).as("after its promotion").doesNotExist();
     }
 
     private PostgresSettings restoring(PostgresSettings settings) throws IOException {
@@ -327,6 +343,19 @@ final class RewoundServers {
             exec %1$s/pg_rewind "$@"
             """.formatted(programs, folder);
         return Script.write(script, text).toString();
+    }
+
+    /** The real server. While a file says so, it is killed in single-user mode before it can shut down. */
+    private String fragileRecovery() throws IOException {
+        String text = """
+            #!/bin/sh
+            if [ "$1" = --single ] && [ -e %2$s/recovery_dies ]; then
+                echo "COPY (SELECT 1) TO PROGRAM 'kill -9 $$'" >%2$s/recovery_dies
+                exec <%2$s/recovery_dies
+            fi
+            exec %1$s/postgres "$@"
+            """.formatted(programs, folder);
+        return Script.write(folder.resolve("wrapper"), text).toString();
     }
 
     private List<String> pending() {

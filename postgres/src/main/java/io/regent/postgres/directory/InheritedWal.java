@@ -1,0 +1,58 @@
+package io.regent.postgres.directory;
+
+import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.error.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Comparator;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A standby's WAL segments of earlier timelines, which their primaries archive.
+ *
+ * <p>The one in which a timeline ends can lack an archive status: {@code pg_rewind} keeps it but removes the status, and a WAL receiver
+ * marks only what it streams to the end. After a promotion PostgreSQL would archive that incomplete copy. It would replace the real
+ * segment, or block an archive that refuses to overwrite.
+ */
+public record InheritedWal(DataDirectory data) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InheritedWal.class);
+    private static final int TIMELINE_DIGITS = 8;
+
+    /** Called before a promotion, which a failure must not prevent. Like PostgreSQL, it does not sync status files. */
+    public void markArchived() {
+        for (String segment : segments()) {
+            try {
+                if (!data.hasArchiveStatus(segment)) {
+                    Files.write(data.archiveStatus(segment + ".done"), new byte[0]);
+                }
+            } catch (IOException e) {
+                LOG.warn(
+                        "Cannot mark WAL segment {} of an earlier timeline as archived: {}. Create its .done file, or PostgreSQL may archive an incomplete copy",
+                        segment,
+                        ErrorText.of(e));
+            }
+        }
+    }
+
+    /** Those past the start of the newest timeline are recycled files, which PostgreSQL removes. */
+    private List<String> segments() {
+        List<String> all = data.segmentFiles();
+        return all.stream()
+                .min(Comparator.comparing(InheritedWal::timeline).reversed().thenComparing(InheritedWal::number))
+                .stream()
+                .flatMap(start -> all.stream()
+                        .filter(name -> !name.equals(start) && number(name).compareTo(number(start)) <= 0))
+                .toList();
+    }
+
+    private static String timeline(String segment) {
+        return segment.substring(0, TIMELINE_DIGITS);
+    }
+
+    private static String number(String segment) {
+        return segment.substring(TIMELINE_DIGITS);
+    }
+}

@@ -5,15 +5,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Identifies a WAL segment that {@code pg_rewind} needs and that is no longer in {@code pg_wal}. This covers the cases without {@code
- * --restore-target-wal}: PostgreSQL before 13, and before 15 if the configuration is outside the data directory.
- */
+/** Identifies a WAL segment that {@code pg_rewind} needs and that is no longer in {@code pg_wal}. */
 final class MissingSegment {
 
-    /** {@code could not open file "/data/pg_wal/000000010000000000000003": No such file or directory}. */
-    private static final Pattern NOT_FOUND =
-            Pattern.compile("could not open file \"[^\"]*?([0-9A-F]{24})\": No such file");
+    /** {@code could not open file "/data/pg_wal/000000010000000000000003": No such file or directory}, or what {@code --restore-target-wal} says instead. */
+    private static final Pattern NOT_FOUND = Pattern.compile(
+            "could not (?:open|restore) file \"[^\"]*?([0-9A-F]{24})\"(?:: No such file| from archive)");
 
     private MissingSegment() {}
 

@@ -27,6 +27,7 @@ class MissingSegmentTest {
                 "could not open file \"/pg/pg_wal/00000001000000020000000A\": No such file or directory\n"
                         + "could not find previous WAL record at 2/A000028\nFailure, exiting",
                 "pg_rewind: fatal: could not open file \"/pg/pg_wal/00000001000000020000000A\": No such file or directory",
+                "pg_rewind: error: could not restore file \"00000001000000020000000A\" from archive",
                 "pg_rewind: error: could not open file \"pg_wal/00000001000000020000000A\": No such file or directory\n"
                         + "pg_rewind: error: could not read WAL record at 2/A000028"
             })

@@ -249,7 +249,7 @@ class RotatePasswordTest {
         Outcome outcome = cli.run("rotate-password", "superuser", "demo", "--force");
 
         assertThat(outcome.code()).as(outcome.errors()).isZero();
-        assertThat(outcome.output()).containsOnlyOnce("Waiting up to 60 s for pg-3 to respond");
+        assertThat(outcome.output()).containsOnlyOnce("Waiting for pg-3 to respond; this step takes at most 60 s");
         assertThat(changes()).endsWith("pg-3 " + FINISH, "pg-1 " + FINISH, "pg-2 " + FINISH);
     }
 
@@ -269,7 +269,7 @@ class RotatePasswordTest {
         assertThat(outcome.code()).isOne();
         assertThat(outcome.output())
                 .isEqualTo(
-                        "Waiting up to 10 s for pg-3 to respond\npg-3 is absent from the DCS: check that its agent runs\n");
+                        "Waiting for pg-3 to respond; this step takes at most 10 s\npg-3 is absent from the DCS: check that its agent runs\n");
         assertThat(outcome.errors()).contains("run this command again on this host");
         assertThat(changes()).allMatch(request -> request.endsWith(STORE));
     }

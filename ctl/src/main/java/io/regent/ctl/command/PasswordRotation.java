@@ -142,7 +142,8 @@ record PasswordRotation(
         while (!far.test(standing) && !deadline.passedAt(System.nanoTime())) {
             for (OfMember member : standing.members()) {
                 if (member.obstacle().isPresent() && announced.add(member.name())) {
-                    say("Waiting up to %d s for %s to respond".formatted(atMost.toSeconds(), member.name()));
+                    say("Waiting for %s to respond; this step takes at most %d s"
+                            .formatted(member.name(), atMost.toSeconds()));
                 }
             }
             terminal.pause(POLL);

@@ -111,7 +111,7 @@ class RestoreIT {
         String started = restored.ask("SELECT pg_postmaster_start_time()::text");
         assertThat(restored.refusal("--to", "2099-01-01 00:00")).contains("is after the end of the WAL", "--to latest");
         assertThat(restored.refusal("--to", "2001-01-01 00:00"))
-                .contains("is before the end of the oldest base backup");
+                .contains("is before the end of the oldest base backup", "which ended just before");
         assertThat(restored.refusal("--to", "latest", "--timeline", "9"))
                 .contains("Timeline 9 is not in the WAL archive");
 

@@ -82,8 +82,10 @@ record RestoreTasks(RestoreRecord state, Facts facts) {
                 "Stopping writes",
                 done -> until(
                         WriteHold.writer(cluster())
-                                .map(writer -> writer.name() + " may still accept writes"
-                                        + (facts.isPaused() ? ", because the cluster is paused" : ""))
+                                .map(writer -> writer.name()
+                                        + (facts.isPaused()
+                                                ? " may still accept writes, because the cluster is paused"
+                                                : " has not restarted as read-only yet"))
                                 .or(() -> cluster().leader().isPresent() || facts.hasWaitedOneCycle()
                                         ? Optional.empty()
                                         : Optional.of("there is no leader")),

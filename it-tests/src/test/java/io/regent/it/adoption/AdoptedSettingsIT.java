@@ -79,6 +79,19 @@ class AdoptedSettingsIT {
                 () -> sql(b, "SELECT to_regclass('t')").equals("t"));
     }
 
+    /** The systemd units of the RPM packages before version 16 start the server under this name. */
+    @Test
+    @FullRun.Only
+    void a_server_named_postmaster_is_adopted_without_a_restart() throws IOException {
+        initdb();
+        start(Files.createSymbolicLink(data.resolveSibling("postmaster"), binaries.resolve("postgres")), "");
+        String started = sql(a, "SELECT pg_postmaster_start_time()");
+
+        adopt().orFail();
+
+        assertThat(sql(a, "SELECT pg_postmaster_start_time()")).isEqualTo(started);
+    }
+
     /** The server admits the replication role to no database, by its rules and by its privileges. */
     @Test
     @FullRun.Only
@@ -180,10 +193,16 @@ class AdoptedSettingsIT {
     }
 
     private void start(String options) {
+        start(binaries.resolve("postgres"), options);
+    }
+
+    private void start(Path server, String options) {
         program(
                 "pg_ctl",
                 "start",
                 "-w",
+                "-p",
+                server.toString(),
                 "-D",
                 data.toString(),
                 "-l",

@@ -64,6 +64,15 @@ class UpgradeArchiveIT {
         assertThat(cluster.underLoad(() -> cluster.runTo18().output()))
                 .contains("was aborted", "was not archived by the shutdown");
 
+        awaitArchived(cluster);
+        String partial = "0000000100000FFF00000000.partial";
+        beforeArchiving("""
+                grep -q stopping postmaster.pid || exit 0
+                touch pg_wal/%1$s pg_wal/archive_status/%1$s.ready
+                [ "$1" != %1$s ]""".formatted(partial));
+        assertThat(cluster.underLoad(() -> cluster.runTo18().output()))
+                .contains("was aborted", partial + " was not archived by the shutdown");
+
         beforeArchiving("true");
         awaitArchived(cluster);
         cluster.execute("CREATE TABLE last_commit ()");
@@ -78,7 +87,7 @@ class UpgradeArchiveIT {
         UpgradedCluster.addParameters(
                 members,
                 "archive_mode: 'on'",
-                "archive_command: sh %s && test ! -f %2$s && cp %%p %2$s".formatted(beforeArchiving("true"), file));
+                "archive_command: sh %s %%f && test ! -f %2$s && cp %%p %2$s".formatted(beforeArchiving("true"), file));
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         // Only now, because a clone that restores its last segment from the archive marks it by itself.
         members.awaitStreaming();

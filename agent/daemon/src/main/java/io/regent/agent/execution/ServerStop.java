@@ -129,10 +129,13 @@ final class ServerStop {
         return stopped;
     }
 
-    /** The fast stop of a primary that keeps the lease and starts again read-only. */
+    /** The fast stop of a primary that keeps the lease and starts again read-only. It waits for WAL senders no longer than a restart does. */
     Outcome beforeWriteHold() {
+        LogArchive archive = postgres.archive();
+        var forArchiver = new ArchiveWait(archive, settings, clock);
+        var forSenders = new ArchiveWait(archive, settings, clock);
         return stopOrEscalate(
-                whileArchiving(new ArchiveWait(postgres.archive(), settings, clock)::beforeWriteHold),
+                () -> archive.backlog() > 0 ? forArchiver.beforeWriteHold() : forSenders.beforeRestart(),
                 this::stopListener);
     }
 

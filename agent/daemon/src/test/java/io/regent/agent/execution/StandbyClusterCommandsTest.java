@@ -173,6 +173,19 @@ class StandbyClusterCommandsTest extends PerformerUnderTest {
     }
 
     @Test
+    void a_wal_sender_that_hangs_delays_a_write_hold_no_longer_than_a_restart() {
+        node.postgres.is(Samples.primary(1));
+        node.postgres.endsCleanly();
+        node.postgres.hasHungWalSender();
+        node.postgres.hasBacklog(0);
+        given.performer.carryOut(new Action.Demote(Demotion.TO_WRITE_HOLD), given.leading());
+
+        letTimePassUntilIdle();
+
+        assertThat(node.postgres.calls()).endsWith("stop IMMEDIATE");
+    }
+
+    @Test
     void a_restart_waits_ten_seconds_for_the_next_archived_segment() {
         node.postgres.hasBacklog(2);
         var wait = new ArchiveWait(node.postgres.archive(), node.settings, node.clock);

@@ -39,6 +39,9 @@ replace() {
     service=${1:-regent.service}
     [ -d /run/systemd/system ] || refuse "--replace: systemd is not running, and is needed to start the new agent. In a container, update the image instead"
     [ "$(id -u)" = 0 ] || refuse "--replace: run this command as root"
+    # until a package has activated its files, they have no class cache, and the next update overwrites them
+    [ "${home##*/}" != installed ] || [ ! -x "$home/../activate" ] ||
+        refuse "--replace: the package is not completely installed. Wait for the package manager, or run: ${home%/*}/activate"
     old=$(shown MainPID)
     [ "$(shown ActiveState)" = active ] && [ "${old:-0}" != 0 ] || refuse "--replace: $service is not running. Start it with: systemctl start $service"
     is_witness "$old" || [ "$(shown KillMode)" = process ] || refuse "--replace: $service has KillMode=$(shown KillMode); it must be process, or systemd kills PostgreSQL together with the agent"
@@ -51,12 +54,16 @@ replace() {
         *) refuse "--replace: $service has RestartSec=$(shown RestartUSec); it must be below 10 s, or the leader lease may expire before the new agent starts" ;;
     esac
     echo "Checking the configuration and the DCS"
+    began=$(date +%s)
     accepts_configuration "$old" && keeps_quorum "$old" || refuse "--replace: the agent was not replaced, because of the errors above"
+    refuse_slow_leader $(($(date +%s) - began))
 
     echo "Replacing the agent"
     skip_restart_delay /run/systemd/system
     relay_health_checks "$old"
     await_normal_lease
+    status_before=$(shown StatusText)
+    writer_before=$(wal_writer "$old")
     systemctl kill --kill-who=main --signal=SIGKILL "$service"
     waited=0
     while new=$(shown MainPID) && [ "$new" = "$old" ] || [ "${new:-0}" = 0 ] || [ "$(shown ActiveState)" != active ]; do
@@ -64,9 +71,39 @@ replace() {
         waited=$((waited + 1))
         sleep 0.1
     done
+    case $status_before in leader*) await_leadership "$writer_before" ;; esac
     echo "The agent was replaced (old pid $old, new pid $new). Check the member with: regentctl list"
     # a package keeps the files of the old version for as long as it runs
     [ ! -x "$home/../activate" ] || "$home/../activate" --tidy
+}
+
+# refuse_slow_leader SECONDS: the checks take about as long as the start of an agent, and the shortest normal lease is 20 s.
+refuse_slow_leader() {
+    [ "$1" -ge 20 ] || return 0
+    case $(shown StatusText) in
+        *"the cluster is paused"*) ;;
+        leader*) refuse "--replace: the agent was not replaced. The checks took $1 s (limit: 20 s), so the leader lease could expire before the new agent starts" \
+            "Try again when this host is less busy, or first run regentctl switchover or regentctl pause --wait" ;;
+    esac
+}
+
+# wal_writer PROCESS: the directory in /proc of the WAL writer in that agent's unit. It exists for as long as a primary runs without interruption.
+wal_writer() {
+    grep -lsE '^postgres: .*wal ?writer( process)? *$' -z /proc/[0-9]*/cmdline | while read -r found; do
+        [ "$(cat "${found%/*}/cgroup" 2>/dev/null)" != "$(cat "/proc/$1/cgroup")" ] || { echo "${found%/*}" && break; }
+    done
+}
+
+# await_leadership WAL_WRITER: systemd counts an agent as started even if it comes too late to renew the leader lease.
+await_leadership() {
+    for _ in $(seq 300); do
+        status=$(shown StatusText)
+        [ -z "$1" ] || grep -qs postgres "$1/cmdline" ||
+            refuse "--replace: the agent was replaced, but PostgreSQL was stopped meanwhile. See: regentctl list, and journalctl -u $service"
+        case $status in leader*) return ;; esac
+        sleep 0.2
+    done
+    refuse "--replace: the agent was replaced, but has not renewed the leader lease ($status). See: regentctl list, and journalctl -u $service"
 }
 
 # skip_restart_delay UNIT_DIRECTORY: until this command ends. RestartSec would use up a quarter of the leader lease, and the new agent may have

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The steps of {@code regent --replace} before the kill, with shell functions in place of systemd. */
+/** The steps of {@code regent --replace}, with shell functions in place of systemd. */
 class ReplaceScriptTest {
 
     @TempDir
@@ -55,6 +55,50 @@ class ReplaceScriptTest {
                 """.formatted(granted));
 
         assertThat(output).isEqualTo(printed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'leader, timeline 1', 20, The checks took 20 s",
+        "'leader, timeline 1', 19, goes on",
+        "'leader, timeline 1, the cluster is paused', 60, goes on",
+        "'standby of db1, streaming', 60, goes on"
+    })
+    void a_leader_on_a_host_that_is_too_slow_keeps_its_agent(String status, int seconds, String printed)
+            throws InterruptedException {
+        String output = run("""
+                shown() { echo '%s'; }
+                refuse_slow_leader %d 2>&1 && echo goes on
+                """.formatted(status, seconds));
+
+        assertThat(output).contains(printed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'leader, timeline 1', :, '', 0",
+        "'leader, timeline 2', 'kill $writer; wait $writer', PostgreSQL was stopped meanwhile, 1",
+        "primary without the leader lease, :, has not renewed the leader lease, 1"
+    })
+    void success_needs_the_leader_lease_and_the_same_primary(String status, String meanwhile, String printed, int code)
+            throws InterruptedException {
+        String output = run("""
+                bash -c 'exec -a "postgres: main: walwriter " sleep 600' >/dev/null 2>&1 &
+                writer=$!
+                until grep -q ^postgres /proc/$writer/cmdline; do sleep 0.01; done
+                # Other servers on this machine belong to other units.
+                cat() { case $1 in /proc/$writer/* | /proc/$$/*) echo ours ;; esac; }
+                before=$(wal_writer $$)
+                %s
+                polls=0
+                sleep() { polls=$((polls + 1)); }
+                shown() { if [ $polls -lt 3 ]; then echo waiting for the DCS; else echo '%s'; fi; }
+                (await_leadership "$before" 2>&1)
+                echo exit $?
+                [ ! -e /proc/$writer ] || kill $writer
+                """.formatted(meanwhile, status));
+
+        assertThat(output).contains(printed).endsWith("exit " + code);
     }
 
     private String reloads(String needsReload) throws InterruptedException {

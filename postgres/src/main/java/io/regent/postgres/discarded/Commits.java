@@ -57,6 +57,9 @@ final class Commits {
 
     @Override
     public String toString() {
+        if (count == 1) {
+            return "it contains 1 commit, at " + last;
+        }
         return count == 0 ? "it contains no commits" : "it contains %d commits, the last at %s".formatted(count, last);
     }
 }

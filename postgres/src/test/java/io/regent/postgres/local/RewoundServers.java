@@ -248,7 +248,7 @@ final class RewoundServers {
         assertThat(kept).hasSize(1);
         assertThat(Files.readString(kept.getFirst().resolve("range.txt")))
                 .contains("bytes from " + new WalPosition(Timeline.FIRST, fork) + " to ")
-                .containsPattern("[1-9]\\d* commits, the last at 20")
+                .containsPattern("[1-9]\\d* commits?, (the last )?at 20")
                 .contains("discarded by pg_rewind from b at 20");
         Program.Result dump = Program.of(List.of(
                         programs.resolve("pg_waldump").toString(),

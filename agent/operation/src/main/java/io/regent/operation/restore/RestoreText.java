@@ -85,7 +85,7 @@ public record RestoreText(String cluster, ZoneId zone) {
                                         plan.timeline(),
                                         plan.log().unarchived() == 0
                                                 ? ""
-                                                : "; %d WAL segments come from members, because they are not archived"
+                                                : "; unarchived WAL segments taken from members: %d"
                                                         .formatted(plan.log().unarchived())))
                 + capacity
                 + commits(plan.commits());

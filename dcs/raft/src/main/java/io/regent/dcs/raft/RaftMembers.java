@@ -100,6 +100,7 @@ final class RaftMembers implements AutoCloseable {
         private final long call = calls.incrementAndGet();
         private final Map<HostPort, String> failures = new HashMap<>();
         private String cause = "";
+        private boolean redirected;
 
         Request(RequestKind requestKind, byte[] body, Budget budget, Duration atLeast) {
             this.requestKind = requestKind;
@@ -111,7 +112,15 @@ final class RaftMembers implements AutoCloseable {
 
         Optional<byte[]> ask(HostPort member, Budget share) {
             Duration patience = share.left().compareTo(atLeast) < 0 ? atLeast : share.left();
-            switch (answer(member, new RaftRequest(requestKind, patience, client, call, body))) {
+            var attempt = new LeaderAttempt(
+                    memberConnections, member, new RaftRequest(requestKind, patience, client, call, body));
+            RaftReply reply = answer(member, attempt, possibleSuccessors(member));
+            Optional<HostPort> successor = attempt.successor();
+            if (successor.isPresent() && !budget.isSpent()) {
+                redirected = true;
+                return ask(successor.get(), budget);
+            }
+            switch (reply) {
                 case RaftReply.Done(byte[] answer) -> {
                     return Optional.of(answer);
                 }
@@ -133,15 +142,23 @@ final class RaftMembers implements AutoCloseable {
             return Optional.empty();
         }
 
+        /** Other kinds of request are slow by design. One redirection is the limit, because two addresses may lead to the same slow member. */
+        private List<HostPort> possibleSuccessors(HostPort member) {
+            boolean isUrgent = requestKind == RequestKind.READ || requestKind == RequestKind.WRITE;
+            return isUrgent && !redirected
+                    ? inOrder().stream().filter(other -> !other.equals(member)).toList()
+                    : List.of();
+        }
+
         /** A Raft leader that is slow, or unreachable from this host alone, does not mean that the quorum is lost. */
         private String failureOf(HostPort leader) {
             return "the Raft leader %s: %s".formatted(leader.text(), failures.getOrDefault(leader, "timed out"));
         }
     }
 
-    private RaftReply answer(HostPort member, RaftRequest raftRequest) {
+    private RaftReply answer(HostPort member, LeaderAttempt attempt, List<HostPort> others) {
         try {
-            RaftReply raftReply = memberConnections.ask(member, raftRequest);
+            RaftReply raftReply = attempt.run(others);
             if (raftReply instanceof RaftReply.Done) {
                 move(member, 0);
             }

@@ -22,6 +22,11 @@ public record RaftRequest(RequestKind kind, Duration patience, UUID client, long
         return new RaftRequest(requestKind, patience, NOBODY, 0, body);
     }
 
+    /** A read of no key with this request's timeout. It succeeds only on a Raft leader that has a quorum. */
+    public RaftRequest leaderCheck() {
+        return new RaftRequest(RequestKind.READ, patience, client, call, new byte[] {'-'});
+    }
+
     void write(DataOutputStream out) throws IOException {
         out.writeByte(kind.number());
         out.writeInt((int) Math.min(Integer.MAX_VALUE, patience.toMillis()));

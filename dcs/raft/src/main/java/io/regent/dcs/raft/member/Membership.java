@@ -21,8 +21,6 @@ public final class Membership {
     private static final String ADD = "+";
     private static final String REMOVE = "-";
 
-    private static final byte[] NO_KEY = {'-'};
-
     private final Consensus consensus;
     private final RatisRequests ratisRequests;
     private final StoreIdentity storeIdentity;
@@ -52,8 +50,7 @@ public final class Membership {
     /** Carries out a request; a reply with a text says what speaks against it. */
     synchronized RaftReply change(RaftRequest raftRequest) throws IOException {
         // a leader that was deposed without knowing could take a voter for none, and have it forget what it confirmed
-        RaftReply confirmed = ratisRequests.read(new RaftRequest(
-                RequestKind.READ, raftRequest.patience(), raftRequest.client(), raftRequest.call(), NO_KEY));
+        RaftReply confirmed = ratisRequests.read(raftRequest.leaderCheck());
         if (!(confirmed instanceof RaftReply.Done)) {
             return confirmed;
         }

@@ -1,0 +1,79 @@
+package io.regent.dcs.raft;
+
+import io.regent.dcs.HostPort;
+import io.regent.dcs.raft.link.MemberConnections;
+import io.regent.dcs.raft.link.RaftReply;
+import io.regent.dcs.raft.link.RaftRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One request to the presumed Raft leader, which is abandoned as soon as another member leads. A lost host closes no connection, and a short
+ * lease has no time for both an election and a timeout.
+ */
+final class LeaderAttempt {
+
+    /** A healthy Raft leader has responded by then, so that the others are normally not polled. */
+    private static final Duration BEFORE_POLLING = Duration.ofMillis(200);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private final MemberConnections connections;
+    private final FutureTask<RaftReply> reply;
+    private final RaftRequest leaderCheck;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile Optional<HostPort> leader = Optional.empty();
+
+    LeaderAttempt(MemberConnections connections, HostPort member, RaftRequest request) {
+        this.connections = connections;
+        this.reply = new FutureTask<>(() -> connections.ask(member, request));
+        this.leaderCheck = request.leaderCheck();
+    }
+
+    /** Sends the request on the calling thread, and polls the others while its reply is overdue. */
+    RaftReply run(List<HostPort> others) throws IOException {
+        others.forEach(other -> Thread.startVirtualThread(() -> poll(other)));
+        reply.run();
+        ended.countDown();
+        if (reply.isCancelled()) {
+            // The interrupt that has ended this request must not end the next one.
+            var _ = Thread.interrupted();
+            throw new IOException("another member is the Raft leader");
+        }
+        if (reply.state() == Future.State.SUCCESS) {
+            return reply.resultNow();
+        }
+        if (reply.exceptionNow() instanceof IOException failure) {
+            throw failure;
+        }
+        throw new IllegalStateException(reply.exceptionNow());
+    }
+
+    /** The Raft leader for which the request was abandoned. */
+    Optional<HostPort> successor() {
+        return leader.filter(_ -> reply.isCancelled());
+    }
+
+    private void poll(HostPort other) {
+        try {
+            for (Duration wait = BEFORE_POLLING;
+                    !ended.await(wait.toNanos(), TimeUnit.NANOSECONDS);
+                    wait = POLL_INTERVAL) {
+                if (connections.ask(other, leaderCheck) instanceof RaftReply.Done) {
+                    leader = Optional.of(other);
+                    reply.cancel(true);
+                }
+            }
+        } catch (IOException _) {
+            // An unreachable member is no successor. The request reports it when that member has its turn.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

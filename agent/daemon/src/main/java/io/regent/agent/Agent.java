@@ -210,7 +210,7 @@ public class Agent implements AutoCloseable {
                     board,
                     components.keeper(),
                     clock,
-                    store::consented);
+                    store);
             Memory memory = surroundings.cleanShutdown().take();
             int code = serve(board, leadership, memory, schedule, journal, entrance, reload);
             supervisor.dismiss();

@@ -46,6 +46,16 @@ public final class LeaseChoice {
                 .orElse(cluster.timing());
     }
 
+    /** The part of a short lease's DCS timeout that is set aside for the failsafe check. */
+    public Duration failsafeReserve(ClusterSettings cluster) {
+        return cluster.shortLease()
+                .filter(_ -> allowed)
+                .map(lease -> lease.timing(false, watchdog)
+                        .retryTimeout()
+                        .minus(timing(cluster).retryTimeout()))
+                .orElse(Duration.ZERO);
+    }
+
     /** Switches to the ordinary lease, which must last until {@code regent --replace} has started the next agent. Thread-safe. */
     public void prepareForReplacement() {
         replacementRequested = true;

@@ -3,6 +3,7 @@ package io.regent.agent.execution;
 import io.regent.agent.callback.Callbacks;
 import io.regent.agent.citus.Citus;
 import io.regent.agent.configuration.DynamicConfigFile;
+import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.Performer;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
@@ -153,8 +154,13 @@ public final class ActionExecutor implements Performer {
         FailsafeVotes votes = failsafe.ask(voters, view, leadership.until());
         if (votes instanceof FailsafeVotes.Accepted(Deadline until, var _)) {
             leadership.extendByFailsafe(until, view, asked);
+            return view.with(votes);
         }
-        return view.with(votes);
+        LiveSettings settings = agentComponents.settings();
+        return leadership
+                .renewAfterFailsafe(view, settings.leaseChoice().failsafeReserve(settings.cluster()))
+                .map(renewed -> view.with(renewed).with(new FailsafeVotes.Superseded()))
+                .orElseGet(() -> view.with(votes));
     }
 
     /**

@@ -12,6 +12,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.agent.waiting.LeaseKeeper;
+import io.regent.agent.waiting.PatientStore;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.MonotonicClock;
 import io.regent.postgres.PostgresState;
@@ -20,7 +21,6 @@ import io.regent.postgres.ServerFacts;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +40,9 @@ public final class Leadership {
     private final PublishedStatus status;
     private final LeaseKeeper keeper;
     private final MonotonicClock clock;
-    private final LongConsumer onFailsafeAccepted;
+    private final PatientStore store;
 
-    /** @param onFailsafeAccepted called after a failsafe round that all members accepted, with the monotonic time at which the round began */
+    /** @param store the one that {@code lease} uses; a failsafe round changes its timeouts */
     public Leadership(
             LeaseHolder lease,
             Fence fence,
@@ -52,7 +52,7 @@ public final class Leadership {
             PublishedStatus status,
             LeaseKeeper keeper,
             MonotonicClock clock,
-            LongConsumer onFailsafeAccepted) {
+            PatientStore store) {
         this.lease = lease;
         this.fence = fence;
         this.supervisor = supervisor;
@@ -61,7 +61,7 @@ public final class Leadership {
         this.status = status;
         this.keeper = keeper;
         this.clock = clock;
-        this.onFailsafeAccepted = onFailsafeAccepted;
+        this.store = store;
     }
 
     /** The expiry of the last confirmed lease, which may be in the past. Thread-safe. */
@@ -196,6 +196,16 @@ public final class Leadership {
         return scheduleRenewals(applyResponse(lease.renew(view.settings().ttl()), view), sent, view);
     }
 
+    /**
+     * Gives the DCS the rest of the time that was reserved for a failsafe check which has failed. The loss of one host can both fail that check
+     * and start an election in the DCS. Empty unless the lease is renewed.
+     */
+    Optional<Lease> renewAfterFailsafe(View view, Duration reserve) {
+        return isHeldFor(view.settings().fenceMargin())
+                ? store.inOvertime(reserve, () -> renew(view)).filter(Lease.Mine.class::isInstance)
+                : Optional.empty();
+    }
+
     /** Tries to acquire the vacant lease. */
     Lease acquire(View view) {
         long sent = clock.nanos();
@@ -274,7 +284,7 @@ public final class Leadership {
     /** Extends the lease without the DCS, because all members have accepted this leader in a failsafe round. */
     void extendByFailsafe(Deadline until, View view, long roundStart) {
         lease.consented(until);
-        onFailsafeAccepted.accept(roundStart);
+        store.consented(roundStart);
         confirmed(until, view);
     }
 

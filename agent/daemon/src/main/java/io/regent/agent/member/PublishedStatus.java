@@ -238,7 +238,10 @@ public final class PublishedStatus implements StatusSource {
                 || BlockedWrites.unreachableLeader(view).isPresent()
                 || BlockedWrites.probedFault(view).isPresent();
         if (observed && blocked.isPresent() && !blocked.equals(loggedFault)) {
-            LOG.warn("{}. See: regentctl list", blocked.orElseThrow().sentence());
+            WritesBlocked fault = blocked.orElseThrow();
+            LOG.warn(
+                    "{}. See: regentctl list",
+                    view.dcs() instanceof DcsView.Seen ? fault.sentence() : fault.sentenceWithoutDcs());
             loggedFault = blocked;
         } else if (blocked.isEmpty() && loggedFault.isPresent()) {
             LOG.info(
@@ -263,7 +266,7 @@ public final class PublishedStatus implements StatusSource {
     private static Optional<Deadline> failsafeUntil(View view) {
         return switch (view.answers().votes()) {
             case FailsafeVotes.Accepted(Deadline until, var _) -> Optional.of(until);
-            case FailsafeVotes.NotAsked _, FailsafeVotes.Refused _ ->
+            case FailsafeVotes.NotAsked _, FailsafeVotes.Refused _, FailsafeVotes.Superseded _ ->
                 view.notice().filter(promise -> !view.isPrimary()).map(FailsafeNotice::until);
         };
     }

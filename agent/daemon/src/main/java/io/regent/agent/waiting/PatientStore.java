@@ -45,6 +45,7 @@ public final class PatientStore implements DcsStore {
     private final WriteAlarm alarm = new WriteAlarm();
     private volatile Duration retryTimeout;
     private volatile Optional<Deadline> demotionDue = Optional.empty();
+    private volatile Optional<Duration> overtime = Optional.empty();
     private volatile boolean wasUnreachable;
     private volatile boolean isLeaving;
 
@@ -71,6 +72,19 @@ public final class PatientStore implements DcsStore {
      */
     public void consented(long asked) {
         demotionDue = Optional.of(Deadline.after(asked, loopWait.get().plus(retryTimeout)));
+    }
+
+    /** Makes one request that may last until {@code reserve} after the demotion is due. Empty if none of that time is left. */
+    public <T> Optional<T> inOvertime(Duration reserve, Supplier<T> request) {
+        overtime = demotionDue
+                .filter(_ -> reserve.isPositive())
+                .map(due -> due.leftAt(clock.nanos()).plus(reserve))
+                .filter(Duration::isPositive);
+        try {
+            return overtime.map(_ -> request.get());
+        } finally {
+            overtime = Optional.empty();
+        }
     }
 
     /** The agent is shutting down: from now on an unreachable DCS gets only the minimum timeout. */
@@ -156,7 +170,7 @@ public final class PatientStore implements DcsStore {
     }
 
     private <T> T asked(Supplier<T> call, Function<String, T> unreachable) {
-        store.deadline(timeout());
+        store.deadline(overtime.orElseGet(this::timeout));
         T answer;
         try {
             answer = call.get();

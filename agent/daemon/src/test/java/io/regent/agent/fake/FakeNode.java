@@ -24,6 +24,7 @@ import io.regent.agent.view.Memory;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.View;
 import io.regent.agent.waiting.LeaseKeeper;
+import io.regent.agent.waiting.PatientStore;
 import io.regent.agent.waiting.TurnTimer;
 import io.regent.dcs.ClusterPath;
 import io.regent.dcs.DcsStore;
@@ -116,7 +117,11 @@ public final class FakeNode implements AutoCloseable {
                 board,
                 agentComponents.keeper(),
                 clock,
-                asked -> {});
+                new PatientStore(
+                        store,
+                        clock,
+                        () -> settings.lease().loopWait(),
+                        settings.lease().retryTimeout()));
         this.observer = new ViewObserver(agentComponents, leadership, _ -> HEALTHY);
         this.effects = new ObservationEffects(agentComponents, leadership, board, _ -> {});
     }

@@ -36,6 +36,20 @@ class PatientStoreTest {
     }
 
     @Test
+    void overtime_lasts_only_for_the_rest_of_the_reserve() {
+        Duration reserve = Duration.ofSeconds(1);
+        store.renew(ME, TTL);
+        assertThat(store.inOvertime(Duration.ZERO, store::read)).isEmpty();
+        clock.advance(LOOP_WAIT.plus(RETRY_TIMEOUT).plusMillis(800));
+
+        assertThat(store.inOvertime(reserve, store::read)).isPresent();
+        assertThat(moody.deadline).hasMillis(200);
+
+        clock.advance(Duration.ofMillis(200));
+        assertThat(store.inOvertime(reserve, store::read)).isEmpty();
+    }
+
+    @Test
     void right_after_a_renewal_a_call_may_take_the_retry_timeout() {
         store.renew(ME, TTL);
 

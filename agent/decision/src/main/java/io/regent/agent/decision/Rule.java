@@ -24,6 +24,9 @@ public enum Rule {
     ASK_FAILSAFE("D-011", "failsafe mode: checking that all members are reachable"),
     LEAD_BY_CONSENT(
             "D-011", "continue to run as a leader because failsafe mode is enabled and all members are accessible"),
+    RENEWED_AFTER_FAILSAFE(
+            "D-011",
+            "continue to run as a leader: the failsafe check failed, but the DCS has renewed the leader lease"),
     FAILSAFE_REFUSED(
             "D-012",
             "demoting self because DCS is not accessible and I was a leader, and the failsafe check failed{refusals}"),

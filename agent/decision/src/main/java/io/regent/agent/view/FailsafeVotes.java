@@ -40,4 +40,7 @@ public sealed interface FailsafeVotes {
             reasons = Collections.unmodifiableSortedMap(new TreeMap<>(reasons));
         }
     }
+
+    /** The check failed, but the DCS has renewed the lease since. */
+    record Superseded() implements FailsafeVotes {}
 }

@@ -47,6 +47,7 @@ final class RowsOfFailsafe {
                 "no",
                 views -> views.with(
                         new FailsafeVotes.Refused(new TreeMap<>(Map.of(new MemberName("pg-1"), "no answer")))));
+        votes.put("renewed", views -> views.whileLeaseIsMine().with(new FailsafeVotes.Superseded()));
         return votes;
     }
 

@@ -82,6 +82,37 @@ class FailsafeScenariosTest {
         });
     }
 
+    /** The standby's host also ran the leader of the DCS. The outage begins at each point of the primary's HA cycle. */
+    @Test
+    void a_leader_outlasts_the_loss_of_a_standby_and_the_dcs_election_that_follows() {
+        Play.play(LikeInit.DEFAULT, stage -> {
+            SimulatedNode leader = leader(stage);
+            for (int round = 0; round < 12; round++) {
+                stage.runFor(TTL.plusMillis(140L * round));
+                stage.happen(Kind.ISOLATE, others(stage, leader).getFirst().name(), Duration.ofSeconds(5));
+                stage.happen(Kind.HANG_STORE, leader.name(), Duration.ofMillis(2_400));
+
+                assertThat(stage.runUntil(() -> !leader.canCommit(), TTL))
+                        .describedAs(stage::story)
+                        .isFalse();
+            }
+            assertThat(stage.world().rulesFired()).containsKey(Rule.RENEWED_AFTER_FAILSAFE);
+        });
+    }
+
+    @Test
+    void an_isolated_leader_is_demoted_within_its_short_lease() {
+        Play.play(LikeInit.DEFAULT, stage -> {
+            SimulatedNode leader = leader(stage);
+            stage.runFor(MINUTES);
+            stage.happen(Kind.ISOLATE, leader.name(), OUTAGE);
+
+            assertThat(stage.runUntil(() -> !leader.canCommit(), Duration.ofSeconds(5)))
+                    .isTrue();
+            assertThat(stage.world().rulesFired()).containsKey(Rule.FAILSAFE_REFUSED);
+        });
+    }
+
     @Test
     @Spec("HA-171")
     void members_that_reach_the_store_do_not_race_when_they_see_the_key_expire() {

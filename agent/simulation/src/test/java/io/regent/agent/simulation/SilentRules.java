@@ -73,6 +73,7 @@ final class SilentRules {
                 NO_FAILSAFE,
                 Rule.ASK_FAILSAFE,
                 Rule.LEAD_BY_CONSENT,
+                Rule.RENEWED_AFTER_FAILSAFE,
                 Rule.FAILSAFE_REFUSED,
                 Rule.RELEASE_PROMISED,
                 Rule.NOT_LISTED,

@@ -29,7 +29,7 @@ final class ModesSummary {
         watchdog(view.watchdog()).ifPresent(words -> facts.put("watchdog", words));
     }
 
-    /** Who may lead without losing what was acknowledged. */
+    /** Who has every acknowledged commit. */
     private static String holders(SyncState syncState) {
         if (syncState.standbys().isEmpty()) {
             return syncState.leader().value();
@@ -37,7 +37,8 @@ final class ModesSummary {
         String names = syncState.standbys().stream().map(MemberName::value).collect(Collectors.joining(", "));
         return syncState.quorum() == 0
                 ? "%s, %s".formatted(syncState.leader(), names)
-                : "%s, or any %d of %s".formatted(syncState.leader(), syncState.quorum() + 1, names);
+                : "%s, and at least %d of %s"
+                        .formatted(syncState.leader(), syncState.standbys().size() - syncState.quorum(), names);
     }
 
     private static Optional<String> failsafe(View view) {
@@ -47,6 +48,7 @@ final class ModesSummary {
                 Optional.of(reasons.entrySet().stream()
                         .map(reason -> reason.getKey() + " failed the check: " + reason.getValue())
                         .collect(Collectors.joining("; ")));
+            case FailsafeVotes.Superseded _ -> Optional.of("not needed, the DCS has renewed the leader lease");
             case FailsafeVotes.NotAsked _ ->
                 view.notice()
                         .filter(notice -> notice.isActiveAt(view.now()))

@@ -33,6 +33,8 @@ public final class FailsafeRules {
             case FailsafeVotes.NotAsked _ ->
                 Decisions.does(new Action.AskFailsafe(FailsafeMembers.voters(view)), Rule.ASK_FAILSAFE);
             case FailsafeVotes.Accepted _ -> Decisions.waits(Rule.LEAD_BY_CONSENT);
+            case FailsafeVotes.Superseded _ ->
+                view.leads() ? Decisions.waits(Rule.RENEWED_AFTER_FAILSAFE) : Decisions.nothing();
             case FailsafeVotes.Refused _ -> Decisions.demotes(Demotion.OFFLINE, Rule.FAILSAFE_REFUSED);
         };
     }

@@ -190,7 +190,7 @@ class ExplainerTest {
                 .inStandbyCluster();
 
         assertThat(explained(standby).facts())
-                .containsEntry("every commit is with", "pg-1, or any 2 of pg-2, pg-3")
+                .containsEntry("every commit is with", "pg-1, and at least 1 of pg-2, pg-3")
                 .containsEntry("failsafe mode", "active, this member accepts pg-1 as the primary without the DCS")
                 .containsEntry("watchdog", "failed: no device")
                 .containsEntry("replicates", Servers.REMOTE + ":5432");

@@ -20,6 +20,7 @@ import io.regent.agent.decision.turn.NextMemory;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.FailsafeMemory;
 import io.regent.agent.view.FailsafeVotes;
+import io.regent.agent.view.Lease;
 import io.regent.agent.view.Memory;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
@@ -93,6 +94,19 @@ class FailsafeRulesTest {
 
         isDemotion(views, Demotion.OFFLINE, Rule.FAILSAFE_REFUSED);
         assertThat(Sentence.of(views.view(), Decider.decide(views.view()))).endsWith("(pg-1: Running as a leader)");
+    }
+
+    @Test
+    void a_renewal_after_a_failed_check_keeps_the_primary() {
+        var view = primary()
+                .withFailsafe("pg-1", "pg-2")
+                .with(new FailsafeVotes.Superseded())
+                .view();
+
+        assertThat(Decider.decide(view.with(new Lease.Mine(Deadline.after(Views.NOW, Views.TTL))))
+                        .rule())
+                .isEqualTo(Rule.RENEWED_AFTER_FAILSAFE);
+        assertThat(Decider.decide(view).rule()).isEqualTo(Rule.DCS_SILENT_DEMOTE);
     }
 
     @Spec("HA-169")

@@ -39,10 +39,14 @@ public final class ArchiveBackfill {
         if (oldestBackup.isEmpty()) {
             return Lsn.NONE;
         }
-        List<String> files = wal.files();
-        archiveHistories(files);
         long first = log.numberAt(oldestBackup.get());
         long incomplete = log.numberAt(replayed.orElse(log.history().beginning()));
+        if (replayed.isEmpty() && incomplete > first) {
+            // A WAL receiver leaves a segment unmarked if the primary dies after sending its WAL switch record.
+            wal.adopt(log.name(incomplete - 1));
+        }
+        List<String> files = wal.files();
+        archiveHistories(files);
         Lsn end = Lsn.NONE;
         for (WalSegment segment : onLatestTimeline(files)) {
             long number = segment.number();

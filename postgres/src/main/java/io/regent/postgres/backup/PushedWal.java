@@ -34,6 +34,17 @@ record PushedWal(DataDirectory data, List<String> push) implements ReceivedWal {
         }
     }
 
+    @Override
+    public void adopt(String segment) throws BackupFailure {
+        try {
+            if (Files.exists(data.wal().resolve(segment))) {
+                data.markArchivedIfUnmarked(segment);
+            }
+        } catch (IOException e) {
+            throw new BackupFailure("archive_status cannot be written: " + ErrorText.of(e), e);
+        }
+    }
+
     /** PostgreSQL may recycle the file at any time. It renames it before it overwrites it, so a copy is intact if the name has outlasted it. */
     @Override
     public void archive(String file) throws BackupFailure, InterruptedException {

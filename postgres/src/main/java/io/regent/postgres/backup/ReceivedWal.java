@@ -2,7 +2,7 @@ package io.regent.postgres.backup;
 
 import java.util.List;
 
-/** The WAL files that PostgreSQL does not archive, because a standby marks all that it receives as archived. Both methods block. */
+/** The WAL files that PostgreSQL does not archive, because a standby marks all that it receives as archived. All methods block. */
 public interface ReceivedWal {
 
     /** The names of the files in {@code pg_wal} that are marked as archived, in order. */
@@ -10,4 +10,7 @@ public interface ReceivedWal {
 
     /** Archives one of them. It may be repeated, and fails if PostgreSQL has recycled the file. */
     void archive(String file) throws BackupFailure, InterruptedException;
+
+    /** Adds a complete segment to {@link #files}, if it exists and has no archive status. */
+    void adopt(String segment) throws BackupFailure;
 }

@@ -184,8 +184,15 @@ public record DataDirectory(Path path) {
     }
 
     /** Whether the WAL file is archived, or is marked to be. A primary archives one without a status when it comes to recycle it. */
-    public boolean hasArchiveStatus(String walFile) {
+    private boolean hasArchiveStatus(String walFile) {
         return Files.exists(archiveStatus(walFile + ".ready")) || Files.exists(archiveStatus(walFile + ".done"));
+    }
+
+    /** Keeps PostgreSQL from archiving a WAL file, unless it is already queued for that. */
+    public void markArchivedIfUnmarked(String walFile) throws IOException {
+        if (!hasArchiveStatus(walFile)) {
+            Files.write(archiveStatus(walFile + ".done"), new byte[0]);
+        }
     }
 
     /** A file in {@code archive_status}. */

@@ -3,7 +3,6 @@ package io.regent.postgres.directory;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.error.ErrorText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;
@@ -25,9 +24,7 @@ public record InheritedWal(DataDirectory data) {
     public void markArchived() {
         for (String segment : segments()) {
             try {
-                if (!data.hasArchiveStatus(segment)) {
-                    Files.write(data.archiveStatus(segment + ".done"), new byte[0]);
-                }
+                data.markArchivedIfUnmarked(segment);
             } catch (IOException e) {
                 LOG.warn(
                         "Cannot mark WAL segment {} of an earlier timeline as archived: {}. Create its .done file, or PostgreSQL may archive an incomplete copy",

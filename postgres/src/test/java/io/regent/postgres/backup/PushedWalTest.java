@@ -31,4 +31,20 @@ class PushedWalTest {
         assertThat(archive.resolve("received")).hasContent("WAL");
         assertThatThrownBy(() -> wal.archive("recycled")).hasMessageContaining("recycled cannot be copied");
     }
+
+    @Test
+    void only_an_existing_segment_without_an_archive_status_is_adopted(@TempDir Path data) throws Exception {
+        Files.writeString(data.resolve("PG_VERSION"), "17\n");
+        Path status = Files.createDirectories(data.resolve("pg_wal/archive_status"));
+        Files.createFile(status.resolveSibling("unmarked"));
+        Files.createFile(status.resolveSibling("waiting"));
+        Files.createFile(status.resolve("waiting.ready"));
+        var wal = new PushedWal(new DataDirectory(data), List.of("false"));
+
+        for (String segment : List.of("unmarked", "waiting", "absent")) {
+            wal.adopt(segment);
+        }
+
+        assertThat(status.toFile().list()).containsExactlyInAnyOrder("unmarked.done", "waiting.ready");
+    }
 }

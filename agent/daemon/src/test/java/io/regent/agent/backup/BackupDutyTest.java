@@ -294,6 +294,19 @@ class BackupDutyTest {
     }
 
     @Test
+    void a_new_primary_archives_the_last_complete_segment_even_without_an_archive_status() {
+        backUpAndArchive(segment(1, 2), "00000002.history", segment(2, 4));
+        cluster.tool.received.add(segment(1, 2));
+        cluster.tool.unmarked.addAll(List.of(segment(1, 3), segment(1, 4)));
+
+        cluster.newTimeline(2, "0/4000000");
+        cluster.pass(A_WHILE);
+
+        assertThat(cluster.tool.archived).contains(segment(1, 3)).doesNotContain(segment(1, 4));
+        assertThat(cluster.tool.orders()).isEmpty();
+    }
+
+    @Test
     void a_new_primary_archives_what_its_predecessor_has_not_so_that_no_gap_is_reported() {
         backUpAndArchive(segment(1, 2), "00000002.history", segment(2, 4));
         cluster.tool.received.addAll(List.of(segment(1, 3), segment(1, 4)));

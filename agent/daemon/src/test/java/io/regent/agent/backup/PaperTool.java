@@ -32,6 +32,9 @@ final class PaperTool implements BackupTool, ReceivedWal {
     /** The leader's files. */
     final List<String> received = new CopyOnWriteArrayList<>();
 
+    /** The leader's files without an archive status. */
+    final List<String> unmarked = new CopyOnWriteArrayList<>();
+
     private final InstantSource clock;
     private final List<Backup> backups = new CopyOnWriteArrayList<>();
     private final List<BackupOrder> orders = new CopyOnWriteArrayList<>();
@@ -85,6 +88,13 @@ final class PaperTool implements BackupTool, ReceivedWal {
     @Override
     public Optional<ReceivedWal> receivedWal() {
         return received.isEmpty() ? Optional.empty() : Optional.of(this);
+    }
+
+    @Override
+    public void adopt(String segment) {
+        if (unmarked.remove(segment)) {
+            received.add(segment);
+        }
     }
 
     @Override

@@ -87,20 +87,38 @@ refuse_slow_leader() {
     esac
 }
 
-# wal_writer PROCESS: the directory in /proc of the WAL writer in that agent's unit. It exists for as long as a primary runs without interruption.
+# processes PATTERN: the directories in /proc of those with such an argument.
+processes() { grep -lsE "$1" -z /proc/[0-9]*/cmdline | sed 's|/cmdline$||'; }
+
+# same_unit DIRECTORY_IN_PROC PROCESS
+same_unit() { [ "$(cat "$1/cgroup" 2>/dev/null)" = "$(cat "/proc/$2/cgroup")" ]; }
+
+# data_directory PROCESS: the device and inode of the directory that this agent's supervisor guards.
+data_directory() {
+    for found in $(processes '/supervisor\.sh$'); do
+        ! same_unit "$found" "$1" || { stat -Lc %d:%i "$(tr '\0' '\n' <"$found/cmdline" | sed -n 4p)" 2>/dev/null && break; }
+    done
+}
+
+# wal_writer PROCESS: the directory in /proc of that agent's WAL writer. It exists for as long as a primary runs without interruption.
+# An adopted server is still in the unit that started it.
 wal_writer() {
-    grep -lsE '^postgres: .*wal ?writer( process)? *$' -z /proc/[0-9]*/cmdline | while read -r found; do
-        [ "$(cat "${found%/*}/cgroup" 2>/dev/null)" != "$(cat "/proc/$1/cgroup")" ] || { echo "${found%/*}" && break; }
+    data=$(data_directory "$1")
+    for found in $(processes '^postgres: .*wal ?writer( process)? *$'); do
+        if same_unit "$found" "$1" || [ "$(stat -Lc %d:%i "$found/cwd" 2>/dev/null)" = "${data:-unknown}" ]; then
+            echo "$found" && break
+        fi
     done
 }
 
 # await_leadership WAL_WRITER: systemd counts an agent as started even if it comes too late to renew the leader lease.
 await_leadership() {
-    for _ in $(seq 300); do
+    for attempt in $(seq 300); do
         status=$(shown StatusText)
         [ -z "$1" ] || grep -qs postgres "$1/cmdline" ||
             refuse "--replace: the agent was replaced, but PostgreSQL was stopped meanwhile. See: regentctl list, and journalctl -u $service"
         case $status in leader*) return ;; esac
+        [ "$attempt" != 10 ] || echo "Waiting up to 60 s for the new agent to renew the leader lease"
         sleep 0.2
     done
     refuse "--replace: the agent was replaced, but has not renewed the leader lease ($status). See: regentctl list, and journalctl -u $service"

@@ -101,6 +101,28 @@ class ReplaceScriptTest {
         assertThat(output).contains(printed).endsWith("exit " + code);
     }
 
+    @Test
+    void an_adopted_primary_is_found_by_its_data_directory(@TempDir Path data) throws InterruptedException {
+        String output = run("""
+                cd '%s'
+                mkfifo idle
+                echo 'read -r _ <idle' >supervisor.sh
+                bash "$PWD/supervisor.sh" 1 "$PWD" >/dev/null 2>&1 &
+                supervisor=$!
+                (cd / && exec bash -c 'exec -a "postgres: other: walwriter " sleep 600') >/dev/null 2>&1 &
+                other=$!
+                bash -c 'exec -a "postgres: main: walwriter " sleep 600' >/dev/null 2>&1 &
+                writer=$!
+                for pid in $other $writer; do until grep -q ^postgres /proc/$pid/cmdline; do sleep 0.01; done; done
+                until grep -qzx bash /proc/$supervisor/cmdline; do sleep 0.01; done
+                cat() { case $1 in /proc/$supervisor/* | /proc/$$/*) echo ours ;; esac; }
+                [ "$(wal_writer $$)" != /proc/$writer ] || echo found
+                kill $supervisor $other $writer
+                """.formatted(data));
+
+        assertThat(output).isEqualTo("found");
+    }
+
     private String reloads(String needsReload) throws InterruptedException {
         return run("""
                 systemctl() { echo "$1" $(grep -rh RestartSec '%1$s'); }

@@ -34,6 +34,8 @@ const byTone = (one, other) => TONES.indexOf(one.tone) - TONES.indexOf(other.ton
 /** The findings come worst first. */
 const toneOf = (cluster, ids, otherwise = 'neutral') => cluster.troubles.find(({ id }) => ids.includes(id))?.severity ?? otherwise;
 const leaderOf = cluster => cluster.members.find(member => member.name === cluster.leader);
+/** Without the DCS, this member may be the one that is cut off. */
+const viewpoint = cluster => !cluster.dcs.reachable && `As seen from ${cluster.member}`;
 const leaderTitle = cluster => cluster.other_site ? 'Standby leader' : 'Primary';
 
 export const isLeader = member => member.role === 'leader' || member.role === 'standby_leader';
@@ -94,7 +96,7 @@ function writes(cluster) {
   const blocked = cluster.writes_blocked;
   const alarm = toneOf(cluster, FINDINGS.writes);
   if (cluster.split_brain) return rated(alarm, 'Unsafe', 'Commits may be lost');
-  if (blocked) return rated(alarm, 'Blocked', BLOCKED[blocked.cause] ?? blocked.detail);
+  if (blocked) return rated(alarm, 'Blocked', BLOCKED[blocked.cause] ?? blocked.detail, viewpoint(cluster));
   if (cluster.other_site) return rated('neutral', 'Read-only', 'Standby cluster');
   if (leaderOf(cluster)?.state !== 'running') return rated('neutral', 'Unknown', 'No primary is confirmed');
   if (cluster.failsafe) return rated('neutral', 'Accepted', 'Failsafe mode is active');
@@ -121,7 +123,7 @@ function dcs(cluster, now) {
   const tone = toneOf(cluster, FINDINGS.dcs, 'good');
   const age = now / 1000 - seen;
   const details = voters?.map(({ address, up }) => `${address} ${up ? 'up' : 'down'}`) ?? [seen && `Last read ${span(age)} ago`];
-  if (!reachable) return rated(tone, tolerated < 0 ? 'Quorum lost' : 'Unreachable', ...details);
+  if (!reachable) return rated(tone, tolerated < 0 ? 'Quorum lost' : 'Unreachable', viewpoint(cluster), ...details);
   // The agent trusts its last read for a whole ttl. After two missed HA cycles, the page says how old its data are.
   if (age > Math.max(10, 2 * loopWait + 3)) return rated('warning', 'Read overdue', ...details);
   return rated(tone, voters ? `${voters.filter(voter => voter.up).length}/${voters.length} voters up` : 'Reachable', ...details);

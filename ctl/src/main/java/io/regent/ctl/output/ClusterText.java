@@ -113,10 +113,10 @@ public final class ClusterText {
         return below(
                 shown,
                 cluster -> Evidence.of(cluster, silence, Optional.empty())
-                        .blocked()
+                        .blockedSentence()
                         .filter(_ -> silence.isPresent()
                                 || cluster.members().stream().anyMatch(Member::isRegent))
-                        .map(blocked -> " %s\n".formatted(onOneLine(blocked.sentence())))
+                        .map(blocked -> " %s\n".formatted(onOneLine(blocked)))
                         .orElse(""));
     }
 

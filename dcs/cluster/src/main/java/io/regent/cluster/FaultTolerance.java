@@ -50,6 +50,9 @@ public final class FaultTolerance {
 
     /** The number, with what limits it. */
     public String sentence() {
+        if (quorum.filter(Quorum::mayExistElsewhere).isPresent()) {
+            return "The cluster's fault tolerance is unknown: this host reaches no quorum of the DCS voters.";
+        }
         String verdict = switch (losses()) {
             case 0 -> "The cluster survives no host failure";
             case 1 -> "The cluster survives the loss of any 1 host";

@@ -113,4 +113,10 @@ class FaultToleranceTest {
         addresses.subList(0, missing).forEach(voter -> down.put(voter, absence));
         return new Quorum(addresses, down, Map.of());
     }
+
+    @Test
+    void a_host_that_may_be_cut_off_does_not_know_the_fault_tolerance() {
+        assertThat(sentence(Keys.withStandbys(0), quorum(3, 2, new Absence.Unreachable())))
+                .isEqualTo("The cluster's fault tolerance is unknown: this host reaches no quorum of the DCS voters.");
+    }
 }

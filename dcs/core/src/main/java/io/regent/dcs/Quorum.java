@@ -52,4 +52,12 @@ public record Quorum(List<String> voters, SortedMap<String, Absence> missing, Ma
     public boolean isKnown() {
         return missing.values().stream().noneMatch(Absence.Unknown.class::isInstance);
     }
+
+    /** Whether the voters that have not responded could have a quorum among themselves, so that only the observer is cut off. */
+    public boolean mayExistElsewhere() {
+        long silent = missing.values().stream()
+                .filter(absence -> !(absence instanceof Absence.NotVoting))
+                .count();
+        return silent > voters.size() / 2;
+    }
 }

@@ -3,6 +3,7 @@ package io.regent.dcs;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.regent.transport.json.JsonBinding;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -154,5 +155,14 @@ public record WritesBlocked(Cause cause, String detail) {
     /** For people; no full stop. */
     public String sentence() {
         return "Writes are blocked (%s): %s".formatted(cause.word(), detail);
+    }
+
+    /** The same from an observer that cannot read the DCS, and so cannot rule out a primary that it does not reach. */
+    public String sentenceWithoutDcs() {
+        return EnumSet.of(Cause.NO_LEADER, Cause.DCS_UNREACHABLE, Cause.PRIMARY_UNREACHABLE)
+                        .contains(cause)
+                ? sentence()
+                        + ". This is only the view from this host: if it is cut off, another member may be accepting writes"
+                : sentence();
     }
 }

@@ -363,6 +363,7 @@ class ConsoleBrowserTest {
                         "DCS read 2 min ago",
                         "No primary is reachable",
                         "Quorum lost",
+                        "As seen from pg-1",
                         "b:2222 down");
         assertThat(texts("#members .pill")).isEqualTo("Unreachable|Healthy|No stream");
         assertThat(texts("#actions button")).isEmpty();

@@ -108,7 +108,10 @@ class ConsoleDocumentTest {
                 "critical: Writes are blocked (primary_unreachable): the primary pg-2 is unreachable from pg-1.";
 
         assertThat(troubles(node)).containsExactly(trouble);
-        assertThat(troubles(node.withoutView())).contains(trouble);
+        assertThat(troubles(node.withoutView()))
+                .contains(
+                        trouble
+                                + " This is only the view from this host: if it is cut off, another member may be accepting writes.");
         assertThat(of(node)).containsEntry("writes_blocked", blocked.fields());
         assertThat(members(of(node)))
                 .extracting(member -> String.valueOf(member.get("state")))

@@ -45,7 +45,12 @@ public final class DcsFindings {
         }
         return Optional.of(new Finding(
                         Check.DCS_VOTER_MISSING,
-                        "%s%s up: %s.".formatted(who, count, consequence(quorum)),
+                        "%s%s %s: %s."
+                                .formatted(
+                                        who,
+                                        count,
+                                        quorum.mayExistElsewhere() ? "known to be up" : "up",
+                                        consequence(quorum)),
                         remedy(quorum, program))
                 .when(quorum.isLost(), Severity.CRITICAL));
     }
@@ -72,6 +77,9 @@ public final class DcsFindings {
     }
 
     private static String consequence(Quorum quorum) {
+        if (quorum.mayExistElsewhere()) {
+            return "either this host is cut off from a working cluster, or the quorum is lost and no failover is possible";
+        }
         if (quorum.isLost()) {
             return "the quorum is lost, and no failover is possible";
         }
@@ -89,10 +97,12 @@ public final class DcsFindings {
                     "Fix the cause on the host of each voter that does not vote, then check:",
                     program + " raft status");
         }
+        String start = quorum.mayExistElsewhere()
+                ? "Check from another host first. If the missing voters are down, start them."
+                : "Start the missing voters.";
         return quorum.isLost()
                 ? new Remedy(
-                        "Start the missing voters. Only if they are permanently lost and powered off, run:",
-                        program + " raft recover")
+                        start + " Only if they are permanently lost and powered off, run:", program + " raft recover")
                 : new Remedy(
                         "Start the missing voter. If it is gone for good, remove it (and keep at least three voters):",
                         program + " raft remove " + quorum.missing().firstKey());

@@ -80,6 +80,11 @@ public record Evidence(
         return !isCurrent() && primaries.size() > 1 ? primaries : List.of();
     }
 
+    /** Why clients cannot commit, with no more certainty than this observer has; no full stop. */
+    public Optional<String> blockedSentence() {
+        return blocked.map(known -> isCurrent ? known.sentence() : known.sentenceWithoutDcs());
+    }
+
     /** Without the DCS, the report of a primary is the last word. */
     private static Optional<WritesBlocked> reportedBlock(Cluster cluster) {
         return cluster.leaderMember().map(List::of).orElseGet(cluster::members).stream()

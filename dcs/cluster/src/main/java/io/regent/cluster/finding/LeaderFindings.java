@@ -42,7 +42,7 @@ record LeaderFindings(Evidence evidence, Advice advice) {
     }
 
     private Finding blockedWrites(WritesBlocked blocked) {
-        String cause = blocked.sentence() + ".";
+        String cause = evidence.blockedSentence().orElseThrow() + ".";
         Finding finding = switch (blocked.cause()) {
             case NO_LEADER -> noLeader(cause);
             case DCS_UNREACHABLE ->

@@ -37,6 +37,19 @@ class FindingsTest {
     }
 
     @Test
+    void a_host_without_the_dcs_says_that_it_may_be_the_one_that_is_cut_off() {
+        Keys keys = Keys.withStandbys(2)
+                .member("a", "'writes_blocked':{'cause':'dcs_unreachable','detail':'a has demoted itself'}");
+
+        assertThat(findings(keys, Optional.of("timed out"), Map.of("b", DOWN, "c", DOWN)))
+                .filteredOn(finding -> finding.cause().contains("is cut off"))
+                .extracting(Finding::check)
+                .containsExactly(Check.DCS_VOTER_MISSING, Check.WRITES_BLOCKED);
+        assertThat(findings(keys, Optional.empty(), Map.of("b", DOWN, "c", new Absence.NotVoting("disk full"))))
+                .noneMatch(finding -> finding.cause().contains("is cut off"));
+    }
+
+    @Test
     void the_survival_goal_is_not_judged_by_a_voter_that_could_not_be_checked() {
         Keys keys = Keys.withStandbys(2).synchronous("quorum", "b,c", 1).config("'survive':'host'");
         List.of("a", "b", "c").forEach(name -> keys.member(name, "'knows_survive':true"));

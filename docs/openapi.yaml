@@ -1004,6 +1004,7 @@ components:
           properties:
             longest_ms: {type: integer}
             watched_s: {type: integer}
+            stall_ms: {type: integer, description: The longest delay apart from rare slow responses of the DCS}
         volumes:
           type: object
           description: In GET /patroni only. The space for data, WAL and each tablespace

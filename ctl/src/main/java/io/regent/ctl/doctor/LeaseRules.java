@@ -54,7 +54,8 @@ final class LeaseRules {
     private static Optional<DoctorFinding> pauses(Observations seen) {
         Duration ttl = seen.settings().preferredTtl();
         SortedMap<MemberName, RenewalDelay> delays = delays(seen);
-        Duration wanted = ShortLease.outlasting(longest(delays)).orElse(LeaseTiming.DEFAULT.ttl());
+        Duration wanted =
+                ShortLease.outlasting(longest(delays, RenewalDelay::stall)).orElse(LeaseTiming.DEFAULT.ttl());
         return ShortLease.isShort(ttl) && wanted.compareTo(ttl) > 0
                 ? Optional.of(finding(HOST_PAUSES, delays, wanted, seen))
                 : Optional.empty();
@@ -81,7 +82,7 @@ final class LeaseRules {
         boolean known = delays.size() > 1
                 && delays.size() == seen.members().size()
                 && delays.values().stream().allMatch(delay -> delay.watched().compareTo(A_DAY) >= 0);
-        return ShortLease.outlasting(longest(delays))
+        return ShortLease.outlasting(longest(delays, RenewalDelay::longest))
                 .filter(_ -> known
                         && !ShortLease.isShort(seen.settings().preferredTtl())
                         && !seen.file().has("consul"))
@@ -112,9 +113,10 @@ final class LeaseRules {
         return delays;
     }
 
-    private static Duration longest(SortedMap<MemberName, RenewalDelay> delays) {
+    private static Duration longest(
+            SortedMap<MemberName, RenewalDelay> delays, Function<RenewalDelay, Duration> measure) {
         return delays.values().stream()
-                .map(RenewalDelay::longest)
+                .map(measure)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
     }

@@ -735,6 +735,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void an_election_in_the_dcs_is_no_reason_for_a_longer_lease() {
+        var status = MemberStatus.read(
+                Map.of("renewal_delay", Map.of("longest_ms", 1_600, "watched_s", 600, "stall_ms", 40)));
+        var patient = new Patient().shared("ttl", 5).status(PG_2, new Sight.Seen<>(status));
+
+        assertThat(Diagnosis.of(patient.seen())).isEmpty();
+    }
+
+    @Test
     void nothing_is_found_where_nothing_is_wrong() {
         assertThat(Diagnosis.of(new Patient().seen())).isEmpty();
         assertThat(Diagnosis.of(new Patient().offline().seen())).isEmpty();

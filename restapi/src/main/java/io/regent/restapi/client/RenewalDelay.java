@@ -2,21 +2,24 @@ package io.regent.restapi.client;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The longest time from when an HA cycle was due to the response of the DCS. It sums up the stalls of the host, Java, the network and the DCS, which
  * a lease has to outlast.
  *
  * @param watchedS for how many seconds that was measured; a day at the most
+ * @param stallMs the same without rare slow responses of the DCS, as in its elections; older agents do not report it
  */
 public record RenewalDelay(
         @JsonProperty(required = true) long longestMs,
-        @JsonProperty(required = true) long watchedS) {
+        @JsonProperty(required = true) long watchedS,
+        Optional<Long> stallMs) {
 
-    public static final RenewalDelay UNKNOWN = new RenewalDelay(0, 0);
+    public static final RenewalDelay UNKNOWN = new RenewalDelay(0, 0, Optional.of(0L));
 
-    public static RenewalDelay of(Duration longest, Duration watched) {
-        return new RenewalDelay(longest.toMillis(), watched.toSeconds());
+    public static RenewalDelay of(Duration longest, Duration watched, Duration stall) {
+        return new RenewalDelay(longest.toMillis(), watched.toSeconds(), Optional.of(stall.toMillis()));
     }
 
     public Duration longest() {
@@ -25,5 +28,9 @@ public record RenewalDelay(
 
     public Duration watched() {
         return Duration.ofSeconds(watchedS);
+    }
+
+    public Duration stall() {
+        return Duration.ofMillis(stallMs.orElse(longestMs));
     }
 }

@@ -46,7 +46,7 @@ public final class ObservationEffects implements ImmediateEffects {
         switch (reading.dcs()) {
             case DcsView.Seen(Cluster cluster) -> {
                 status.dcsRead(cluster);
-                measureDelay();
+                measureDelay(reading.asked());
                 Duration ttl = agentComponents.settings().cluster().timing().ttl();
                 agentComponents.voter().saw(cluster, ttl, reading.asked());
                 agentComponents.settings().cloneKey(cluster.others().containsKey(ClusterKey.CLONE));
@@ -124,10 +124,10 @@ public final class ObservationEffects implements ImmediateEffects {
     }
 
     /** While a short lease is suspended, as for the replacement of an agent, delays are expected and harmless. */
-    private void measureDelay() {
+    private void measureDelay(long asked) {
         LiveSettings settings = agentComponents.settings();
         if (settings.cluster().shortLease().isEmpty() || settings.lease().isShort()) {
-            agentComponents.turnTimer().answered();
+            agentComponents.turnTimer().answered(asked);
         }
     }
 }

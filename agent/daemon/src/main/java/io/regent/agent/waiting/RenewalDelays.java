@@ -4,8 +4,10 @@ import io.regent.dcs.Deadline;
 import io.regent.restapi.client.RenewalDelay;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -21,7 +23,12 @@ public final class RenewalDelays {
 
     private static final Duration KEPT = Duration.ofDays(1);
 
-    private final TreeMap<Long, Duration> longestByHour = new TreeMap<>();
+    /** Single slow responses in more hours of a day than this are stalls, too. */
+    private static final int HOURS_WITH_ELECTIONS = 2;
+
+    private final SortedMap<Long, Duration> longestByHour = new TreeMap<>();
+    private final SortedMap<Long, Duration> stallByHour = new TreeMap<>();
+    private Duration previous = Duration.ZERO;
     private Optional<Deadline> from = Optional.empty();
     private volatile RenewalDelay known = RenewalDelay.UNKNOWN;
 
@@ -29,9 +36,10 @@ public final class RenewalDelays {
      * Records that an HA cycle has read the DCS.
      *
      * @param due when the cycle was scheduled to begin
+     * @param asked when it sent its request, in monotonic nanoseconds
      * @param now in monotonic nanoseconds
      */
-    public void answered(Deadline due, long now) {
+    public void answered(Deadline due, long asked, long now) {
         if (from.isEmpty()) {
             from = Optional.of(Deadline.after(now, WARMING_UP));
         }
@@ -39,12 +47,34 @@ public final class RenewalDelays {
         if (due.compareTo(from.orElseThrow()) < 0) {
             return;
         }
-        longestByHour.merge(
-                watched.toHours(),
-                Duration.ofNanos(now - due.nanos()),
-                (one, other) -> Collections.max(List.of(one, other)));
-        longestByHour.headMap(watched.minus(KEPT).toHours()).clear();
-        known = RenewalDelay.of(Collections.max(longestByHour.values()), Collections.min(List.of(watched, KEPT)));
+        Duration delay = Duration.ofNanos(now - due.nanos());
+        Duration ofHost = Duration.ofNanos(asked - due.nanos());
+        // An election delays one read. A slow DCS delays the next one, too.
+        Duration repeated = Collections.min(List.of(delay, previous));
+        previous = delay;
+        keep(longestByHour, watched, delay);
+        keep(stallByHour, watched, longer(ofHost, repeated));
+        known = RenewalDelay.of(
+                Collections.max(longestByHour.values()),
+                Collections.min(List.of(watched, KEPT)),
+                longer(Collections.max(stallByHour.values()), recurring()));
+    }
+
+    private Duration recurring() {
+        return longestByHour.values().stream()
+                .sorted(Comparator.reverseOrder())
+                .skip(HOURS_WITH_ELECTIONS)
+                .findFirst()
+                .orElse(Duration.ZERO);
+    }
+
+    private static void keep(SortedMap<Long, Duration> byHour, Duration watched, Duration delay) {
+        byHour.merge(watched.toHours(), delay, RenewalDelays::longer);
+        byHour.headMap(watched.minus(KEPT).toHours()).clear();
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return Collections.max(List.of(one, other));
     }
 
     /** The longest delay in the last 24 hours. */

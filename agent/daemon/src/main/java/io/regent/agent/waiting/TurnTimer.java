@@ -43,9 +43,9 @@ public final class TurnTimer {
         return delays;
     }
 
-    /** The store has answered the first question of this turn. */
-    public void answered() {
-        delays.answered(wasDue, clock.nanos());
+    /** The DCS has answered the first request of this HA cycle, which was sent at that monotonic time. */
+    public void answered(long sent) {
+        delays.answered(wasDue, sent, clock.nanos());
     }
 
     /** Has the next turn begin at once. Any thread may call it; it does not block. */

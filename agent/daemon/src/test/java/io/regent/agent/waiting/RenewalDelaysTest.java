@@ -29,10 +29,46 @@ class RenewalDelaysTest {
 
         turn(Duration.ofHours(26), 5);
 
-        assertThat(delays.known()).isEqualTo(RenewalDelay.of(Duration.ofMillis(40), Duration.ofDays(1)));
+        assertThat(delays.known())
+                .isEqualTo(RenewalDelay.of(Duration.ofMillis(40), Duration.ofDays(1), Duration.ofMillis(40)));
+    }
+
+    @Test
+    void single_slow_responses_are_stalls_only_in_the_third_hour_that_has_one() {
+        turn(Duration.ZERO, 0);
+        for (int minute : new int[] {10, 20, 30, 70}) {
+            turn(Duration.ofMinutes(minute), 1_500);
+            turn(Duration.ofMinutes(minute + 1), 5);
+        }
+        assertThat(delays.known().stall()).hasMillis(5);
+
+        turn(Duration.ofMinutes(130), 1_200);
+
+        assertThat(delays.known().stall()).hasMillis(1_200);
+    }
+
+    @Test
+    void two_slow_responses_in_a_row_are_a_stall() {
+        turn(Duration.ZERO, 0);
+        turn(Duration.ofSeconds(10), 1_500);
+        turn(Duration.ofSeconds(12), 900);
+
+        assertThat(delays.known().stall()).hasMillis(900);
+    }
+
+    @Test
+    void one_late_start_of_an_ha_cycle_is_a_stall() {
+        turn(Duration.ZERO, 0);
+        long asked = Duration.ofSeconds(12).toNanos();
+        delays.answered(new Deadline(Duration.ofSeconds(10).toNanos()), asked, asked);
+
+        assertThat(delays.known().stall()).hasSeconds(2);
     }
 
     private void turn(Duration due, int lateMillis) {
-        delays.answered(new Deadline(due.toNanos()), due.plusMillis(lateMillis).toNanos());
+        delays.answered(
+                new Deadline(due.toNanos()),
+                due.toNanos(),
+                due.plusMillis(lateMillis).toNanos());
     }
 }

@@ -72,7 +72,13 @@ record BackupTrial(Map<String, Object> document, String text, Optional<String> f
         document.put("seconds", time.toSeconds());
         document.put("databases", databases.stream().map(JsonBinding::plain).toList());
         String counts = databases.stream()
-                .map(found -> "  %s: %s tables, %s rows\n".formatted(found.name(), found.tables(), found.rows()))
+                .map(found -> "  %s: %s table%s, %s row%s\n"
+                        .formatted(
+                                found.name(),
+                                found.tables(),
+                                found.tables() == 1 ? "" : "s",
+                                found.rows(),
+                                found.rows() == 1 ? "" : "s"))
                 .collect(Collectors.joining());
         return new BackupTrial(
                 document,

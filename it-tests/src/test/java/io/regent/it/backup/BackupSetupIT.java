@@ -50,7 +50,7 @@ class BackupSetupIT {
         List<String> started = b.query(STARTED);
 
         assertThat(setup(a, repository.toString()).orFail())
-                .contains(SUCCESS, "1 tables, 1 rows", "Restore test: passed");
+                .contains(SUCCESS, "1 table, 1 row", "Restore test: passed");
 
         assertThat(b.query(STARTED)).isEqualTo(started);
         assertThat(Archiving.find(repository, "00000002.history")).isPresent();

@@ -166,7 +166,7 @@ class RestoreAccidentsIT {
         restored.awaitAll(STEPS, "1,2,5");
 
         assertThat(restored.ctl("doctor", cluster.scope(), "--restore-test").output())
-                .contains("1 tables, 1 rows");
+                .contains("1 table, 1 row");
         String timeline = RestoredCluster.found(
                 "add --timeline (\\d+)",
                 restored.restore("--to", abandoned, "--check").orFail());

@@ -86,7 +86,7 @@ class RestoreIT {
 
     private void the_newest_backup_is_tried(String backup) throws Exception {
         assertThat(restored.ctl("doctor", cluster.scope(), "--restore-test").output())
-                .contains("has restored base backup " + backup, "postgres: 1 tables, 1 rows", "Backups: ")
+                .contains("has restored base backup " + backup, "postgres: 1 table, 1 row", "Backups: ")
                 .doesNotContain("restore-fails", "Restore test:");
         for (Node node : cluster.nodes()) {
             assertThat(RestoredCluster.beside(node)).isEmpty();

@@ -306,14 +306,17 @@ record RestorePlanner(
                 .orElse("older than the base backup");
         String where = " of timeline %s, whose last commit is %s. To replay all WAL, use --to latest"
                 .formatted(history.current(), last);
+        String abandoned =
+                history.forks().isEmpty() ? "" : ". To search WAL that an earlier restore abandoned, add --timeline";
         return switch (wish.target()) {
             case Time _, Position _ ->
                 "The recovery target %s is after the end of the WAL"
                                 .formatted(wish.target().text())
                         + where;
             case Transaction(long xid, boolean _) ->
-                "Transaction %d has no commit record in the WAL".formatted(xid) + where;
-            case RestorePoint(String name) -> "There is no restore point '%s' in the WAL".formatted(name) + where;
+                "Transaction %d has no commit record in the WAL".formatted(xid) + where + abandoned;
+            case RestorePoint(String name) ->
+                "There is no restore point '%s' in the WAL".formatted(name) + where + abandoned;
             case EndOfBackup _, Latest _ ->
                 "The WAL that the base backup needs cannot be fetched from the archive. Check that restore_command works on this member";
         };

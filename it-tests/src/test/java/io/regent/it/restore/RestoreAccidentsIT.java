@@ -167,6 +167,7 @@ class RestoreAccidentsIT {
 
         assertThat(restored.ctl("doctor", cluster.scope(), "--restore-test").output())
                 .contains("1 table, 1 row");
+        assertThat(restored.refusal("--to", "xid:999999")).contains("restore abandoned, add --timeline");
         String timeline = RestoredCluster.found(
                 "add --timeline (\\d+)",
                 restored.restore("--to", abandoned, "--check").orFail());

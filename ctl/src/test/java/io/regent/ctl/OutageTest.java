@@ -127,6 +127,15 @@ class OutageTest {
     }
 
     @Test
+    void without_a_reachable_primary_neither_the_role_of_a_silent_member_nor_the_lag_is_known() {
+        members.answering("pg-1", "GET /health", 200, STANDBY).without("pg-3");
+
+        assertThat(outage().run("list").output())
+                .containsPattern("pg-3 .* Unknown .* silent ")
+                .doesNotContain(" 0 |");
+    }
+
+    @Test
     void a_member_that_knows_no_others_tells_of_itself() {
         members.answering("pg-1", "GET /cluster?last", 503, "");
 

@@ -151,7 +151,9 @@ public final class MemberSheet {
         cells.add(roles.of(member));
         cells.add(state(member, roles).orElse(""));
         cells.add(member.timeline().<Object>map(timeline -> timeline.number()).orElse(""));
-        cells.addAll(List.of(received.lsn(), received.lag(), replayed.lsn(), replayed.lag()));
+        boolean knowsLag = cluster.members().stream().noneMatch(roles::mayLeadUnseen);
+        cells.addAll(List.of(
+                received.lsn(), knowsLag ? received.lag() : "", replayed.lsn(), knowsLag ? replayed.lag() : ""));
         extras.forEach(extra -> cells.add(extra.cell.apply(member)));
         return cells;
     }

@@ -1,5 +1,6 @@
 package io.regent.ctl.output;
 
+import io.regent.cluster.finding.MemberFindings;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Member;
@@ -13,11 +14,20 @@ public record Roles(Cluster cluster) {
         if (cluster.isLedBy(member.name())) {
             return isStandbyCluster() ? "Standby Leader" : "Leader";
         }
+        if (mayLeadUnseen(member)) {
+            return "Unknown";
+        }
         boolean isPromised = cluster.sync().stream()
                 .flatMap(sync -> sync.value().standbys().stream())
                 .anyMatch(standby ->
                         standby.value().equalsIgnoreCase(member.name().value()));
         return isPromised && isSynchronous() ? (isQuorum() ? "Quorum Standby" : "Sync Standby") : "Replica";
+    }
+
+    /** Whether neither the DCS nor this member has responded, and no other member leads. */
+    boolean mayLeadUnseen(Member member) {
+        return cluster.leader().isEmpty()
+                && member.state().filter(MemberFindings.SILENT::equals).isPresent();
     }
 
     /** Whether the cluster as a whole follows another one. */

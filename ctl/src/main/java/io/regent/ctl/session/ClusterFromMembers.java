@@ -95,8 +95,8 @@ final class ClusterFromMembers {
         Optional<MemberStatus> status = MemberStatus.in(answer);
         status.ifPresent(known -> addClusterKeys(member.name(), known));
         MemberData data = status.map(ClusterFromMembers::memberData)
-                .orElseGet(() -> MemberData.read(
-                        Map.of("state", "silent", "problem", MemberFindings.UNREACHABLE_API + cause(answer))));
+                .orElseGet(() -> MemberData.read(Map.of(
+                        "state", MemberFindings.SILENT, "problem", MemberFindings.UNREACHABLE_API + cause(answer))));
         put(
                 ClusterKey.member(member.name()),
                 JsonBinding.compact(data.with(new Addresses(member.apiUrl(), member.connUrl()))));

@@ -28,9 +28,9 @@ final class StoreAlarm {
         if (view.dcs() instanceof DcsView.Seen && view.lease() instanceof Lease.Unanswered(String cause)) {
             if (!leaseUnconfirmed) {
                 LOG.warn(
-                        "The DCS serves reads, but has not confirmed the leader lease: {}."
+                        "The DCS has served a read, but has not confirmed the leader lease: {}."
                                 + " Retrying; a primary that cannot renew its lease is demoted, unless failsafe mode or pause applies."
-                                + " Check the quorum and free space of the DCS",
+                                + " Check the network to the DCS, its quorum and its free space",
                         cause);
             }
             leaseUnconfirmed = true;

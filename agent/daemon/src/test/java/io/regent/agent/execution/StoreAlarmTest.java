@@ -27,8 +27,9 @@ class StoreAlarmTest extends PerformerUnderTest {
         alarm.look(full);
 
         assertThat(log.texts())
-                .containsExactly("The DCS serves reads, but has not confirmed the leader lease: database space exceeded"
-                        + CONSEQUENCE + ". Check the quorum and free space of the DCS");
+                .containsExactly(
+                        "The DCS has served a read, but has not confirmed the leader lease: database space exceeded"
+                                + CONSEQUENCE + ". Check the network to the DCS, its quorum and its free space");
     }
 
     @Test

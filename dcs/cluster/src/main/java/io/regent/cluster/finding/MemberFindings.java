@@ -26,6 +26,9 @@ public record MemberFindings(Evidence evidence, Advice advice) {
     /** Begins the problem of a member that {@code regentctl} could not ask during an outage of the DCS. */
     public static final String UNREACHABLE_API = "REST API is unreachable: ";
 
+    /** The state of such a member. */
+    public static final String SILENT = "silent";
+
     private static final MemberState[] DOWN = {
         MemberState.INITDB_FAILED,
         MemberState.CUSTOM_BOOTSTRAP_FAILED,

@@ -84,6 +84,18 @@ class ExplainTest {
     }
 
     @Test
+    void on_a_screen_the_headline_is_also_the_last_line() {
+        var lines = members.cluster()
+                .onScreen(200)
+                .run("explain", "--cluster", "demo")
+                .output()
+                .lines()
+                .toList();
+
+        assertThat(lines.getLast()).isEqualTo(lines.getFirst()).startsWith("pg-1 lost the leader lease");
+    }
+
+    @Test
     void a_member_of_another_product_keeps_no_record() {
         members.answering("pg-3", "GET /decisions?since=1h", 503, "{\"state\": \"running\"}");
 

@@ -83,6 +83,10 @@ final class ExplainCommand implements Command {
                                     : headline.map(sentence -> sentence + "\n\n")
                                                     .orElse("")
                                             + DecisionsText.timeline(told, ZoneId.systemDefault()));
+            if (format == Format.PRETTY && commandContext.terminal().columns().isPresent()) {
+                // The first line has usually scrolled off the screen.
+                headline.ifPresent(sentence -> commandContext.terminal().say("\n" + sentence));
+            }
             silent.forEach((member, cause) ->
                     commandContext.terminal().complain("Cannot get the decisions of %s: %s".formatted(member, cause)));
         }

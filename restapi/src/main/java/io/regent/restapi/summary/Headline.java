@@ -23,6 +23,9 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
     /** For so long after a change, what other members say may be what they have read before it. */
     private static final Duration HEARSAY = Duration.ofSeconds(5);
 
+    private static final String WITHOUT_DCS =
+            " No member that has responded reaches the DCS, so another member may have been promoted since.";
+
     private static final int SHORT_SECONDS = 10;
     private static final int MOST_SECONDS = 120;
 
@@ -31,7 +34,10 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
         var story = new Story(
                 reports.stream().sorted(Comparator.comparing(LeadReport::first)).toList());
         story.reports.forEach(story::hear);
-        return story.headline();
+        return story.headline()
+                .map(told -> story.isCutOff()
+                        ? new Headline(told.before, told.at, told.after + WITHOUT_DCS, told.tellsOfChange)
+                        : told);
     }
 
     /** As JSON has it. */
@@ -82,7 +88,11 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
             });
         }
 
+        /** A demotion is dated later than the observation that it reports, so a former leader may still name itself. */
         private static boolean isHearsay(LeadReport report, Term now) {
+            if (report.demotes() && report.holder().equals(report.member())) {
+                return true;
+            }
             return !report.holdsLease()
                     && now.after().isPresent()
                     && report.first().isBefore(now.since().plus(HEARSAY));
@@ -114,10 +124,18 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
                                 "The cluster has had no leader since at least ", report.first(), ".", false));
             }
             Term now = term.get();
-            return Optional.of(loss.map(lost -> told(lost, "no member has been promoted"))
+            return Optional.of(loss.map(
+                            lost -> told(lost, isCutOff() ? "no successor is known" : "no member has been promoted"))
                     .or(() -> now.after().map(lost -> told(lost, takeover(lost, now))))
                     .orElseGet(() -> new Headline(
                             now.leader() + " has been the leader since at least ", now.since(), ".", false)));
+        }
+
+        /** Whether every member was without the DCS in its latest report. */
+        boolean isCutOff() {
+            var latest = new TreeMap<String, LeadReport>();
+            reports.forEach(report -> latest.put(report.member(), report));
+            return latest.values().stream().allMatch(LeadReport::isCutOff);
         }
 
         private static Headline told(LeadLoss lost, String then) {

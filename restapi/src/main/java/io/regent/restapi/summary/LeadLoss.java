@@ -52,18 +52,26 @@ public record LeadLoss(String member, String how, Instant at, String why) {
         String why = Optional.ofNullable(REASONS.get(own.row()))
                 .map("because "::concat)
                 .orElse("(%s)".formatted(own.decision()));
-        return new LeadLoss(own.member(), own.holdsLease() ? GAVE_UP : LOST, own.first(), why);
+        return forRestore(own, own.member())
+                .orElseGet(() -> new LeadLoss(own.member(), own.holdsLease() ? GAVE_UP : LOST, own.first(), why));
     }
 
     /** As another member saw it, where the leader tells nothing. */
     static LeadLoss seenBy(LeadReport other, String leader) {
         return other.request()
                 .map(request -> onRequest(leader, other.first(), request))
+                .or(() -> forRestore(other, leader))
                 .orElseGet(() -> new LeadLoss(
                         leader,
                         LOST,
                         other.first(),
                         "because the lease expired (the member may have been down or unreachable)"));
+    }
+
+    /** A restore moves the data directory aside, which the HA cycle cannot tell from its loss. */
+    private static Optional<LeadLoss> forRestore(LeadReport report, String leader) {
+        return Optional.ofNullable(report.facts().get("restore"))
+                .map(id -> new LeadLoss(leader, GAVE_UP, report.first(), "for the restore " + id));
     }
 
     private static LeadLoss onRequest(String leader, Instant at, String request) {

@@ -34,7 +34,7 @@ public record LeadReport(
     static final String NOBODY = "nobody";
 
     private static final List<String> FACTS =
-            List.of("dcs", "leader", "lease", "server", "request", "stopping", "paused");
+            List.of("dcs", "leader", "lease", "server", "request", "stopping", "paused", "restore");
 
     public LeadReport {
         facts = Map.copyOf(facts);
@@ -62,7 +62,7 @@ public record LeadReport(
     }
 
     private List<Object> gist() {
-        return List.of(holder(), isCutOff(), givesUp(), leads(), promotes(), acceptsWrites(), request());
+        return List.of(holder(), isCutOff(), givesUp(), demotes(), leads(), promotes(), acceptsWrites(), request());
     }
 
     private LeadReport until(Instant end) {
@@ -99,6 +99,10 @@ public record LeadReport(
         return fact("server").startsWith("primary");
     }
 
+    boolean demotes() {
+        return action.equals("Demote");
+    }
+
     boolean promotes() {
         return row.equals("PROMOTE");
     }
@@ -109,7 +113,7 @@ public record LeadReport(
 
     /** Whether the member does what ends its lead, if it has that. An agent that ends in a pause leaves its server alone. */
     boolean givesUp() {
-        return action.equals("Demote")
+        return demotes()
                 || action.equals("ReleaseLease")
                 || (facts.containsKey("stopping") && !facts.containsKey("paused"));
     }

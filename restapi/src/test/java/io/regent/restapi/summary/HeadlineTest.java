@@ -52,6 +52,35 @@ class HeadlineTest {
     }
 
     @Test
+    void members_without_the_dcs_cannot_rule_out_a_promotion() {
+        tell("pg-1", 105, "DCS_SILENT_STANDBY", "Wait", "leader=pg-2", SILENT);
+        tell("pg-2", 110, "DCS_SILENT_DEMOTE", "Demote", "leader=pg-2", SILENT, PRIMARY);
+        assertThat(headline())
+                .contains("; no successor is known.")
+                .endsWith("another member may have been promoted since.");
+
+        reports.removeIf(report -> report.member().equals("pg-2"));
+        assertThat(headline()).endsWith("another member may have been promoted since.");
+    }
+
+    @Test
+    void the_late_demotion_of_a_frozen_leader_is_no_leader_change() {
+        tell("pg-1", 120, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
+        tell("pg-2", 200, "DCS_SILENT_DEMOTE", "Demote", "leader=pg-2", "lease=unknown: timed out", PRIMARY);
+
+        assertThat(headline()).startsWith("pg-2 lost the leader lease at 120 ");
+    }
+
+    @Test
+    void a_restore_is_not_reported_as_a_lost_data_directory_or_host() {
+        tell("pg-1", 102, "NO_LEADER_PAUSED", "Wait", "leader=nobody", "restore=7");
+        assertThat(headline()).startsWith("pg-2 released the leader lease at 102 for the restore 7;");
+
+        tell("pg-2", 101, "STOP_WITHOUT_DATA", "Demote", "leader=pg-2", MINE, "restore=7");
+        assertThat(headline()).startsWith("pg-2 released the leader lease at 101 for the restore 7;");
+    }
+
+    @Test
     void a_leader_that_leads_again_when_the_store_is_back() {
         tell("pg-2", 110, "DCS_SILENT_DEMOTE", "Demote", "leader=pg-2", SILENT, PRIMARY);
         tell("pg-1", 399, "STANDBY", "Wait", "leader=pg-2");

@@ -8,6 +8,7 @@ import io.regent.agent.trace.Cycle;
 import io.regent.agent.trace.CycleRecording;
 import io.regent.agent.trace.DecisionStep;
 import io.regent.agent.view.View;
+import io.regent.dcs.MonotonicClock;
 import io.regent.restapi.DcsStatus;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.DecisionTrail;
@@ -50,6 +51,7 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
 
     private static final String STATE_DIRECTORY = "STATE_DIRECTORY";
 
+    private final MonotonicClock clock;
     private final BackgroundQueue explaining;
     private final BackgroundQueue writing;
     private final Optional<JournalFile> file;
@@ -67,11 +69,12 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
      *
      * @param path of the file; empty for memory only
      */
-    public DecisionJournal(Optional<Path> path) {
-        this(path, CLOSE_TIMEOUT);
+    public DecisionJournal(Optional<Path> path, MonotonicClock clock) {
+        this(path, clock, CLOSE_TIMEOUT);
     }
 
-    DecisionJournal(Optional<Path> path, Duration closeTimeout) {
+    DecisionJournal(Optional<Path> path, MonotonicClock clock, Duration closeTimeout) {
+        this.clock = clock;
         this.explaining = new BackgroundQueue("journal", CYCLES_WAITING, closeTimeout);
         this.writing = new BackgroundQueue("journal-file", LINES_WAITING, closeTimeout);
         this.file = path.map(place -> new JournalFile(place, JournalFile.LIMIT));
@@ -149,7 +152,8 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
     }
 
     private void handOver() {
-        var cycle = new Cycle(steps);
+        var cycle = new Cycle(
+                steps, Duration.ofNanos(clock.nanos() - steps.getFirst().view().now()));
         steps = new ArrayList<>();
         last = Optional.of(cycle);
         explaining.offer(() -> keep(cycle));

@@ -89,11 +89,20 @@ final class RecentDecisions {
                     cycle.steps().stream()
                             .map(decisionStep -> decisionStep.decision().rule())
                             .toList(),
-                    explanation.facts(),
+                    withoutOutageCause(explanation.facts()),
                     explanation.findings().stream()
                             .map(memberFinding ->
                                     new Verdict(memberFinding.about(), memberFinding.verdict(), memberFinding.rule()))
                             .toList());
+        }
+
+        /** The cause names the DCS server that was tried last. An entry for each would push the start of the outage out of the journal. */
+        private static Map<String, String> withoutOutageCause(Map<String, String> facts) {
+            var stable = new TreeMap<>(facts);
+            if (stable.remove("dcs") != null) {
+                stable.remove("lease");
+            }
+            return stable;
         }
 
         private static boolean waits(Action action) {

@@ -7,6 +7,7 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.fake.FakeNode;
+import io.regent.agent.fake.Samples;
 import io.regent.agent.trace.Cycle;
 import io.regent.agent.trace.CycleRecording;
 import io.regent.agent.trace.DecisionStep;
@@ -83,7 +84,7 @@ class DecisionJournalTest {
 
     @Test
     void a_turn_that_was_broken_off_does_not_run_into_the_next() {
-        try (var journal = new DecisionJournal(Optional.of(file), Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(Optional.of(file), node.clock, Duration.ofMinutes(1))) {
             View first = node.view();
             journal.append(first, new Decision(new Action.RenewLease(), Rule.CONFIRM_LEASE));
             View second = later(first);
@@ -158,7 +159,7 @@ class DecisionJournalTest {
 
     @Test
     void the_last_cycle_is_told_in_full_also_when_it_changed_nothing() {
-        try (var journal = new DecisionJournal(Optional.empty(), Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(Optional.empty(), node.clock, Duration.ofMinutes(1))) {
             assertThat(journal.lastInFull()).isEmpty();
             View view = node.view().with(theirs("pg-1"));
             journal.append(view, Decider.decide(view));
@@ -168,8 +169,36 @@ class DecisionJournalTest {
     }
 
     @Test
+    void a_demotion_is_dated_by_its_start_and_not_by_the_observation_before_it() {
+        node.postgres.is(Samples.primary(1));
+        View view = node.view().withSilentDcs("timed out");
+        node.clock.advance(Duration.ofSeconds(3));
+
+        DecisionEntry entry = after(view).getFirst();
+
+        assertThat(entry.outcome().action()).isEqualTo("Demote");
+        assertThat(entry.first()).isEqualTo(view.wallClock().toInstant().plusSeconds(3));
+    }
+
+    @Test
+    void a_dcs_outage_is_one_entry_whichever_server_has_failed_last() {
+        assertThat(after(
+                        later(node.view().withSilentDcs("a: timed out")),
+                        later(node.view().withSilentDcs("b: timed out"))))
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.facts()).containsEntry("dcs", "unreachable: b: timed out"));
+    }
+
+    @Test
+    void an_entry_names_the_restore_that_has_paused_the_cluster() {
+        node.dcs.put(FakeNode.PREFIX + "restore", "{\"id\":\"7\",\"step\":\"setting_aside\",\"paused\":true}");
+
+        assertThat(after(node.view()).getFirst().facts()).containsEntry("restore", "7");
+    }
+
+    @Test
     void how_often_a_rule_spoke_is_counted() {
-        var journal = new DecisionJournal(Optional.empty(), Duration.ofMinutes(1));
+        var journal = new DecisionJournal(Optional.empty(), node.clock, Duration.ofMinutes(1));
         View view = node.view().with(theirs("pg-1"));
         journal.append(view, new Decision(new Action.Wait(), Rule.STANDBY));
         journal.append(later(view), new Decision(new Action.Wait(), Rule.STANDBY));
@@ -183,7 +212,7 @@ class DecisionJournalTest {
 
     /** What is in memory after a journal was told of cycles and closed. */
     private List<DecisionEntry> after(View... cycles) {
-        var journal = new DecisionJournal(Optional.of(file), Duration.ofMinutes(1));
+        var journal = new DecisionJournal(Optional.of(file), node.clock, Duration.ofMinutes(1));
         for (View view : cycles) {
             journal.append(view, Decider.decide(view));
         }

@@ -29,14 +29,14 @@ class HistoryFileTest {
     @Test
     void the_curves_outlive_the_agent() {
         var file = Optional.of(folder.resolve("demo-pg-1.decisions.jsonl"));
-        try (var journal = new DecisionJournal(file, Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(file, System::nanoTime, Duration.ofMinutes(1))) {
             journal.turned(seen("pg-2", NOON));
         }
 
         assertThat(folder.resolve("demo-pg-1.curves.gz")).exists();
         assertThat(HistoryFile.beside(file.orElseThrow()).read().orElseThrow().missing(Cluster.EMPTY))
                 .containsExactly(Map.entry("pg-2", NOON));
-        try (var journal = new DecisionJournal(file, Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(file, System::nanoTime, Duration.ofMinutes(1))) {
             journal.turned(seen("pg-3", NOON.plusSeconds(10)));
         }
         assertThat(HistoryFile.beside(file.orElseThrow()).read().orElseThrow().missing(Cluster.EMPTY))

@@ -1,5 +1,7 @@
 package io.regent.agent.trace;
 
+import io.regent.agent.decision.Action;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -7,8 +9,9 @@ import java.util.List;
  * One turn of the loop: what was seen and decided at each step, in order.
  *
  * @param steps at least one
+ * @param elapsed from the observation to the last decision
  */
-public record Cycle(List<DecisionStep> steps) {
+public record Cycle(List<DecisionStep> steps, Duration elapsed) {
 
     public Cycle {
         steps = List.copyOf(steps);
@@ -17,13 +20,19 @@ public record Cycle(List<DecisionStep> steps) {
         }
     }
 
+    /** One that has waited for nothing. */
+    public Cycle(List<DecisionStep> steps) {
+        this(steps, Duration.ZERO);
+    }
+
     /** The step that ended the turn, whose view holds all that was learned in it. */
     public DecisionStep end() {
         return steps.getLast();
     }
 
-    /** By the wall clock. */
+    /** When the state was observed. A demotion is dated by its start, because clients commit while the HA cycle waits for the DCS. */
     public Instant time() {
-        return steps.getFirst().view().wallClock().toInstant();
+        Instant observed = steps.getFirst().view().wallClock().toInstant();
+        return end().decision().action() instanceof Action.Demote ? observed.plusMillis(elapsed.toMillis()) : observed;
     }
 }

@@ -9,6 +9,7 @@ import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.LoginFailure;
@@ -40,6 +41,10 @@ final class ViewSummary {
         work(view.work()).ifPresent(words -> facts.put("work", words));
         if (view.paused()) {
             facts.put("paused", "yes");
+        }
+        RestoreRecord restore = RestoreRecord.in(view.cluster());
+        if (restore.ownsPause()) {
+            facts.put("restore", restore.id());
         }
         ModesSummary.facts(view, facts);
         view.failover().ifPresent(request -> facts.put("request", request(request)));

@@ -66,6 +66,6 @@ public record RestartNeed(List<ParameterChange> changes) {
     }
 
     static String words(ParameterChange change) {
-        return "%s: %s->%s".formatted(change.name(), change.from(), change.to());
+        return change.name() + ": " + (change.from().isEmpty() ? "" : change.from() + "->") + change.to();
     }
 }

@@ -10,6 +10,7 @@ import io.regent.dcs.Versioned;
 import io.regent.dcs.operation.OperationKind;
 import io.regent.dcs.wire.ClusterReader;
 import io.regent.operation.model.Exclusion;
+import io.regent.postgres.catalogue.ParameterChange;
 import io.regent.transport.json.Json;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -121,6 +122,12 @@ class RolloutPlanTest {
 
         assertThat(RolloutPlan.restarts(cluster(), RestartNeed.in(cluster()), Optional.of(PG_1)))
                 .containsExactly(new RolloutStep.RestartPrimary(PG_1, "no standby is eligible for promotion"));
+    }
+
+    @Test
+    void a_change_from_an_unknown_value_shows_only_the_new_one() {
+        assertThat(RestartNeed.words(new ParameterChange("archive_mode", "", "on")))
+                .isEqualTo("archive_mode: on");
     }
 
     @Test

@@ -12,7 +12,7 @@ final class BackupRequest {
     private static final WorkProgress WAITING = new WorkProgress(
             WorkProgress.Work.BACKUP,
             Optional.empty(),
-            "waiting about ttl, until no other member can be taking a backup",
+            "waiting about ttl (at least 20 s), until no other member can be taking a backup",
             Optional.empty());
 
     private final BackupKind kind;

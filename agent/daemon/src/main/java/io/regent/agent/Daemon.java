@@ -130,7 +130,7 @@ final class Daemon {
         try (ServiceReport report = SystemdReport.begin(environment, clocks.monotonic());
                 StoreMember _ = Backends.member(
                         file.dcs(), new StoreHost(Optional.of(file.name().value()), file.site()));
-                var journal = new DecisionJournal(DecisionJournal.file(file, environment), clocks.monotonic())) {
+                var journal = new DecisionJournal(DecisionJournal.file(file, environment), clocks.wall())) {
             return new Daemon(settings, clocks, hangup, report).run(dynamicFile, journal);
         }
     }

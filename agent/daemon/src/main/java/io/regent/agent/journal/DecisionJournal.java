@@ -8,7 +8,6 @@ import io.regent.agent.trace.Cycle;
 import io.regent.agent.trace.CycleRecording;
 import io.regent.agent.trace.DecisionStep;
 import io.regent.agent.view.View;
-import io.regent.dcs.MonotonicClock;
 import io.regent.restapi.DcsStatus;
 import io.regent.restapi.DecisionSource;
 import io.regent.restapi.DecisionTrail;
@@ -20,6 +19,7 @@ import io.regent.transport.json.JsonBinding;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
 
     private static final String STATE_DIRECTORY = "STATE_DIRECTORY";
 
-    private final MonotonicClock clock;
+    private final InstantSource clock;
     private final BackgroundQueue explaining;
     private final BackgroundQueue writing;
     private final Optional<JournalFile> file;
@@ -69,11 +69,11 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
      *
      * @param path of the file; empty for memory only
      */
-    public DecisionJournal(Optional<Path> path, MonotonicClock clock) {
+    public DecisionJournal(Optional<Path> path, InstantSource clock) {
         this(path, clock, CLOSE_TIMEOUT);
     }
 
-    DecisionJournal(Optional<Path> path, MonotonicClock clock, Duration closeTimeout) {
+    DecisionJournal(Optional<Path> path, InstantSource clock, Duration closeTimeout) {
         this.clock = clock;
         this.explaining = new BackgroundQueue("journal", CYCLES_WAITING, closeTimeout);
         this.writing = new BackgroundQueue("journal-file", LINES_WAITING, closeTimeout);
@@ -152,8 +152,7 @@ public final class DecisionJournal implements Journal, DecisionSource, AutoClose
     }
 
     private void handOver() {
-        var cycle = new Cycle(
-                steps, Duration.ofNanos(clock.nanos() - steps.getFirst().view().now()));
+        var cycle = new Cycle(steps, clock.instant());
         steps = new ArrayList<>();
         last = Optional.of(cycle);
         explaining.offer(() -> keep(cycle));

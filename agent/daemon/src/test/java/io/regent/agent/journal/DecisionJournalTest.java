@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is kept of the cycles, in memory and in the file. */
 class DecisionJournalTest {
+
+    private static final Instant DECIDED = Instant.parse("2026-01-02T03:04:08Z");
 
     @TempDir
     Path data;
@@ -84,7 +87,7 @@ class DecisionJournalTest {
 
     @Test
     void a_turn_that_was_broken_off_does_not_run_into_the_next() {
-        try (var journal = new DecisionJournal(Optional.of(file), node.clock, Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(Optional.of(file), () -> DECIDED, Duration.ofMinutes(1))) {
             View first = node.view();
             journal.append(first, new Decision(new Action.RenewLease(), Rule.CONFIRM_LEASE));
             View second = later(first);
@@ -159,7 +162,7 @@ class DecisionJournalTest {
 
     @Test
     void the_last_cycle_is_told_in_full_also_when_it_changed_nothing() {
-        try (var journal = new DecisionJournal(Optional.empty(), node.clock, Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(Optional.empty(), () -> DECIDED, Duration.ofMinutes(1))) {
             assertThat(journal.lastInFull()).isEmpty();
             View view = node.view().with(theirs("pg-1"));
             journal.append(view, Decider.decide(view));
@@ -172,12 +175,11 @@ class DecisionJournalTest {
     void a_demotion_is_dated_by_its_start_and_not_by_the_observation_before_it() {
         node.postgres.is(Samples.primary(1));
         View view = node.view().withSilentDcs("timed out");
-        node.clock.advance(Duration.ofSeconds(3));
 
         DecisionEntry entry = after(view).getFirst();
 
         assertThat(entry.outcome().action()).isEqualTo("Demote");
-        assertThat(entry.first()).isEqualTo(view.wallClock().toInstant().plusSeconds(3));
+        assertThat(entry.first()).isEqualTo(DECIDED).isAfter(view.wallClock().toInstant());
     }
 
     @Test
@@ -198,7 +200,7 @@ class DecisionJournalTest {
 
     @Test
     void how_often_a_rule_spoke_is_counted() {
-        var journal = new DecisionJournal(Optional.empty(), node.clock, Duration.ofMinutes(1));
+        var journal = new DecisionJournal(Optional.empty(), () -> DECIDED, Duration.ofMinutes(1));
         View view = node.view().with(theirs("pg-1"));
         journal.append(view, new Decision(new Action.Wait(), Rule.STANDBY));
         journal.append(later(view), new Decision(new Action.Wait(), Rule.STANDBY));
@@ -212,7 +214,7 @@ class DecisionJournalTest {
 
     /** What is in memory after a journal was told of cycles and closed. */
     private List<DecisionEntry> after(View... cycles) {
-        var journal = new DecisionJournal(Optional.of(file), node.clock, Duration.ofMinutes(1));
+        var journal = new DecisionJournal(Optional.of(file), () -> DECIDED, Duration.ofMinutes(1));
         for (View view : cycles) {
             journal.append(view, Decider.decide(view));
         }

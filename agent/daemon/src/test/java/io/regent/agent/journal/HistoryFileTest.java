@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -29,14 +30,14 @@ class HistoryFileTest {
     @Test
     void the_curves_outlive_the_agent() {
         var file = Optional.of(folder.resolve("demo-pg-1.decisions.jsonl"));
-        try (var journal = new DecisionJournal(file, System::nanoTime, Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(file, InstantSource.system(), Duration.ofMinutes(1))) {
             journal.turned(seen("pg-2", NOON));
         }
 
         assertThat(folder.resolve("demo-pg-1.curves.gz")).exists();
         assertThat(HistoryFile.beside(file.orElseThrow()).read().orElseThrow().missing(Cluster.EMPTY))
                 .containsExactly(Map.entry("pg-2", NOON));
-        try (var journal = new DecisionJournal(file, System::nanoTime, Duration.ofMinutes(1))) {
+        try (var journal = new DecisionJournal(file, InstantSource.system(), Duration.ofMinutes(1))) {
             journal.turned(seen("pg-3", NOON.plusSeconds(10)));
         }
         assertThat(HistoryFile.beside(file.orElseThrow()).read().orElseThrow().missing(Cluster.EMPTY))

@@ -1,7 +1,6 @@
 package io.regent.agent.trace;
 
 import io.regent.agent.decision.Action;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -9,9 +8,9 @@ import java.util.List;
  * One turn of the loop: what was seen and decided at each step, in order.
  *
  * @param steps at least one
- * @param elapsed from the observation to the last decision
+ * @param decided when the last decision was made, by the wall clock
  */
-public record Cycle(List<DecisionStep> steps, Duration elapsed) {
+public record Cycle(List<DecisionStep> steps, Instant decided) {
 
     public Cycle {
         steps = List.copyOf(steps);
@@ -22,7 +21,7 @@ public record Cycle(List<DecisionStep> steps, Duration elapsed) {
 
     /** One that has waited for nothing. */
     public Cycle(List<DecisionStep> steps) {
-        this(steps, Duration.ZERO);
+        this(steps, steps.getFirst().view().wallClock().toInstant());
     }
 
     /** The step that ended the turn, whose view holds all that was learned in it. */
@@ -33,6 +32,6 @@ public record Cycle(List<DecisionStep> steps, Duration elapsed) {
     /** When the state was observed. A demotion is dated by its start, because clients commit while the HA cycle waits for the DCS. */
     public Instant time() {
         Instant observed = steps.getFirst().view().wallClock().toInstant();
-        return end().decision().action() instanceof Action.Demote ? observed.plusMillis(elapsed.toMillis()) : observed;
+        return end().decision().action() instanceof Action.Demote ? decided : observed;
     }
 }

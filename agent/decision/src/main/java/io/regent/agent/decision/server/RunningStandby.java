@@ -76,16 +76,16 @@ public final class RunningStandby {
         };
     }
 
-    /** Nothing but a new copy helps, and until there is one the leader's log must not get into this one. */
+    /**
+     * Only a reinitialization helps, and until then the leader's WAL must not reach this standby. So it leaves any upstream: a former leader has
+     * that WAL too, as soon as it is reinitialized.
+     */
     private static Optional<Decision> apart(View view, ServerFacts facts, DataSource historySource) {
         Optional<Decision> copy = view.paused() ? Decisions.nothing() : Rejoin.decide(view, historySource);
         if (copy.filter(next -> !(next.action() instanceof Action.Wait)).isPresent()) {
             return copy;
         }
-        boolean follows = UpstreamChoice.of(historySource, view)
-                .flatMap(leader -> facts.upstream().filter(leader::isSameAs))
-                .isPresent();
-        return follows
+        return facts.upstream().isPresent()
                 ? Decisions.does(new Action.Follow(Optional.empty()), Rule.LEAVE_IRRECONCILABLE)
                 : copy.or(() -> Decisions.waits(Rule.IRRECONCILABLE));
     }

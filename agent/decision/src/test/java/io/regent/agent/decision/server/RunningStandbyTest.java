@@ -157,9 +157,10 @@ class RunningStandbyTest {
                 }),
                 new Action.Clone(member("pg-1")),
                 Rule.CLONE_DIVERGED);
-        isWait(irreconcilable("pg-3").with(with -> with.rewindAllowed = true), Rule.IRRECONCILABLE);
+        isWait(irreconcilable("pg-3").asStandby().with(with -> with.rewindAllowed = true), Rule.IRRECONCILABLE);
         isWait(
                 irreconcilable("pg-3")
+                        .asStandby()
                         .with(with -> with.removeDivergedData = true)
                         .paused(),
                 Rule.IRRECONCILABLE);
@@ -167,7 +168,7 @@ class RunningStandbyTest {
 
     @Test
     void the_log_says_where_the_logs_differ_or_why_they_could_not_be_compared() {
-        View apart = irreconcilable("pg-3").view();
+        View apart = irreconcilable("pg-3").asStandby().view();
         assertThat(Sentence.of(apart, Decider.decide(apart))).endsWith("(regentctl reinit): timeline 3");
         View unknown = uncompared().view();
         assertThat(Sentence.of(unknown, Decider.decide(unknown))).endsWith(": refused");
@@ -177,6 +178,12 @@ class RunningStandbyTest {
     @Spec("LES-023")
     void a_standby_that_streams_from_a_log_that_is_not_its_own_stops() {
         is(irreconcilable("pg-1"), new Action.Follow(Optional.empty()), Rule.LEAVE_IRRECONCILABLE);
+    }
+
+    @Test
+    void it_also_leaves_a_former_leader_which_may_be_cloned_from_the_new_one() {
+        is(irreconcilable("pg-3"), new Action.Follow(Optional.empty()), Rule.LEAVE_IRRECONCILABLE);
+        is(irreconcilable("pg-3").paused(), new Action.Follow(Optional.empty()), Rule.LEAVE_IRRECONCILABLE);
     }
 
     @Spec("HA-120")

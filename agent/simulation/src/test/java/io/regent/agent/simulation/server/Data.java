@@ -39,12 +39,13 @@ public record Data(SystemIdentifier system, Wal wal, State state, long checkpoin
     public ControlData control() {
         boolean recovering = state == State.IN_ARCHIVE_RECOVERY || state == State.SHUT_DOWN_IN_RECOVERY;
         return new ControlData(
-                state,
-                system,
-                wal.timeline(),
-                new Lsn(checkpoint),
-                new WalPosition(wal.timeline(), recovering ? new Lsn(wal.end()) : Lsn.NONE),
-                Map.of());
+                        state,
+                        system,
+                        wal.timeline(),
+                        new Lsn(checkpoint),
+                        new WalPosition(wal.timeline(), recovering ? new Lsn(wal.end()) : Lsn.NONE),
+                        Map.of())
+                .withBackupLabel(backupLabel);
     }
 
     /** What a comparison finds that reads the logs, and not only the numbers of their timelines. */

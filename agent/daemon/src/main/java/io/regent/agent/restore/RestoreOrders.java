@@ -110,7 +110,7 @@ public final class RestoreOrders implements RestoreTester {
                                     record.timeline()
                                             .map(" on timeline %s"::formatted)
                                             .orElse(""));
-            var job = new RestoreJob(what, () -> work.carryOut(order, record, cluster));
+            var job = jobWithProgress(what, () -> work.carryOut(order, record, cluster));
             return begin(new Present(job, ticket, ON_THE_COPY.contains(order)), what, order != RestoreOrder.REMOVE);
         });
     }
@@ -122,9 +122,20 @@ public final class RestoreOrders implements RestoreTester {
                 cluster -> RestoreRecord.in(cluster).isOpen()
                         ? new RestoreAnswer.Refused("A restore is in progress")
                         : begin(
-                                new Present(new RestoreJob(TEST, () -> recordedTest(cluster)), ticket, true),
+                                new Present(jobWithProgress(TEST, () -> recordedTest(cluster)), ticket, true),
                                 TEST,
                                 false));
+    }
+
+    /** The member key shows a job's progress until the next HA cycle, so the end of the job starts one. */
+    private RestoreJob jobWithProgress(String what, RestoreJob.Work steps) {
+        return new RestoreJob(what, () -> {
+            try {
+                return steps.run();
+            } finally {
+                components.turnTimer().look();
+            }
+        });
     }
 
     /** A test that is cancelled has no result. */

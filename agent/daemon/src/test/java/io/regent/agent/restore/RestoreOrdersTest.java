@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Await;
 import io.regent.agent.fake.FakeNode;
+import io.regent.dcs.Deadline;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.dcs.operation.RestoreRecord.Step;
@@ -12,8 +13,10 @@ import io.regent.restapi.RestoreAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,5 +108,20 @@ class RestoreOrdersTest {
                         RestoreAnswer.Failed.class,
                         failed -> assertThat(failed.reason()).startsWith("No backup tool is configured"));
         assertThat(orders.test("b")).isEqualTo(new RestoreAnswer.Refused("A restore is in progress"));
+    }
+
+    /** The clock stands still, so only a request for an HA cycle ends the wait. */
+    @Test
+    void the_end_of_an_order_starts_an_ha_cycle_which_clears_the_progress_in_the_member_key() {
+        record(begun());
+        end(RestoreOrder.CHECK, "a");
+
+        long now = node.clock.nanos();
+        var cycle = CompletableFuture.runAsync(
+                () -> node.turnTimer.await(now, Deadline.after(now, Duration.ofHours(1)), () -> Duration.ZERO));
+
+        Await.until(cycle::isDone);
+        assertThat(cycle).isCompleted();
+        assertThat(orders.progress()).isEmpty();
     }
 }

@@ -225,7 +225,7 @@ public enum Rule {
     UNLISTED_PRIMARY("D-150", "demoting self because I do not have the lock and I am not in the failsafe topology"),
     MAY_HAVE_PROMISED(
             "D-003",
-            "not eligible for promotion for another {failsafe wait} s: failsafe mode requires this wait after an agent restart"),
+            "a failover to this member must wait another {failsafe wait} s: failsafe mode requires this delay after an agent restart"),
     YIELD_AILING("LES-046", "demoting self for a failover: PostgreSQL or its disk hangs"),
     AILING_STANDBY("LES-046", "not eligible for promotion: PostgreSQL or its disk hangs"),
     HOLDS_BACK("LES-056", "leaving the promotion to another member: PostgreSQL crashed too often on this host"),

@@ -45,7 +45,7 @@ class SentenceTest {
                 .withFailsafe("pg-1", "pg-2")
                 .remembering(past -> past.firstTurnAgo = Optional.of(Views.TTL.minusMillis(11_500)));
 
-        assertThat(of(restarted)).startsWith("not eligible for promotion for another 12 s: failsafe mode");
+        assertThat(of(restarted)).startsWith("a failover to this member must wait another 12 s: failsafe mode");
     }
 
     @Test

@@ -57,7 +57,7 @@ final class LeaseRules {
         Duration wanted =
                 ShortLease.outlasting(longest(delays, RenewalDelay::stall)).orElse(LeaseTiming.DEFAULT.ttl());
         return ShortLease.isShort(ttl) && wanted.compareTo(ttl) > 0
-                ? Optional.of(finding(HOST_PAUSES, delays, wanted, seen))
+                ? Optional.of(finding(HOST_PAUSES, RenewalDelay::stall, wanted, seen))
                 : Optional.empty();
     }
 
@@ -87,15 +87,16 @@ final class LeaseRules {
                         && !ShortLease.isShort(seen.settings().preferredTtl())
                         && !seen.file().has("consul"))
                 .map(least -> Collections.max(List.of(least, ShortLease.RECOMMENDED_TTL)))
-                .map(wanted -> finding(LEASE_LONG, delays, wanted, seen));
+                .map(wanted -> finding(LEASE_LONG, RenewalDelay::longest, wanted, seen));
     }
 
     private static DoctorFinding finding(
-            Check check, SortedMap<MemberName, RenewalDelay> delays, Duration wanted, Observations seen) {
+            Check check, Function<RenewalDelay, Duration> measure, Duration wanted, Observations seen) {
         var evidence = new ArrayList<>(
                 List.of("ttl is %d s".formatted(seen.settings().preferredTtl().toSeconds())));
-        delays.forEach((member, delay) -> evidence.add("%s reached the DCS up to %d ms late in the last %s"
-                .formatted(member, delay.longest().toMillis(), span(delay.watched()))));
+        delays(seen)
+                .forEach((member, delay) -> evidence.add("%s reached the DCS up to %d ms late in the last %s"
+                        .formatted(member, measure.apply(delay).toMillis(), span(delay.watched()))));
         return new DoctorFinding(
                 check, evidence, List.of(new Remedies(seen).share(new SuggestedSetting("ttl", wanted.toSeconds()))));
     }

@@ -744,6 +744,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void the_evidence_of_a_host_pause_is_the_pause_and_not_a_longer_election() {
+        var status = MemberStatus.read(
+                Map.of("renewal_delay", Map.of("longest_ms", 2_600, "watched_s", 600, "stall_ms", 1_600)));
+        var patient = new Patient().shared("ttl", 5).status(PG_2, new Sight.Seen<>(status));
+
+        assertThat(Diagnosis.of(patient.seen()).toString()).contains("up to 1600 ms late");
+    }
+
+    @Test
     void nothing_is_found_where_nothing_is_wrong() {
         assertThat(Diagnosis.of(new Patient().seen())).isEmpty();
         assertThat(Diagnosis.of(new Patient().offline().seen())).isEmpty();

@@ -306,8 +306,10 @@ record RestorePlanner(
                 .orElse("older than the base backup");
         String where = " of timeline %s, whose last commit is %s. To replay all WAL, use --to latest"
                 .formatted(history.current(), last);
-        String abandoned =
-                history.forks().isEmpty() ? "" : ". To search WAL that an earlier restore abandoned, add --timeline";
+        String abandoned = history.forks().isEmpty() || wish.timeline().isPresent()
+                ? ""
+                : ". If a restore or a failover has abandoned that WAL, name an earlier timeline, such as --timeline "
+                        + history.forks().getLast().timeline();
         return switch (wish.target()) {
             case Time _, Position _ ->
                 "The recovery target %s is after the end of the WAL"

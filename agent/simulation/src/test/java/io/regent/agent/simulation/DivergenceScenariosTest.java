@@ -16,6 +16,7 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Goal: what only looks useless is kept, and what is useless is replaced one after the other (O6). */
@@ -49,36 +50,83 @@ class DivergenceScenariosTest {
     @Test
     void wal_from_the_old_leader_that_arrives_after_the_comparison_is_never_continued_by_the_new_leader() {
         play(Wiring.withoutArchive(), stage -> {
-            SimulatedNode first = leader(stage);
-            stage.world()
-                    .nodes()
-                    .forEach(node -> stage.happen(Kind.HANG_PROMOTION, node.name(), Duration.ofSeconds(20)));
-            stage.happen(Kind.SWITCHOVER, first.name(), MINUTES);
-            assertThat(stage.runUntil(() -> follows(stage) > 0, MINUTES)).isTrue();
-            stage.runFor(Duration.ofSeconds(2));
-            SimulatedNode old = leader(stage);
-            SimulatedNode third = stage.world().nodes().stream()
-                    .filter(node -> node != old && node != first)
-                    .findFirst()
-                    .orElseThrow();
-            stage.happen(Kind.ISOLATE, old.name(), Duration.ofMinutes(5));
-            stage.happen(Kind.CUT_FROM_STORE, third.name(), Duration.ofMinutes(2));
-            assertThat(stage.runUntil(old::canCommit, MINUTES))
-                    .describedAs(stage.story())
-                    .isTrue();
-            old.server().commit(1_000, _ -> {});
-            Wal lost = old.server().data().orElseThrow().wal();
+            Fork fork = promoteInIsolation(stage);
+            SimulatedNode third = fork.standby();
             assertThat(stage.runUntil(() -> follows(stage) > 1, MINUTES))
                     .describedAs(stage.story())
                     .isTrue();
-            assertThat(first.server().data().orElseThrow().wal().history()).isEqualTo(lost.history());
-            assertThat(third.server().upstream()).contains(old.name().value());
+            assertThat(fork.nextLeader().server().data().orElseThrow().wal().history())
+                    .isEqualTo(fork.lostWal().history());
+            assertThat(third.server().upstream())
+                    .contains(fork.isolated().name().value());
 
-            third.server().received(lost, true);
+            third.server().received(fork.lostWal(), true);
             stage.runFor(MINUTES);
 
             assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
         });
+    }
+
+    @Test
+    void a_standby_with_irreconcilable_wal_does_not_stream_from_its_old_upstream_once_that_is_reinitialized() {
+        play(new KeepsDivergedData(), stage -> {
+            Fork fork = promoteInIsolation(stage);
+            SimulatedNode standby = fork.standby();
+            standby.server().received(fork.lostWal(), true);
+            stage.runFor(Duration.ofMinutes(7));
+            stage.happen(Kind.REINITIALIZE, fork.isolated().name(), MINUTES);
+            assertThat(stage.runUntil(() -> fork.isolated().server().isStreaming(), MINUTES))
+                    .describedAs(stage.story())
+                    .isTrue();
+            stage.runFor(MINUTES);
+
+            assertThat(standby.server().upstream()).isEmpty();
+            assertThat(standby.server().data().orElseThrow().wal().end())
+                    .isEqualTo(fork.lostWal().end());
+            stage.happen(Kind.REINITIALIZE, standby.name(), MINUTES);
+            assertThat(becomesHealthy(stage)).describedAs(stage.story()).isTrue();
+        });
+    }
+
+    /** Patroni's defaults. */
+    private record KeepsDivergedData() implements Wiring {
+        @Override
+        public boolean archive() {
+            return false;
+        }
+
+        @Override
+        public Map<String, Object> server() {
+            return Map.of(
+                    "remove_data_directory_on_rewind_failure",
+                    false,
+                    "remove_data_directory_on_diverged_timelines",
+                    false);
+        }
+    }
+
+    private record Fork(SimulatedNode isolated, Wal lostWal, SimulatedNode standby, SimulatedNode nextLeader) {}
+
+    /** A candidate is isolated during its promotion, so the next leader chooses the same timeline ID. The standby already follows the candidate. */
+    private static Fork promoteInIsolation(Stage stage) {
+        SimulatedNode first = leader(stage);
+        stage.world().nodes().forEach(node -> stage.happen(Kind.HANG_PROMOTION, node.name(), Duration.ofSeconds(20)));
+        stage.happen(Kind.SWITCHOVER, first.name(), MINUTES);
+        assertThat(stage.runUntil(() -> follows(stage) > 0, MINUTES)).isTrue();
+        stage.runFor(Duration.ofSeconds(2));
+        SimulatedNode old = leader(stage);
+        SimulatedNode third = stage.world().nodes().stream()
+                .filter(node -> node != old && node != first)
+                .findFirst()
+                .orElseThrow();
+        stage.happen(Kind.ISOLATE, old.name(), Duration.ofMinutes(5));
+        stage.happen(Kind.CUT_FROM_STORE, third.name(), Duration.ofMinutes(2));
+        assertThat(stage.runUntil(old::canCommit, MINUTES))
+                .describedAs(stage.story())
+                .isTrue();
+        old.server().commit(1_000, _ -> {});
+        Wal lost = old.server().data().orElseThrow().wal();
+        return new Fork(old, lost, third, first);
     }
 
     private static int follows(Stage stage) {

@@ -102,15 +102,33 @@ class FailsafeScenariosTest {
 
     @Test
     void an_isolated_leader_is_demoted_within_its_short_lease() {
-        Play.play(LikeInit.DEFAULT, stage -> {
-            SimulatedNode leader = leader(stage);
-            stage.runFor(MINUTES);
-            stage.happen(Kind.ISOLATE, leader.name(), OUTAGE);
+        Wiring withoutFenceTimer = new Wiring() {
+            @Override
+            public int ttl() {
+                return LikeInit.DEFAULT.ttl();
+            }
 
-            assertThat(stage.runUntil(() -> !leader.canCommit(), Duration.ofSeconds(5)))
-                    .isTrue();
-            assertThat(stage.world().rulesFired()).containsKey(Rule.FAILSAFE_REFUSED);
-        });
+            @Override
+            public boolean failsafeMode() {
+                return true;
+            }
+
+            @Override
+            public boolean fence() {
+                return false;
+            }
+        };
+        for (Wiring wiring : List.of(LikeInit.DEFAULT, withoutFenceTimer)) {
+            Play.play(wiring, stage -> {
+                SimulatedNode leader = leader(stage);
+                stage.runFor(MINUTES);
+                stage.happen(Kind.ISOLATE, leader.name(), OUTAGE);
+
+                assertThat(stage.runUntil(() -> !leader.canCommit(), Duration.ofSeconds(5)))
+                        .isTrue();
+                assertThat(stage.world().rulesFired()).containsKey(Rule.FAILSAFE_REFUSED);
+            });
+        }
     }
 
     @Test

@@ -138,7 +138,9 @@ class DecisionJournalTest {
                 1);
         var step = new DecisionStep(node.view().with(cluster), new Decision(new Action.Wait(), Rule.LEAD));
 
-        assertThat(CycleRecording.of(new Cycle(List.of(step))).toString())
+        assertThat(CycleRecording.of(
+                                new Cycle(List.of(step), step.view().wallClock().toInstant()))
+                        .toString())
                 .contains("other-key")
                 .doesNotContain("token-hash");
     }

@@ -44,7 +44,8 @@ class OlderJournalTest {
     }
 
     private static Map<String, Object> reread(List<DecisionStep> steps) {
-        return Json.parseObject(Json.compact(CycleRecording.of(new Cycle(steps))))
+        return Json.parseObject(Json.compact(CycleRecording.of(
+                        new Cycle(steps, steps.getFirst().view().wallClock().toInstant()))))
                 .orElseThrow();
     }
 

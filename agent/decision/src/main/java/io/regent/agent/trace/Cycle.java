@@ -19,11 +19,6 @@ public record Cycle(List<DecisionStep> steps, Instant decided) {
         }
     }
 
-    /** One that has waited for nothing. */
-    public Cycle(List<DecisionStep> steps) {
-        this(steps, steps.getFirst().view().wallClock().toInstant());
-    }
-
     /** The step that ended the turn, whose view holds all that was learned in it. */
     public DecisionStep end() {
         return steps.getLast();

@@ -74,7 +74,8 @@ final class ForecastTrial {
 
     /** {@code regentctl} gets a view without the dynamic configuration. */
     private static DecisionStep overTheWire(DecisionStep step) {
-        return CycleRecording.read(Json.compact(CycleRecording.of(new Cycle(List.of(step)))))
+        return CycleRecording.read(Json.compact(CycleRecording.of(
+                        new Cycle(List.of(step), step.view().wallClock().toInstant()))))
                 .getLast();
     }
 }

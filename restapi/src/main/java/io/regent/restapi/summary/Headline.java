@@ -24,7 +24,7 @@ public record Headline(String before, Instant at, String after, boolean tellsOfC
     private static final Duration HEARSAY = Duration.ofSeconds(5);
 
     private static final String WITHOUT_DCS =
-            " No member that has responded reaches the DCS, so another member may have been promoted since.";
+            " The reachable members have no DCS connection, so another member may have been promoted since.";
 
     private static final int SHORT_SECONDS = 10;
     private static final int MOST_SECONDS = 120;

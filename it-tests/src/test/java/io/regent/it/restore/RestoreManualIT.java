@@ -63,7 +63,7 @@ class RestoreManualIT {
                                 "--member",
                                 cluster.awaitLeader().name())
                         .orFail())
-                .contains("to timeline 2, read without a gap; 1 WAL segments");
+                .contains("to timeline 2, read without a gap; unarchived WAL segments taken from members: 1\n");
     }
 
     @Test

@@ -43,6 +43,14 @@ class AgentLauncherTest {
             read -r _ <"$REGENT_JAVA_HOME/ready"
             """;
 
+    /** As on a busy host, process 1 runs again only after the agent that it has signalled is gone. */
+    private static final String SLOW_AFTER_A_STOP = """
+            kill() {
+                command kill "$@" || return
+                while [ "$1" = -TERM ] && command kill -0 "$2" 2>/dev/null; do sleep 0.1; done
+            }
+            """;
+
     private static final List<String> LAUNCHER = List.of("sh", "src/main/dist/bin/regent", "regent.yml");
     private static final int SIGTERM = 15;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -103,6 +111,32 @@ class AgentLauncherTest {
 
         assertThat(launcher.waitFor(PATIENCE)).as("it has ended").isTrue();
         assertThat(launcher.exitValue()).isZero();
+    }
+
+    /** The agent's end races with the signal that it has started, so this needs many rounds. RHEL's sh is Bash. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sh", "bash --posix"})
+    void process_1_has_the_exit_code_of_an_agent_that_ends_at_once(String shell) throws Exception {
+        Script.write(home.resolve("bin/java"), "#!/bin/sh\nexit 7\n");
+
+        for (int round = 0; round < 50; round++) {
+            assertThat(run(launcherIn(shell, "")).waitFor()).isEqualTo(7);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sh", "bash --posix"})
+    void process_1_has_the_exit_code_of_an_agent_that_stops_before_it_waits_again(String shell) throws Exception {
+        Script.write(home.resolve("bin/java"), LOSES_A_CHILD_AND_IS_TOLD_TO_STOP);
+
+        assertThat(run(launcherIn(shell, SLOW_AFTER_A_STOP)).waitFor()).isEqualTo(7);
+    }
+
+    private static List<String> launcherIn(String shell, String functions) {
+        var command = new ArrayList<>(List.of(shell.split(" ")));
+        command.addAll(List.of("-c", functions + ". \"$0\""));
+        command.addAll(LAUNCHER.subList(1, LAUNCHER.size()));
+        return command;
     }
 
     private static ProcessHandle awaitFirst(Process launcher, boolean withAgent) {

@@ -198,9 +198,9 @@ final class RestoreDialogue extends OperationDialogue {
                     "Success: %s is the primary of %s with the restored data. The other members clone it now: regentctl list %2$s"
                             .formatted(record.member(), name));
             terminal.print(text.kept(survey(now)));
-            terminal.say("Transactions that were prepared at the target are open again: check pg_prepared_xacts.");
+            terminal.say("If transactions were prepared at the target, they are open again: check pg_prepared_xacts.");
             terminal.say(
-                    "Without a backup schedule, take a new base backup. To delete the old data directories later: %s --remove %s"
+                    "If the cluster has no backup schedule, take a new base backup. To delete the old data directories later: %s --remove %s"
                             .formatted(text.command(), record.id()));
         }
     }

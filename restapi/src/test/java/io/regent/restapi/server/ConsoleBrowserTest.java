@@ -17,6 +17,7 @@ import io.regent.dcs.MemberRole;
 import io.regent.dcs.ReadAnswer.Seen;
 import io.regent.dcs.ScopesAnswer;
 import io.regent.dcs.Versioned;
+import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.audit.Actor;
 import io.regent.dcs.audit.AuditEntry;
 import io.regent.postgres.VolumeSpace;
@@ -368,6 +369,23 @@ class ConsoleBrowserTest {
         assertThat(texts("#members .pill")).isEqualTo("Unreachable|Healthy|No stream");
         assertThat(texts("#actions button")).isEmpty();
         pictures("dcs-down");
+    }
+
+    @Test
+    void without_the_dcs_blocked_writes_and_a_lost_quorum_are_each_this_members_view() {
+        node = shown(OTHER, primary("pg-2"), standby("pg-1", 0), standby("pg-3", 0))
+                .withUnreachableVoters("b:2222", "c:2222")
+                .withoutView()
+                .blocked(new WritesBlocked(WritesBlocked.Cause.PRIMARY_UNREACHABLE, "pg-2 is unreachable"));
+        agent.statuses.put(OTHER, new RestAnswer.Unreachable("connection refused"));
+        open();
+
+        browser.awaitText("Quorum lost");
+        assertThat(texts("#tiles > li").split("\\|"))
+                .filteredOn(tile -> tile.contains("As seen from pg-1"))
+                .satisfiesExactly(
+                        tile -> assertThat(tile).startsWith("WritesBlocked"),
+                        tile -> assertThat(tile).startsWith("DCSQuorum lost"));
     }
 
     @Test

@@ -78,7 +78,8 @@ class ReplaceScriptTest {
     @CsvSource({
         "'leader, timeline 1', :, '', 0",
         "'leader, timeline 2', 'kill $writer; wait $writer', PostgreSQL was stopped meanwhile, 1",
-        "primary without the leader lease, :, has not renewed the leader lease, 1"
+        "primary without the leader lease, :, has not renewed the leader lease, 1",
+        "primary without the leader lease, :, Waiting up to 60 s for the new agent, 1"
     })
     void success_needs_the_leader_lease_and_the_same_primary(String status, String meanwhile, String printed, int code)
             throws InterruptedException {

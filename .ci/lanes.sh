@@ -79,8 +79,9 @@ run_lanes() {
         if [ "$(id -u)" = 0 ]; then
             lane packages normal build,clusters  -      ./package --no-build --check
             lane lives    normal build,packages  -      with_package ./test life --lives 2
-            lane update   normal build,lives     -      with_package ./test update
-            before+=,update
+            # Agents of the last release have no CPU priority, and keep their lease only on a host with idle CPU.
+            lane update   normal build,simulation,demo - with_package ./test update
+            before+=,lives
         fi
         # Beside the other clusters, the torture's clients and regentctl starve.
         lane torture  normal "$before" -                test_modules failsafe:integration-test failsafe:verify "${@:2}" "-Dfailsafe.includes=$TORTURE"

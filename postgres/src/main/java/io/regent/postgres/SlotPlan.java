@@ -1,6 +1,7 @@
 package io.regent.postgres;
 
 import io.regent.postgres.wal.Lsn;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -38,6 +39,13 @@ public record SlotPlan(
         logical = Collections.unmodifiableSortedMap(new TreeMap<>(logical));
         failover = Collections.unmodifiableSortedSet(new TreeSet<>(failover));
         discarded = Collections.unmodifiableSortedSet(new TreeSet<>(discarded));
+    }
+
+    /** The same plan, which also discards these slots. */
+    public SlotPlan discarding(Collection<String> slots) {
+        var all = new TreeSet<>(discarded);
+        all.addAll(slots);
+        return new SlotPlan(physical, logical, makesLogical, failover, all, drops);
     }
 
     /** A plan without logical slots. */

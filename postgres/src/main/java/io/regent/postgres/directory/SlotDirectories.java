@@ -1,6 +1,7 @@
 package io.regent.postgres.directory;
 
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,13 +17,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code pg_replslot} of a server that does not run: a directory with a state file for each slot. */
+/**
+ * The files of replication slots: a directory with a state file for each in {@code pg_replslot}, which may be changed only while the server is
+ * stopped, and the decoding snapshots in {@code pg_logical}.
+ */
 public record SlotDirectories(Path dataDir, boolean groupReads) {
 
     /** PostgreSQL deletes a directory of that ending when it starts, so that a slot is there as a whole or not at all. */
     private static final String DRAFT = ".tmp";
 
     private static final String STATE = "state";
+    private static final String SNAPSHOTS = "pg_logical/snapshots";
 
     /** Those of a data directory, for whom the rest of it is for. */
     public static SlotDirectories of(DataDirectory data) {
@@ -34,10 +39,14 @@ public record SlotDirectories(Path dataDir, boolean groupReads) {
      * when this returns.
      *
      * @param states the content of each slot's state file, by the slot's name
+     * @param snapshots written first, so that a crash leaves no slot without its snapshot
      * @throws IOException when a file cannot be written
      */
-    public void add(Map<String, byte[]> states) throws IOException {
+    public void add(Map<String, byte[]> states, Map<Lsn, byte[]> snapshots) throws IOException {
         new SpareLog(new DataDirectory(dataDir).wal(), groupReads).install();
+        for (var snapshot : snapshots.entrySet()) {
+            addSnapshot(snapshot.getKey(), snapshot.getValue());
+        }
         Path all = all();
         for (var entry : states.entrySet()) {
             Path slot = all.resolve(entry.getKey());
@@ -56,6 +65,26 @@ public record SlotDirectories(Path dataDir, boolean groupReads) {
             }
         }
         flush(all);
+    }
+
+    /** The path of the decoding snapshot at this LSN, relative to the data directory. */
+    public static String snapshotFile(Lsn lsn) {
+        return "%s/%s.snap".formatted(SNAPSHOTS, lsn.toString().replace('/', '-'));
+    }
+
+    /** Whether there is a decoding snapshot at this LSN. */
+    public boolean hasSnapshot(Lsn lsn) {
+        return Files.exists(dataDir.resolve(snapshotFile(lsn)));
+    }
+
+    /**
+     * Writes a decoding snapshot durably. A running server keeps it only if one of its slots retains this LSN.
+     *
+     * @throws IOException when the file cannot be written
+     */
+    public void addSnapshot(Lsn lsn, byte[] content) throws IOException {
+        AtomicFile.write(dataDir.resolve(snapshotFile(lsn)), content, groupReads);
+        flush(dataDir.resolve(SNAPSHOTS));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.regent.postgres.directory;
 
+import io.regent.postgres.wal.Lsn;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
@@ -19,10 +20,17 @@ public final class SlotState {
     private static final int VERSION_AT = 8;
     private static final int LENGTH_AT = 12;
     private static final int DATA_AT = 16;
+    private static final int RESTART_LSN_AT = DATA_AT + 80;
     private static final int SYNCED_AT = DATA_AT + 177;
     private static final int FAILOVER_AT = DATA_AT + 178;
 
     private SlotState() {}
+
+    /** Whether the file has this {@code restart_lsn}. That field is at the same offset in all versions. */
+    public static boolean restartsAt(byte[] state, Lsn lsn) {
+        return state.length >= RESTART_LSN_AT + Long.BYTES
+                && ByteBuffer.wrap(state).order(ByteOrder.nativeOrder()).getLong(RESTART_LSN_AT) == lsn.position();
+    }
 
     /**
      * The same slot with the flag {@code synced} set or cleared. The worker of a standby continues a slot that has it, and only the worker can. Empty

@@ -360,7 +360,7 @@ public final class LocalPostgres implements Postgres {
             if (!(stopped instanceof Outcome.Done)) {
                 return stopped;
             }
-            SlotDirectories.of(new DataDirectory(settings.dataDir())).add(copies.states());
+            SlotDirectories.of(new DataDirectory(settings.dataDir())).add(copies.states(), copies.snapshots());
             return startPrepared(new StartAs.Standby(upstream));
         });
     }

@@ -9,10 +9,13 @@ import io.regent.postgres.SlotPattern;
 import io.regent.postgres.SlotPlan;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.replication.SlotCopy;
+import io.regent.postgres.replication.SlotSnapshots;
 import io.regent.postgres.replication.SlotsInStep;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.sql.Slots;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
@@ -41,8 +44,24 @@ record LocalSlots(PostgresSettings settings, LinuxServerProcess process) impleme
         try {
             return new SlotCopy(settings).fetch(leader, wanted);
         } catch (SQLException e) {
-            return new SlotCopies(Collections.emptySortedMap(), List.of(), List.of(String.valueOf(e.getMessage())));
+            return new SlotCopies(
+                    Collections.emptySortedMap(), Map.of(), List.of(), List.of(String.valueOf(e.getMessage())));
         }
+    }
+
+    @Override
+    public Snapshot ensureSnapshot(Upstream leader, String slot) {
+        try {
+            return new SlotSnapshots(settings).ensure(leader, slot);
+        } catch (SQLException e) {
+            LOG.debug("Cannot check the decoding snapshot of logical slot {}", slot, e);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot write the decoding snapshot of logical slot {}: {}. Retrying in the next HA cycle",
+                    slot,
+                    ErrorText.of(e));
+        }
+        return Snapshot.UNKNOWN;
     }
 
     @Override

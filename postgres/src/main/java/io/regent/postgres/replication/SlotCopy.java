@@ -41,7 +41,15 @@ public record SlotCopy(PostgresSettings settings) {
              WHERE NOT pg_is_in_recovery() AND s.slot_type = 'logical' AND NOT s.temporary AND s.slot_name = ANY (?)
             """;
 
-    private record Source(String name, Decoder decoder, Lsn restart, boolean failover, Lsn confirmed) {}
+    /** @param stable whether its {@code restart_lsn} stayed the same while its files were read, so that they belong together */
+    private record Source(
+            String name,
+            Decoder decoder,
+            Lsn restart,
+            boolean failover,
+            Lsn confirmed,
+            Optional<byte[]> snapshot,
+            boolean stable) {}
 
     /**
      * The slots that can be copied now, and why the others cannot. Log that they need and that was never here lies aside then, for
@@ -56,6 +64,7 @@ public record SlotCopy(PostgresSettings settings) {
         List<Source> sources = sources(leader, wanted, files);
         Destination destination = destination();
         var states = new TreeMap<String, byte[]>();
+        var snapshots = new HashMap<Lsn, byte[]>();
         var refusals = new ArrayList<String>();
         var delays = new ArrayList<String>();
         wanted.keySet().stream()
@@ -68,7 +77,9 @@ public record SlotCopy(PostgresSettings settings) {
             Optional<String> delay =
                     mismatch(source, wanted, state.isPresent()).or(() -> destination.delay(source.restart()));
             if (refusal.isEmpty() && delay.isEmpty()) {
-                delay = missingLog(source, leader);
+                delay = source.stable()
+                        ? missingLog(source, leader)
+                        : Optional.of("has advanced on the leader during the copy");
             }
             if (refusal.isPresent()) {
                 refusals.add("slot %s %s".formatted(source.name(), refusal.get()));
@@ -76,9 +87,10 @@ public record SlotCopy(PostgresSettings settings) {
                 delays.add("slot %s %s".formatted(source.name(), delay.get()));
             } else {
                 states.put(source.name(), state.orElseThrow());
+                source.snapshot().ifPresent(file -> snapshots.put(source.restart(), file));
             }
         }
-        return new SlotCopies(states, refusals, delays);
+        return new SlotCopies(states, snapshots, refusals, delays);
     }
 
     /**
@@ -136,13 +148,21 @@ public record SlotCopy(PostgresSettings settings) {
             statement.setArray(1, sqlSession.connection().createArrayOf("text", names));
             try (ResultSet row = statement.executeQuery()) {
                 while (row.next()) {
+                    String name = row.getString(1);
+                    Lsn restart = Lsn.parse(row.getString(4));
+                    byte[] state = row.getBytes(7);
+                    Optional<byte[]> snapshot = SlotSnapshots.read(sqlSession, restart);
+                    boolean stable = SlotState.restartsAt(state, restart)
+                            && SlotSnapshots.restartLsn(sqlSession, name).equals(restart);
                     sources.add(new Source(
-                            row.getString(1),
+                            name,
                             new Decoder(row.getString(2), row.getString(3)),
-                            Lsn.parse(row.getString(4)),
+                            restart,
                             row.getBoolean(5),
-                            Lsn.parse(row.getString(6))));
-                    files.put(row.getString(1), row.getBytes(7));
+                            Lsn.parse(row.getString(6)),
+                            snapshot,
+                            stable));
+                    files.put(name, state);
                 }
             }
         }

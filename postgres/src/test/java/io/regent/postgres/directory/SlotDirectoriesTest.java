@@ -1,7 +1,9 @@
 package io.regent.postgres.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,7 +24,7 @@ class SlotDirectoriesTest {
         Files.createDirectories(slots.resolve("app.tmp"));
         Files.writeString(slots.resolve("app.tmp/state"), "what a crash left");
 
-        new SlotDirectories(data, false).add(Map.of("app", bytes("state")));
+        new SlotDirectories(data, false).add(Map.of("app", bytes("state")), Map.of());
 
         assertThat(slots.resolve("app/state")).hasContent("state");
         assertThat(slots.resolve("app.tmp")).doesNotExist();
@@ -34,7 +36,7 @@ class SlotDirectoriesTest {
     void the_group_reads_where_it_reads_the_data() throws IOException {
         Path slots = Files.createDirectory(data.resolve("pg_replslot"));
 
-        new SlotDirectories(data, true).add(Map.of("app", bytes("state")));
+        new SlotDirectories(data, true).add(Map.of("app", bytes("state")), Map.of());
 
         assertThat(permissions(slots.resolve("app"))).isEqualTo("rwxr-x---");
         assertThat(permissions(slots.resolve("app/state"))).isEqualTo("rw-r-----");
@@ -45,9 +47,25 @@ class SlotDirectoriesTest {
         Path slot = Files.createDirectories(data.resolve("pg_replslot/app"));
         Files.writeString(slot.resolve("state"), "its own");
 
-        new SlotDirectories(data, false).add(Map.of("app", bytes("state")));
+        new SlotDirectories(data, false).add(Map.of("app", bytes("state")), Map.of());
 
         assertThat(slot.resolve("state")).hasContent("state");
+    }
+
+    @Test
+    void a_slot_is_added_only_after_its_snapshot() throws IOException {
+        Path slots = Files.createDirectory(data.resolve("pg_replslot"));
+        var directories = new SlotDirectories(data, false);
+        var states = Map.of("app", bytes("state"));
+        var snapshots = Map.of(Lsn.parse("1A/0300D848"), bytes("snapshot"));
+
+        assertThatIOException().isThrownBy(() -> directories.add(states, snapshots));
+        assertThat(slots).isEmptyDirectory();
+
+        Path folder = Files.createDirectories(data.resolve("pg_logical/snapshots"));
+        directories.add(states, snapshots);
+        assertThat(folder.resolve("1A-300D848.snap")).hasContent("snapshot");
+        assertThat(slots.resolve("app/state")).hasContent("state");
     }
 
     private static byte[] bytes(String text) {

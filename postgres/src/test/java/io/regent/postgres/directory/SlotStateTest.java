@@ -3,6 +3,7 @@ package io.regent.postgres.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Only a state file whose format is known for certain is changed; real ones are copied in {@code CopiedSlots}. */
 class SlotStateTest {
 
+    private static final int RESTART_LSN = 96;
     private static final int SYNCED = 193;
     private static final int FAILOVER = 194;
 
@@ -37,7 +39,7 @@ class SlotStateTest {
             throws IOException {
         Files.createDirectory(data.resolve("pg_replslot"));
         var slots = new SlotDirectories(data, false);
-        slots.add(Map.of("failover", state(5, 1), "plain", state(5, 0)));
+        slots.add(Map.of("failover", state(5, 1), "plain", state(5, 0)), Map.of());
         Path failover = data.resolve("pg_replslot/failover/state");
 
         slots.markSynced(true);
@@ -63,6 +65,17 @@ class SlotStateTest {
                 .as("with a wrong checksum")
                 .isEmpty();
         assertThat(SlotState.withSynced(new byte[3], true)).as("too short").isEmpty();
+    }
+
+    @Test
+    void a_state_file_matches_only_its_own_restart_lsn() {
+        Lsn restart = Lsn.parse("16/B374D848");
+        byte[] state = state(2, 0);
+        ByteBuffer.wrap(state).order(ByteOrder.nativeOrder()).putLong(RESTART_LSN, restart.position());
+
+        assertThat(SlotState.restartsAt(state, restart)).isTrue();
+        assertThat(SlotState.restartsAt(state, Lsn.parse("17/B374D848"))).isFalse();
+        assertThat(SlotState.restartsAt(new byte[RESTART_LSN], Lsn.NONE)).isFalse();
     }
 
     private static byte[] state(int version, int failover) {

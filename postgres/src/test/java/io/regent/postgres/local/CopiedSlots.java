@@ -16,17 +16,21 @@ import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ServerProcess.Signal;
+import io.regent.postgres.ServerSlots.Snapshot;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.SlotPlan;
 import io.regent.postgres.StartAs;
 import io.regent.postgres.StopMode;
 import io.regent.postgres.Upstream;
+import io.regent.postgres.directory.DirectoryTree;
+import io.regent.postgres.directory.SlotDirectories;
 import io.regent.postgres.server.ServerVersion;
 import io.regent.postgres.sql.Sessions;
 import io.regent.postgres.sql.SqlSession;
 import io.regent.postgres.version.MajorVersion;
 import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -60,18 +64,19 @@ final class CopiedSlots {
     private final PostgresSettings settingsOfB;
     private final Postgres a;
     private final Postgres b;
-    private final Map<String, Decoder> slots = new TreeMap<>(Map.of("app", DECODER));
+    private final Map<String, Decoder> slots = new TreeMap<>(Map.of("app", DECODER, "advanced", DECODER));
     private final int version;
+    private int openTransaction;
 
     private CopiedSlots(Path folder, Path programs) throws IOException, InterruptedException {
         PostgresSettings settings = LocalServerSettings.of(folder, "a", programs);
         this.version = MajorVersion.supported(ServerVersion.installed(settings).orElseThrow())
                 .orElseThrow();
         String walLevel = version >= DECODES_BY_ITSELF ? "replica" : "logical";
-        this.settingsOfA = with(settings, Map.of("wal_level", walLevel));
+        this.settingsOfA = with(settings, Map.of("max_prepared_transactions", 2, "wal_level", walLevel));
         this.settingsOfB = with(
                 LocalServerSettings.of(folder, "b", programs),
-                Map.of("wal_level", walLevel, "hot_standby_feedback", "on"));
+                Map.of("max_prepared_transactions", 2, "wal_level", walLevel, "hot_standby_feedback", "on"));
         this.a = LocalPostgres.of(settingsOfA);
         this.b = LocalPostgres.of(settingsOfB);
     }
@@ -84,6 +89,7 @@ final class CopiedSlots {
             servers.aStandbyJoins();
             servers.theSlotsComeWithTheLogThatTheyNeed();
             servers.theyStayAlthoughNobodyReadsFromThem();
+            servers.copiesWithoutASnapshotAreChecked();
             servers.theirConsumersMissNothingAfterAPromotion();
             System.out.println("ALL IS WELL");
         } finally {
@@ -103,26 +109,59 @@ final class CopiedSlots {
                 Optional.empty())));
         await(a, facts -> facts.role() == Role.PRIMARY);
         run(settingsOfA, "CREATE TABLE public.numbers (n int)");
-        run(settingsOfA, "SELECT pg_create_logical_replication_slot('app', 'test_decoding')");
+        create("app", "advanced");
         if (version >= BRINGS_SLOTS) {
             slots.put("servers", DECODER);
             run(settingsOfA, "SELECT pg_create_logical_replication_slot('servers', 'test_decoding', failover => true)");
         }
+        prepareTransaction();
+        advanceAmidTransactions("advanced", "servers");
+        advanceAmidTransactions("advanced", "servers");
         for (int i = 1; i <= 3; i++) {
             insert(settingsOfA, i);
             run(settingsOfA, "SELECT pg_switch_wal()");
             run(settingsOfA, "CHECKPOINT");
         }
+        run(settingsOfA, "COMMIT PREPARED '%d'".formatted(openTransaction));
         run(settingsOfA, "SELECT pg_create_physical_replication_slot('b', true)");
     }
 
-    private void aStandbyJoins() {
+    private void create(String... names) throws SQLException {
+        for (String name : names) {
+            run(settingsOfA, "SELECT pg_create_logical_replication_slot('%s', 'test_decoding')".formatted(name));
+        }
+    }
+
+    private void prepareTransaction() throws SQLException {
+        openTransaction++;
+        run(
+                settingsOfA,
+                "BEGIN; SELECT pg_logical_emit_message(true, 'open', ''); PREPARE TRANSACTION '%d'"
+                        .formatted(openTransaction));
+    }
+
+    /** The transactions overlap, so from the second call on, one is open at the {@code restart_lsn} of these slots. */
+    private void advanceAmidTransactions(String... names) throws SQLException {
+        prepareTransaction();
+        run(settingsOfA, "COMMIT PREPARED '%d'".formatted(openTransaction - 1));
+        for (int i = 0; i < 2; i++) {
+            run(settingsOfA, "CHECKPOINT");
+            run(
+                    settingsOfA,
+                    "SELECT pg_replication_slot_advance(slot_name, pg_current_wal_lsn()) FROM pg_replication_slots WHERE slot_name = ANY ('{%s}')"
+                            .formatted(String.join(",", names)));
+        }
+    }
+
+    private void aStandbyJoins() throws IOException {
         done(b.cloneFrom(
                 Optional.of(primary()),
                 new ClonePlan(
                         List.of(new ClonePlan.Basebackup(
                                 List.of(new ProgramOption("checkpoint", Optional.of("fast"))))),
                         false)));
+        // A base backup includes the snapshots, but the standby's first restartpoint removes them.
+        new DirectoryTree(settingsOfB.dataDir().resolve("pg_logical/snapshots")).clear();
         done(b.reload(settingsOfB(Map.of())));
         done(b.start(new StartAs.Standby(Optional.of(primary()))));
         await(b, facts -> facts.replicationState().equals(Optional.of("streaming")));
@@ -136,18 +175,22 @@ final class CopiedSlots {
         return with(settingsOfB, all);
     }
 
-    private void theSlotsComeWithTheLogThatTheyNeed() {
+    private ServerFacts copy(Map<String, Decoder> wanted) {
         var copies = new AtomicReference<SlotCopies>();
         until(() -> {
-            copies.set(b.slots().fetch(primary(), slots));
+            copies.set(b.slots().fetch(primary(), wanted));
             return copies.get().delays().isEmpty();
         });
         assertThat(copies.get().refusals()).isEmpty();
-        assertThat(copies.get().states()).containsOnlyKeys(slots.keySet());
+        assertThat(copies.get().states()).containsOnlyKeys(wanted.keySet());
 
         done(b.installSlots(copies.get(), Optional.of(primary())));
 
-        ServerFacts facts = await(b, now -> now.replicationState().equals(Optional.of("streaming")));
+        return await(b, now -> now.replicationState().equals(Optional.of("streaming")));
+    }
+
+    private void theSlotsComeWithTheLogThatTheyNeed() {
+        ServerFacts facts = copy(slots);
         assertThat(facts.slots().stream()
                         .filter(slot -> !slot.has(Trait.TEMPORARY)
                                 && !(slot.has(Trait.IN_THE_WAY) && slot.has(Trait.FAILOVER))))
@@ -162,9 +205,10 @@ final class CopiedSlots {
         }
         done(b.reload(settingsOfB(Map.of("idle_replication_slot_timeout", "4s"))));
         run(settingsOfB, "SELECT pg_create_physical_replication_slot('forgotten', true)");
+        var unmoved = new SlotPlan.Logical(DECODER, Lsn.NONE);
         var plan = new SlotPlan(
                 new TreeMap<>(),
-                new TreeMap<>(Map.of("app", new SlotPlan.Logical(DECODER, Lsn.NONE))),
+                new TreeMap<>(Map.of("app", unmoved, "advanced", unmoved)),
                 false,
                 new TreeSet<>(),
                 new TreeSet<>(),
@@ -194,12 +238,61 @@ final class CopiedSlots {
         }
     }
 
+    /** Deleting a copy's snapshot leaves what Patroni makes. Deleting the primary's does what a checkpoint would without the older slots. */
+    private void copiesWithoutASnapshotAreChecked() throws SQLException, IOException {
+        create("fresh", "overtaken", "inherited");
+        prepareTransaction();
+        advanceAmidTransactions("overtaken");
+        advanceAmidTransactions("overtaken");
+        copy(Map.of("fresh", DECODER, "overtaken", DECODER));
+
+        String removed = snapshotOfCopy("overtaken");
+        advanceAmidTransactions("overtaken");
+        Files.delete(settingsOfA.dataDir().resolve(removed));
+        Files.delete(settingsOfB.dataDir().resolve(removed));
+        advanceCopy("overtaken");
+        assertThat(b.slots().ensureSnapshot(primary(), "overtaken")).isEqualTo(Snapshot.LOST);
+
+        assertThat(b.slots().ensureSnapshot(primary(), "fresh")).isEqualTo(Snapshot.READY);
+        assertThat(settingsOfB.dataDir().resolve(snapshotOfCopy("fresh"))).doesNotExist();
+        advanceAmidTransactions("fresh");
+        assertThat(b.slots().ensureSnapshot(primary(), "fresh")).isEqualTo(Snapshot.UNKNOWN);
+        advanceCopy("fresh");
+        assertThat(b.slots().ensureSnapshot(primary(), "fresh")).isEqualTo(Snapshot.READY);
+
+        advanceAmidTransactions("inherited");
+        advanceAmidTransactions("inherited");
+        copy(Map.of("inherited", DECODER));
+        Files.delete(settingsOfB.dataDir().resolve(snapshotOfCopy("inherited")));
+        assertThat(b.slots().ensureSnapshot(primary(), "inherited")).isEqualTo(Snapshot.READY);
+    }
+
+    private String snapshotOfCopy(String name) {
+        return SlotDirectories.snapshotFile(slot(b, name).restartLsn().orElseThrow());
+    }
+
+    private void advanceCopy(String name) throws SQLException {
+        Lsn confirmed = slot(a, name).confirmed().orElseThrow();
+        await(b, facts -> !confirmed.isAfter(facts.replay().orElseThrow().replayed()));
+        run(settingsOfB, "SELECT pg_replication_slot_advance('%s', '%s')".formatted(name, confirmed));
+    }
+
+    private static ReplicationSlot slot(Postgres server, String name) {
+        return await(server, _ -> true).slots().stream()
+                .filter(slot -> slot.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Decoding writes snapshots for all later LSNs, so the slots that need one are read before the older slot {@code app}. */
     private void theirConsumersMissNothingAfterAPromotion() throws SQLException {
         insert(settingsOfA, 4);
         done(a.stop(StopMode.FAST, LIMIT, checkpoint -> {}));
         done(b.promote(LIMIT));
         await(b, facts -> facts.role() == Role.PRIMARY);
+        run(settingsOfB, "COMMIT PREPARED '%d'".formatted(openTransaction));
         insert(settingsOfB, 5);
+        assertThat(consumed("inherited")).containsExactly(4, 5);
         for (String slot : slots.keySet()) {
             assertThat(consumed(slot))
                     .as(slot)

@@ -117,8 +117,11 @@ final class EndOfTurnWrites {
 
     /** The part that needs no store. */
     void keepSlots(View view, EndOfTurnTasks endOfTurnTasks) {
+        // First, because advancing a copy that lacks its snapshot waits for the primary's open transactions.
+        List<String> withoutSnapshot = usableSlots.checkSnapshots(view);
         endOfTurnTasks
                 .slots()
+                .map(wanted -> wanted.discarding(withoutSnapshot))
                 .filter(wanted -> differs(view, wanted, foreign()))
                 .ifPresent(this::keepSlots);
         if (endOfTurnTasks.slots().isPresent()

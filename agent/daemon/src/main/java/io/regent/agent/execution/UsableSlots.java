@@ -11,13 +11,17 @@ import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
+import io.regent.postgres.ServerSlots.Snapshot;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.wal.Timeline;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -36,6 +40,9 @@ final class UsableSlots {
     private SortedSet<String> sound = Collections.emptySortedSet();
     private SortedSet<String> doubtful = Collections.emptySortedSet();
     private boolean toldTooOld;
+
+    /** The latest result of the snapshot check for each slot that this standby keeps. */
+    private final Map<String, Snapshot> snapshots = new TreeMap<>();
 
     /** The timeline on which this server was last seen as the primary. */
     private Optional<Timeline> led = Optional.empty();
@@ -68,10 +75,7 @@ final class UsableSlots {
             doubtful = Collections.emptySortedSet();
             return;
         }
-        var present = facts.slots().stream()
-                .filter(ReplicationSlot::isUsable)
-                .map(ReplicationSlot::name)
-                .collect(Collectors.toSet());
+        Set<String> present = present(facts);
         originals = led.equals(Optional.of(facts.timeline())) ? present : Set.of();
         var wanted = LogicalSlots.kept(view).keySet();
         var kept = new TreeSet<>(sound);
@@ -90,6 +94,55 @@ final class UsableSlots {
         }
     }
 
+    /**
+     * Has a chore check the decoding snapshots of this standby's slots.
+     *
+     * @return the copies to drop: a missing slot is reported and copied again, whereas these would skip commits silently
+     */
+    synchronized List<String> checkSnapshots(View view) {
+        var copies = new TreeSet<String>();
+        if (view.postgres() instanceof Running(ServerFacts facts) && facts.role() == Role.STANDBY) {
+            copies.addAll(present(facts));
+            copies.retainAll(LogicalSlots.kept(view).keySet());
+        }
+        snapshots.keySet().retainAll(copies);
+        List<String> open = copies.stream().filter(name -> !hasSnapshot(name)).toList();
+        if (!open.isEmpty()) {
+            leader(view).ifPresent(from -> slot.chore("slot snapshots", () -> ensureSnapshots(from, open)));
+        }
+        return open.stream()
+                .filter(name -> snapshots.get(name) == Snapshot.LOST)
+                .toList();
+    }
+
+    private static Set<String> present(ServerFacts facts) {
+        return facts.slots().stream()
+                .filter(ReplicationSlot::isUsable)
+                .map(ReplicationSlot::name)
+                .collect(Collectors.toSet());
+    }
+
+    private void ensureSnapshots(Upstream leader, List<String> names) {
+        names.forEach(name -> learnSnapshot(name, postgres.slots().ensureSnapshot(leader, name)));
+    }
+
+    private boolean hasSnapshot(String name) {
+        return snapshots.get(name) == Snapshot.READY;
+    }
+
+    private synchronized void learnSnapshot(String name, Snapshot found) {
+        if (found == Snapshot.UNKNOWN) {
+            return;
+        }
+        Snapshot before = snapshots.put(name, found);
+        if (found == Snapshot.LOST && before != Snapshot.LOST) {
+            LOG.warn(
+                    "Logical slot {} would skip commits after a failover to this member: it was copied without its decoding snapshot."
+                            + " The agent drops the copy and copies the slot again, but not during a pause",
+                    name);
+        }
+    }
+
     private static Optional<Upstream> leader(View view) {
         return view.cluster()
                 .leader()
@@ -104,6 +157,7 @@ final class UsableSlots {
     private synchronized void learn(SortedSet<String> found) {
         var proven = new TreeSet<>(found);
         proven.retainAll(doubtful);
+        proven.removeIf(name -> !hasSnapshot(name));
         proven.forEach(name -> LOG.info("Logical slot {} can be used after a failover to this member", name));
         var all = new TreeSet<>(sound);
         all.addAll(proven);
@@ -118,6 +172,7 @@ final class UsableSlots {
         var rest = new TreeSet<>(sound);
         rest.removeAll(slots);
         sound = rest;
+        slots.forEach(snapshots::remove);
         led = Optional.empty();
     }
 

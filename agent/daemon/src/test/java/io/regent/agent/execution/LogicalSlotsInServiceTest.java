@@ -17,6 +17,7 @@ import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.SampleFacts;
 import io.regent.postgres.ServerFacts;
+import io.regent.postgres.ServerSlots.Snapshot;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.wal.Lsn;
 import java.util.List;
@@ -53,7 +54,8 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
     @Spec("LES-082")
     void a_server_is_not_stopped_when_there_is_nothing_to_copy() {
         node.postgres.is(standby());
-        node.postgres.offersSlots(new SlotCopies(new TreeMap<>(), List.of("slot app is one too many"), List.of()));
+        node.postgres.offersSlots(
+                new SlotCopies(new TreeMap<>(), Map.of(), List.of("slot app is one too many"), List.of()));
 
         given.performer.carryOut(COPY, node.view());
         Await.until(() -> node.slot.running().isEmpty());
@@ -65,12 +67,12 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
     @Spec({"LES-081", "LES-082"})
     void what_only_has_to_wait_is_told_as_that_be_it_beside_a_slot_that_is_copied() {
         node.postgres.is(standby());
-        node.postgres.offersSlots(new SlotCopies(new TreeMap<>(), List.of(), List.of("slot app is ahead")));
+        node.postgres.offersSlots(new SlotCopies(new TreeMap<>(), Map.of(), List.of(), List.of("slot app is ahead")));
         given.performer.carryOut(COPY, node.view());
         assertThat(ended()).isEqualTo(new BackgroundWork.NotReady(Task.COPY_SLOTS, "slot app is ahead"));
 
         node.postgres.offersSlots(new SlotCopies(
-                new TreeMap<>(Map.of("other", new byte[] {1})), List.of(), List.of("slot app is ahead")));
+                new TreeMap<>(Map.of("other", new byte[] {1})), Map.of(), List.of(), List.of("slot app is ahead")));
         given.performer.carryOut(COPY, node.view());
         assertThat(ended()).isEqualTo(new BackgroundWork.NotReady(Task.COPY_SLOTS, "slot app is ahead"));
         assertThat(node.postgres.calls()).contains("installSlots other");
@@ -84,7 +86,8 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
     @Test
     void what_can_be_copied_is_laid_into_the_server() {
         node.postgres.is(standby());
-        node.postgres.offersSlots(new SlotCopies(new TreeMap<>(Map.of("app", new byte[] {1})), List.of(), List.of()));
+        node.postgres.offersSlots(
+                new SlotCopies(new TreeMap<>(Map.of("app", new byte[] {1})), Map.of(), List.of(), List.of()));
 
         given.performer.carryOut(COPY, node.view());
         Await.until(() -> node.postgres.calls().contains("installSlots app"));
@@ -115,9 +118,11 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         assertThat(warnings.texts()).anyMatch(line -> line.contains("[app] may miss changes"));
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"READY, false", "UNKNOWN, true", "LOST, true"})
     @Spec("HA-128")
-    void a_promotion_does_not_warn_of_slots_that_are_sound() {
+    void a_slot_whose_catalog_rows_are_retained_is_sound_only_with_its_snapshot(Snapshot snapshot, boolean warns) {
+        node.postgres.hasSlotSnapshot(snapshot);
         node.postgres.is(standby("app"));
         node.postgres.hasSoundSlots(Set.of("app", "other"));
         given.finish(node.view());
@@ -126,7 +131,8 @@ class LogicalSlotsInServiceTest extends PerformerUnderTest {
         Await.until(() -> learned.getCount() == 0);
 
         promote();
-        assertThat(warnings.texts()).noneMatch(line -> line.contains("may miss changes"));
+        assertThat(warnings.texts().stream().anyMatch(line -> line.contains("may miss changes")))
+                .isEqualTo(warns);
     }
 
     @ParameterizedTest

@@ -23,6 +23,7 @@ import io.regent.postgres.ServerContents;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ServerPasswords;
 import io.regent.postgres.ServerSlots;
+import io.regent.postgres.ServerSlots.Snapshot;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.SlotCopies;
 import io.regent.postgres.SlotPattern;
@@ -74,7 +75,8 @@ public final class FakePostgres implements Postgres {
     private volatile Optional<BootstrapPlan> bootstrapPlan = Optional.empty();
     private volatile Optional<ClonePlan> clonePlan = Optional.empty();
     private volatile Map<String, Lsn> keptSlots = Map.of();
-    private volatile SlotCopies copies = new SlotCopies(new TreeMap<>(), List.of(), List.of());
+    private volatile SlotCopies copies = new SlotCopies(new TreeMap<>(), Map.of(), List.of(), List.of());
+    private volatile Snapshot slotSnapshot = Snapshot.READY;
     private volatile Optional<SortedSet<String>> soundSlots = Optional.empty();
     private volatile Optional<PostgresSettings> settings = Optional.empty();
     private volatile List<String> refusedParameters = List.of();
@@ -343,6 +345,10 @@ public final class FakePostgres implements Postgres {
         soundSlots = Optional.of(new TreeSet<>(names));
     }
 
+    public void hasSlotSnapshot(Snapshot snapshot) {
+        slotSnapshot = snapshot;
+    }
+
     @Override
     public CommitQueue commitQueue() {
         return queue;
@@ -387,6 +393,11 @@ public final class FakePostgres implements Postgres {
             public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
                 call("fetchSlots", String.join(",", wanted.keySet()));
                 return copies;
+            }
+
+            @Override
+            public Snapshot ensureSnapshot(Upstream leader, String slot) {
+                return slotSnapshot;
             }
 
             @Override

@@ -129,6 +129,49 @@ class LogicalFailoverScenariosTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {15, 17})
+    void an_inherited_copy_gets_its_snapshot_without_a_restart_while_the_leader_has_it(int version) {
+        play(version, stage -> {
+            List<Long> before = starts(stage);
+            inheritCopies(stage, version);
+            slots(leader(stage)).stoppedConsumers().add(SLOT);
+
+            stage.runFor(MINUTES);
+
+            assertThat(standbys(stage)).allMatch(LogicalFailoverScenariosTest::hasWithSnapshot);
+            assertThat(starts(stage)).describedAs(stage.story()).isEqualTo(before);
+        });
+    }
+
+    @Test
+    void a_copy_whose_snapshot_is_lost_is_copied_again() {
+        play(15, stage -> {
+            inheritCopies(stage, 15);
+
+            stage.runFor(MINUTES);
+
+            assertThat(standbys(stage)).allMatch(LogicalFailoverScenariosTest::hasWithSnapshot);
+            failOver(stage, FOR_GOOD);
+            assertThat(has(leader(stage))).isTrue();
+            assertThat(registry(stage).gaps()).isEmpty();
+        });
+    }
+
+    @Test
+    void a_failover_before_that_new_copy_reports_a_gap() {
+        play(15, stage -> {
+            inheritCopies(stage, 15);
+            assertThat(stage.runUntil(
+                            () -> standbys(stage).stream().noneMatch(LogicalFailoverScenariosTest::has), MINUTES))
+                    .isTrue();
+
+            failOver(stage, FOR_GOOD);
+
+            assertThat(requireNonNull(registry(stage).gaps().get(SLOT)).cause()).isEqualTo(Gap.Cause.LOST);
+        });
+    }
+
     @Test
     void among_equals_the_standby_that_has_the_slot_is_promoted() {
         play(15, stage -> {
@@ -217,6 +260,21 @@ class LogicalFailoverScenariosTest {
 
     private static void create(Stage stage) {
         slots(leader(stage)).logical().put(SLOT, new Logical(new Decoder("shop", "pgoutput"), false, false));
+    }
+
+    /** The slot as Patroni or an earlier release leaves it: on all members, but with its snapshot only on the primary. */
+    private static void inheritCopies(Stage stage, int version) {
+        var decoder = new Decoder("shop", "pgoutput");
+        boolean failover = version >= 17;
+        slots(leader(stage)).logical().put(SLOT, new Logical(decoder, failover, false));
+        for (SimulatedNode standby : standbys(stage)) {
+            slots(standby).logical().put(SLOT, new Logical(decoder, failover, failover));
+            slots(standby).withoutSnapshot().add(SLOT);
+        }
+    }
+
+    private static boolean hasWithSnapshot(SimulatedNode node) {
+        return has(node) && !slots(node).withoutSnapshot().contains(SLOT);
     }
 
     private static void awaitCopies(Stage stage) {

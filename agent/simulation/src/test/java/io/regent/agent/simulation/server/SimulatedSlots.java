@@ -27,6 +27,7 @@ public final class SimulatedSlots {
     private final SortedMap<String, Logical> logical = new TreeMap<>();
     private final SortedSet<String> made = new TreeSet<>();
     private final SortedSet<String> stoppedConsumers = new TreeSet<>();
+    private final SortedSet<String> withoutSnapshot = new TreeSet<>();
     private SlotSync configured = SlotSync.UNMANAGED;
     private boolean hasFailoverSlots;
 
@@ -58,6 +59,7 @@ public final class SimulatedSlots {
     public void copy(SortedMap<String, Logical> copies) {
         logical.putAll(copies);
         made.removeAll(copies.keySet());
+        withoutSnapshot.removeAll(copies.keySet());
     }
 
     /** The server is PostgreSQL 17 from now on. */
@@ -141,6 +143,11 @@ public final class SimulatedSlots {
     /** The slots of this primary that do not advance. */
     public SortedSet<String> stoppedConsumers() {
         return stoppedConsumers;
+    }
+
+    /** The copies that lack their decoding snapshot, and would skip commits after a promotion. */
+    public SortedSet<String> withoutSnapshot() {
+        return withoutSnapshot;
     }
 
     public SortedMap<String, Lsn> physical() {

@@ -48,7 +48,7 @@ final class SimulatedServerSlots implements ServerSlots {
     public SlotCopies fetch(Upstream leader, Map<String, Decoder> wanted) {
         DataSource origin = SimulatedPostgres.origin(leader);
         if (!world.isServing(origin, node.name())) {
-            return new SlotCopies(new TreeMap<>(), List.of("the leader does not answer"), List.of());
+            return new SlotCopies(new TreeMap<>(), Map.of(), List.of("the leader does not answer"), List.of());
         }
         SimulatedSlots there = world.server(origin).slots();
         var states = new TreeMap<String, byte[]>();
@@ -66,7 +66,25 @@ final class SimulatedServerSlots implements ServerSlots {
                 states.put(name, written(new Logical(slot.decoder(), true, true)));
             }
         }
-        return new SlotCopies(states, refusals, delays);
+        return new SlotCopies(states, Map.of(), refusals, delays);
+    }
+
+    /** The leader keeps the snapshot for as long as the consumer is stopped. */
+    @Override
+    public Snapshot ensureSnapshot(Upstream leader, String slot) {
+        Set<String> lacking = node.server().slots().withoutSnapshot();
+        DataSource origin = SimulatedPostgres.origin(leader);
+        if (!lacking.contains(slot)) {
+            return Snapshot.READY;
+        }
+        if (!world.isServing(origin, node.name())) {
+            return Snapshot.UNKNOWN;
+        }
+        if (!world.server(origin).slots().stoppedConsumers().contains(slot)) {
+            return Snapshot.LOST;
+        }
+        lacking.remove(slot);
+        return Snapshot.READY;
     }
 
     /** The simulated worker runs only when it is woken. */

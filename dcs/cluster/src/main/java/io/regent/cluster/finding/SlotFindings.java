@@ -90,11 +90,11 @@ public final class SlotFindings {
                         edit + " -s regent.logical_slot_failover=true");
             case OLD_VERSION ->
                 new Remedy(
-                        "A switchover is safe. For failovers, upgrade to PostgreSQL 17 or later:",
+                        "A switchover is safe only to a standby that has the slot. For failovers, upgrade to PostgreSQL 17 or later:",
                         advice.command("upgrade plan") + " --to 18");
             case ASYNCHRONOUS ->
                 new Remedy(
-                        "A switchover is safe. For failovers, turn synchronous replication on:",
+                        "A switchover is safe only to a standby that has the slot. For failovers, turn synchronous replication on:",
                         edit + " -s synchronous_mode=quorum");
             case NO_FAILOVER_FLAG ->
                 new Remedy(

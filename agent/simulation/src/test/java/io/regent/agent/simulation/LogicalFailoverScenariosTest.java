@@ -89,6 +89,24 @@ class LogicalFailoverScenariosTest {
     }
 
     @Test
+    void a_reinitialized_standby_copies_the_slot_without_a_pause() {
+        play(15, stage -> {
+            create(stage);
+            awaitCopies(stage);
+            SimulatedNode standby = standbys(stage).getLast();
+
+            stage.happen(Kind.REINITIALIZE, standby.name(), Duration.ofSeconds(TTL));
+
+            assertThat(stage.runUntil(() -> !has(standby), MINUTES)).isTrue();
+            assertThat(stage.runUntil(() -> standby.server().isStreaming(), MINUTES))
+                    .isTrue();
+            assertThat(stage.runUntil(() -> has(standby), Duration.ofSeconds(30)))
+                    .describedAs(stage.story())
+                    .isTrue();
+        });
+    }
+
+    @Test
     void postgresql_17_synchronizes_the_slot_without_a_restart_and_holds_its_consumer_back() {
         play(17, stage -> {
             List<Long> before = starts(stage);

@@ -125,10 +125,10 @@ public final class SlotUse {
         return copied;
     }
 
-    /** A slot that could not be copied yet has cost no restart, and is checked again in the next HA cycle. A change of leader can cost a standby its copies. */
+    /** A slot that could not be copied yet has cost no restart, and is checked again in the next HA cycle. */
     private static SortedMap<String, Long> copied(View view) {
         var copied = new TreeMap<>(view.memory().slots().copied());
-        copied.values().removeIf(at -> view.now() - at >= COPY_PAUSE.toNanos() || view.leaderChanged());
+        copied.values().removeIf(at -> view.now() - at >= COPY_PAUSE.toNanos() || mayHaveLostCopies(view));
         // A later slot of the same name is another slot.
         LogicalSlots.dropped(view).forEach(copied::remove);
         if (hasWaited(view) && view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
@@ -139,5 +139,12 @@ public final class SlotUse {
                             .toList());
         }
         return copied;
+    }
+
+    /** A clone, a rewind and a change of leader can remove copies that were in order, so the next copy is no retry. */
+    private static boolean mayHaveLostCopies(View view) {
+        return view.leaderChanged()
+                || (view.work() instanceof BackgroundWork.Succeeded(Task task)
+                        && (task == Task.CLONE || task == Task.REWIND));
     }
 }

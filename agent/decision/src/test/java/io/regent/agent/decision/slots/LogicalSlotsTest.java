@@ -86,6 +86,20 @@ public class LogicalSlotsTest {
     }
 
     @Test
+    void a_clone_or_rewind_ends_the_pause_between_copies() {
+        for (Task task : Task.values()) {
+            View view = standby()
+                    .remembering(past -> past.copiedSlots.put("app", ago(Duration.ofSeconds(10))))
+                    .with(new BackgroundWork.Succeeded(task))
+                    .view();
+
+            assertThat(SlotUse.mayCopy("app", view))
+                    .as(task.words())
+                    .isEqualTo(task == Task.CLONE || task == Task.REWIND);
+        }
+    }
+
+    @Test
     @Spec({"LES-081", "LES-082"})
     void a_copy_that_only_had_to_wait_is_tried_again_in_the_next_turn() {
         Views waited = standby()

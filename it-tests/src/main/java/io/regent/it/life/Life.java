@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.IntPredicate;
 
 /** One cluster from its first command on, with everything around it. Tasks find here what they act on. */
 final class Life {
@@ -14,8 +15,9 @@ final class Life {
     static final int NEW_VERSION = 17;
 
     private static final int TASKS_PER_POWER_CUT = 3;
+    private static final long FIXED_SEED = 1;
 
-    private record Origin(boolean adopted, int version) {}
+    record Origin(boolean adopted, int version) {}
 
     final Lab lab;
     final Random chance;
@@ -25,30 +27,29 @@ final class Life {
     final Checks checks = new Checks(this);
 
     private final Optional<Integer> ttl;
-    private final List<Task> only;
     private final boolean adopted;
     private final int firstVersion;
     private Cluster cluster = new Cluster("main", List.of());
 
-    /** @param only the tasks in their order; if empty, the seed draws them */
-    static Life drawn(Lab lab, long seed, Optional<Integer> ttl, List<Task> only) {
+    /** The seed chooses the origin, with a version of PostgreSQL that allows these tasks. */
+    static Life drawn(Lab lab, long seed, Optional<Integer> ttl, List<Task> tasks) {
         // Random's first values hardly differ between consecutive seeds.
         var chance = new Random(new Random(seed).nextLong());
         boolean adopted = chance.nextBoolean();
-        int version = chance.nextBoolean() || only.stream().anyMatch(Task::needsOldVersion) ? OLD_VERSION : NEW_VERSION;
-        return new Life(lab, chance, ttl, only, new Origin(adopted, version));
+        int version =
+                chance.nextBoolean() || tasks.stream().anyMatch(Task::needsOldVersion) ? OLD_VERSION : NEW_VERSION;
+        return new Life(lab, chance, ttl, new Origin(adopted, version));
     }
 
-    /** Its cluster is the default one, on the old version of PostgreSQL. */
-    static Life beforeUpdate(Lab lab, long seed, Optional<Integer> ttl) {
-        return new Life(lab, new Random(seed), ttl, List.of(), new Origin(false, OLD_VERSION));
+    /** Its tasks choose the same hosts and variants in every run. */
+    static Life fixed(Lab lab, Origin origin, Optional<Integer> ttl) {
+        return new Life(lab, new Random(FIXED_SEED), ttl, origin);
     }
 
-    private Life(Lab lab, Random chance, Optional<Integer> ttl, List<Task> only, Origin origin) {
+    private Life(Lab lab, Random chance, Optional<Integer> ttl, Origin origin) {
         this.lab = lab;
         this.chance = chance;
         this.ttl = ttl;
-        this.only = only;
         adopted = origin.adopted();
         firstVersion = origin.version();
         application = lab.workspace().closing(new Application(lab.shared().resolve("ca.crt"), serverSslmode()));
@@ -56,9 +57,23 @@ final class Life {
         monitoring = new Monitoring(lab.workspace(), lab.shared());
     }
 
-    void live(int tasks) throws Exception {
+    /** Performs exactly these tasks. */
+    void live(List<Task> tasks) throws Exception {
         begin();
-        for (int done = 0; done < tasks; done++) {
+        for (Task task : tasks) {
+            perform(task);
+        }
+    }
+
+    /**
+     * Performs tasks, with power cuts between some of them.
+     *
+     * @param only the tasks in their order; if empty, the seed draws them
+     * @param goesOn is asked before each task, with the number of tasks done
+     */
+    void liveByChance(List<Task> only, IntPredicate goesOn) throws Exception {
+        begin();
+        for (int done = 0; goesOn.test(done); done++) {
             Task task = only.isEmpty() ? draw() : only.get(done % only.size());
             perform(task);
             if (chance.nextInt(TASKS_PER_POWER_CUT) == 0 && !task.cutsPower()) {

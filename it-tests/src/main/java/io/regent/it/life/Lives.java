@@ -4,10 +4,14 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Workspace;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -21,30 +25,38 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         exitCodeOnExecutionException = 2,
         description =
-                "Sets up a cluster on systemd hosts, and types tasks of the manual in random order. After each task, every member and the"
+                "Sets up a cluster on systemd hosts, and types tasks of the manual. Without options it runs the fixed lives, which have every task."
+                        + " After each task, every member and the"
                         + " subscriber must have all acknowledged commits, and amcheck, WAL archiving, PgBouncer, Prometheus and doctor are checked.",
         footer = "%nExit code: 0 when all lives passed, 1 when one failed, 2 when it could not run.")
 public final class Lives implements Callable<Integer> {
 
     private static final Path LOGS = Distribution.top().resolve("target/life");
 
+    private interface Steps {
+        void perform(Life life) throws Exception;
+    }
+
     @Spec
     private CommandSpec commands = CommandSpec.create();
 
-    @Option(names = "--seed", paramLabel = "N", description = "of the first life; each further life has the next")
-    private long seed = ThreadLocalRandom.current().nextInt(1_000_000);
+    @Option(names = "--fixed", paramLabel = "NAME", description = "one of the fixed lives: ${COMPLETION-CANDIDATES}")
+    private Optional<FixedLife> fixed = Optional.empty();
 
-    @Option(names = "--tasks", paramLabel = "N", description = "in each life; 10, or as many as --only names")
+    @Option(names = "--minutes", paramLabel = "N", description = "random lives, until this time has passed")
+    private Optional<Integer> minutes = Optional.empty();
+
+    @Option(names = "--seed", paramLabel = "N", description = "one random life; with --minutes, the first one")
+    private Optional<Long> seed = Optional.empty();
+
+    @Option(names = "--tasks", paramLabel = "N", description = "in a random life; 10, or as many as --only names")
     private Optional<Integer> tasks = Optional.empty();
-
-    @Option(names = "--lives", paramLabel = "N", description = "one after the other (${DEFAULT-VALUE})")
-    private int lives = 1;
 
     @Option(
             names = "--only",
             paramLabel = "TASK",
             split = ",",
-            description = "these tasks, in this order: ${COMPLETION-CANDIDATES}")
+            description = "a random life with these tasks, in this order: ${COMPLETION-CANDIDATES}")
     private List<Task> only = List.of();
 
     @Option(names = "--ttl", paramLabel = "SECONDS", description = "for regent init; raise it on a busy machine")
@@ -77,6 +89,9 @@ public final class Lives implements Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // picocli looks at it
     private boolean help;
 
+    private int passed;
+    private int failed;
+
     private Lives() {}
 
     public static void main(String[] arguments) {
@@ -90,29 +105,43 @@ public final class Lives implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        int count = tasks.orElse(only.isEmpty() ? 10 : only.size());
-        require(count >= 0, "--tasks: %d is not allowed, it must be 0 or more".formatted(count));
-        require(lives >= 1, "--lives: %d is not allowed, it must be 1 or more".formatted(lives));
-        require(
-                Files.isDirectory(system.resolve("usr/lib/systemd")),
-                "--system: %s is not allowed, it must be the root directory of a system with systemd"
-                        .formatted(system));
-        require(
-                oldDeb.isEmpty() || (deb.isPresent() && tasks.isEmpty() && only.isEmpty()),
-                "--update-from needs --package, and allows neither --tasks nor --only");
-        require(Network.isEmpty(), "this network namespace is in use; start the program with ./test life");
+        checkOptions();
         Network.create();
-        int failed = 0;
         try (var workspace = new Workspace(LOGS)) {
             Path installed = oldDeb.or(() -> deb)
                     .map(file -> Lab.install(file, system.toAbsolutePath(), workspace))
                     .orElse(system.toAbsolutePath());
-            for (int life = 0; life < lives; life++) {
-                failed += passes(seed + life, count, installed) ? 0 : 1;
+            if (oldDeb.isPresent()) {
+                runUpdate(installed);
+            } else if (isRandom()) {
+                runRandom(installed);
+            } else {
+                fixed.map(List::of).orElse(List.of(FixedLife.values())).forEach(life -> runFixed(life, installed));
             }
         }
-        System.out.printf("%d passed, %d failed, 0 skipped%n", lives - failed, failed);
+        System.out.printf("%d passed, %d failed, 0 skipped%n", passed, failed);
         return failed == 0 ? 0 : 1;
+    }
+
+    private boolean isRandom() {
+        return minutes.isPresent() || seed.isPresent() || !only.isEmpty();
+    }
+
+    private void checkOptions() {
+        tasks.ifPresent(
+                count -> require(count >= 0, "--tasks: %d is not allowed, it must be 0 or more".formatted(count)));
+        minutes.ifPresent(
+                count -> require(count >= 1, "--minutes: %d is not allowed, it must be 1 or more".formatted(count)));
+        require(tasks.isEmpty() || isRandom(), "--tasks needs --minutes, --seed or --only");
+        require(fixed.isEmpty() || !isRandom(), "--fixed allows none of --minutes, --seed and --only");
+        require(
+                oldDeb.isEmpty() || (deb.isPresent() && fixed.isEmpty() && !isRandom()),
+                "--update-from needs --package, and allows none of --fixed, --minutes, --seed and --only");
+        require(
+                Files.isDirectory(system.resolve("usr/lib/systemd")),
+                "--system: %s is not allowed, it must be the root directory of a system with systemd"
+                        .formatted(system));
+        require(Network.isEmpty(), "this network namespace is in use; start the program with ./test life");
     }
 
     private void require(boolean condition, String otherwise) {
@@ -121,37 +150,64 @@ public final class Lives implements Callable<Integer> {
         }
     }
 
-    private boolean passes(long lifeSeed, int count, Path installed) {
-        Path logs = LOGS.resolve(Long.toString(lifeSeed));
+    private void runUpdate(Path installed) {
+        run(
+                "update",
+                "./test update",
+                installed,
+                lab -> Life.fixed(lab, new Life.Origin(false, Life.OLD_VERSION), ttl),
+                life -> new Update(life, deb.orElseThrow()).perform());
+    }
+
+    private void runFixed(FixedLife chosen, Path installed) {
+        run(
+                chosen.toString(),
+                "./test life --fixed " + chosen,
+                installed,
+                lab -> Life.fixed(lab, chosen.origin(), ttl),
+                life -> life.live(chosen.tasks()));
+    }
+
+    /** Each further life has the next seed. When the time has passed, the task in progress is the last one. */
+    private void runRandom(Path installed) {
+        Optional<Instant> end = minutes.map(limit -> Instant.now().plus(Duration.ofMinutes(limit)));
+        BooleanSupplier timeIsUp = () -> end.filter(Instant.now()::isAfter).isPresent();
+        int count = tasks.orElse(only.isEmpty() ? 10 : only.size());
+        String named = only.isEmpty()
+                ? ""
+                : only.stream().map(Task::toString).collect(Collectors.joining(",", " --only ", ""));
+        long next = seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000));
+        do {
+            long lifeSeed = next++;
+            run(
+                    Long.toString(lifeSeed),
+                    "./test life --seed %d --tasks %d%s".formatted(lifeSeed, count, named),
+                    installed,
+                    lab -> Life.drawn(lab, lifeSeed, ttl, only),
+                    life -> life.liveByChance(only, done -> done < count && !timeIsUp.getAsBoolean()));
+        } while (end.isPresent() && !timeIsUp.getAsBoolean());
+    }
+
+    private void run(String name, String repetition, Path installed, Function<Lab, Life> creation, Steps steps) {
+        Path logs = LOGS.resolve(name);
         try (var workspace = new Workspace(logs)) {
             var lab = new Lab(installed, workspace);
-            Life life =
-                    oldDeb.isPresent() ? Life.beforeUpdate(lab, lifeSeed, ttl) : Life.drawn(lab, lifeSeed, ttl, only);
+            Life life = creation.apply(lab);
             try {
-                lab.transcript().heading("life " + lifeSeed);
-                if (oldDeb.isPresent()) {
-                    new Update(life, deb.orElseThrow()).perform();
-                } else {
-                    life.live(count);
-                }
-                lab.transcript().heading("life %d passed".formatted(lifeSeed));
-                return true;
+                lab.transcript().heading("life " + name);
+                steps.perform(life);
+                lab.transcript().heading("life %s passed".formatted(name));
+                passed++;
             } catch (Exception | AssertionError failure) {
+                failed++;
                 if (!workspace.ended()) {
                     lab.transcript().failure(failure);
                     life.checks.recordState();
-                    System.out.printf("%nRepeat it with: %s%nLogs: %s%n", repetition(lifeSeed, count), logs);
+                    System.out.printf(
+                            "%nRepeat it with: %s%s%nLogs: %s%n",
+                            repetition, ttl.map(seconds -> " --ttl " + seconds).orElse(""), logs);
                 }
-                return false;
             }
         }
-    }
-
-    private String repetition(long lifeSeed, int count) {
-        return (oldDeb.isPresent() ? "./test update" : "./test life --seed %d --tasks %d".formatted(lifeSeed, count))
-                + ttl.map(seconds -> " --ttl " + seconds).orElse("")
-                + (only.isEmpty()
-                        ? ""
-                        : only.stream().map(Task::toString).collect(Collectors.joining(",", " --only ", "")));
     }
 }

@@ -19,7 +19,7 @@ final class Update {
     private final Cluster cluster;
     private final Path deb;
 
-    /** @param life from {@link Life#beforeUpdate} */
+    /** @param life one that begins with {@code init} on the old version of PostgreSQL */
     Update(Life life, Path deb) {
         this.life = life;
         this.cluster = life.cluster();

@@ -1,0 +1,60 @@
+package io.regent.it.life;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The lives of {@code ./test life}. Together they perform every task. A task that ends in a failover follows those that change
+ * credentials or data directories, because a failover shows what they have left behind.
+ */
+enum FixedLife {
+    DEFAULT,
+    ADOPTED;
+
+    Life.Origin origin() {
+        return switch (this) {
+            case DEFAULT -> new Life.Origin(false, Life.NEW_VERSION);
+            case ADOPTED -> new Life.Origin(true, Life.OLD_VERSION);
+        };
+    }
+
+    List<Task> tasks() {
+        return switch (this) {
+            case DEFAULT ->
+                List.of(
+                        Task.SWITCHOVER,
+                        Task.PARAMETER,
+                        Task.ALTER_SYSTEM,
+                        Task.PAUSE,
+                        Task.DRAIN,
+                        Task.FIREWALL,
+                        Task.STANDBY_AWAY,
+                        Task.SNAPSHOT,
+                        Task.PASSWORD_ROTATION,
+                        Task.CA_ROTATION,
+                        Task.NEW_HBA,
+                        Task.REPLACEMENT,
+                        Task.NEW_ADDRESS,
+                        Task.RESTORE,
+                        Task.ALTER_ROLE,
+                        Task.CLONE,
+                        Task.STANDBY_CLUSTER,
+                        Task.DISASTER_RECOVERY,
+                        Task.REBOOT_ALL);
+            case ADOPTED ->
+                List.of(
+                        Task.STOPPED_CONSUMER,
+                        Task.REINIT,
+                        Task.POSTGRES_PASSWORD,
+                        Task.BACKUP,
+                        Task.ROLLBACK,
+                        Task.UPGRADE,
+                        Task.POWER_CUT);
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
